@@ -2,21 +2,29 @@ import type { VendorService } from '@tranca/license-key/activation-text'
 import type { Core } from '../core.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/** An installation id that belongs to this cluster. */
+/** The installation id that an activation at the vendor's license service has bound to this cluster. */
 export interface Binding {
   readonly installationId: string
   readonly activatedMs: number
-  /** Refreshes that were answered, and the nonce of the last answer. */
+  /**
+   * The number of license key refreshes that the vendor's service has answered. `lastNonce` is the nonce of its last
+   * response.
+   */
   readonly counter: number
   readonly lastNonce: string
   /**
-   * - `released`: the id was given up;
-   * - `copied`: this state was restored into another cluster, which must not speak for the original.
+   * The reason why the cluster no longer uses the installation id at the vendor's service. Absent while it does.
+   *
+   * - `released`: the cluster has given the id up.
+   * - `copied`: this state was restored into another cluster, which must not act for the original.
    */
   readonly end?: 'released' | 'copied'
 }
 
-/** A request that was sent, or is about to be. A new leader sends the same. */
+/**
+ * A request to the vendor's license service that was sent, or is about to be. It is stored so that a new leader sends
+ * the same request.
+ */
 export interface Asking {
   readonly nonce: string
   readonly wallMs: number
@@ -24,20 +32,27 @@ export interface Asking {
 
 export interface ActivationRow {
   readonly clusterUuid: string
-  /** The private key, 32 bytes in base64. No read and no event has it. */
+  /**
+   * The private key with which the cluster signs its requests to the vendor: 32 bytes in base64. No read operation and
+   * no event exposes it.
+   */
   readonly seed: string
   readonly binding?: Binding | undefined
-  /** An activation without its answer. */
+  /** The activation request that the vendor's service has not answered yet. */
   readonly begun?: (Asking & { readonly installationId: string }) | undefined
-  /** A refresh without its answer. */
+  /** The request to refresh the license key that the vendor's service has not answered yet. */
   readonly asked?: Asking | undefined
-  /** What an activation has said about the vendor, where the configuration does not. */
+  /**
+   * The URL and public keys of the vendor's service, as given in the activation. They apply where the configuration
+   * does not set them.
+   */
   readonly service?: VendorService | undefined
 }
 
 /**
- * The identity of the cluster at the vendor's service. It is part of the state, not of a machine: it survives every change of
- * members and hardware, and a restore. The row is `I/identity`, from the first activation on.
+ * The identity of the cluster at the vendor's license service. It belongs to the replicated state, not to a machine, so
+ * it survives any change of members or hardware, and a restore. It is stored as row `I/identity` from the first
+ * activation on.
  */
 export class Activation implements Row<'I', ActivationRow> {
   readonly #core: Core
@@ -50,12 +65,15 @@ export class Activation implements Row<'I', ActivationRow> {
     this.#core = core
   }
 
-  /** For the leader, which signs with it. */
+  /**
+   * The cluster's identity, including the private key with which the leader signs requests to the vendor. Undefined
+   * before the first activation.
+   */
   get identity(): ActivationRow | undefined {
     return this.#row
   }
 
-  /** The id that belongs to this cluster; undefined: none does. */
+  /** The installation id that is bound to this cluster, or undefined if there is none or it was released. */
   get installationId(): string | undefined {
     const binding = this.#row?.binding
     return binding?.end === 'released' ? undefined : binding?.installationId
@@ -66,10 +84,12 @@ export class Activation implements Row<'I', ActivationRow> {
     begun: Asking & { readonly installationId: string },
   ): void {
     const { binding, service } = this.#row ?? {}
-    // A test cluster from a backup needs an own identity.
+    // Keep the cluster's existing identity, unless the cluster is a copy. A test cluster that was restored from a
+    // backup needs a new identity.
     const row: ActivationRow =
       binding?.end === 'copied' ? { ...identity, binding, service } : (this.#row ?? identity)
-    // Asked again, it is the same request: its answer may have been lost.
+    // If an activation of the same installation id is pending, keep that request and its nonce, because the vendor's
+    // response to it may have been lost.
     if (row.begun?.installationId === begun.installationId) return
     this.#set({ ...row, begun })
   }
@@ -79,7 +99,11 @@ export class Activation implements Row<'I', ActivationRow> {
     this.#set({ ...this.#row, asked })
   }
 
-  /** @returns the id that is new to the cluster, if the answer brought one */
+  /**
+   * Records that the vendor's service has answered the pending activation or refresh with this nonce.
+   *
+   * @returns the new installation id if an activation was completed, else undefined
+   */
   answered(nonce: string, service?: VendorService): string | undefined {
     const row = this.#row
     if (row === undefined) return undefined
@@ -101,7 +125,10 @@ export class Activation implements Row<'I', ActivationRow> {
     return undefined
   }
 
-  /** This state stops speaking for the installation. */
+  /**
+   * Records that this cluster no longer acts for its installation at the vendor's service, because it has released the
+   * id or is a copy.
+   */
   end(end: 'released' | 'copied'): void {
     const { binding, clusterUuid, seed, service } = this.#row ?? {}
     if (binding === undefined) return

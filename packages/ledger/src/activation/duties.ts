@@ -2,7 +2,10 @@ import { markOf, nonceHashOf } from '@tranca/license-key/activation'
 import type { Duty, Read } from '../operation.ts'
 import { DONE } from '../result.ts'
 
-/** The identity is in the log before the service hears of it, so a lost answer can be asked for again. */
+/**
+ * Stores the cluster's identity and its activation request before the leader contacts the vendor's service. So the same
+ * request can be repeated if the response is lost.
+ */
 export const activationBegun: Duty<'activation.begun'> = (
   { activation },
   { installationId, clusterUuid, seed, nonce, wallMs },
@@ -36,7 +39,7 @@ export const activationReleased: Duty<'activation.released'> = (
   return DONE
 }
 
-/** So long without a refresh is worth a word. */
+/** The activation is reported as `late` after this time without a refresh of the license key: three days. */
 const LATE_MS = 3 * 86_400_000
 
 export const activationGet: Read<'activation.get'> = ({ activation, licenses }) => {

@@ -3,7 +3,7 @@ import { nameKey, namespaceOf } from '../names.ts'
 import { CHARACTER_BYTES, type Kind } from './namespace.ts'
 import type { Namespaces } from './namespaces.ts'
 
-/** The rows of one namespace, by their whole keys. */
+/** The rows that one namespace has in a table, by their full keys, which include the namespace. */
 export interface Part<V> {
   readonly size: number
   get(key: string): V | undefined
@@ -14,7 +14,7 @@ export interface Part<V> {
   forEach(visit: (value: V, key: string) => void): unknown
 }
 
-/** What one row takes of the members' memory, in addition to its key. */
+/** The estimated memory of one row, not counting its key, and the kind of data to which it is charged. */
 interface Cost {
   readonly kind: Kind
   readonly bytes: number
@@ -22,14 +22,20 @@ interface Cost {
 
 const NO_ROWS: Part<never> = new Map<string, never>()
 
-/** A table whose keys begin with `namespace \0`. Each namespace has its own part, so no read visits the rows of another. */
+/**
+ * A table whose keys begin with a namespace and `\0`. The rows of each namespace are stored separately, so a read of
+ * one namespace never visits the rows of another.
+ */
 export class NamespaceTable<V> {
   size = 0
   readonly #namespaces: Namespaces
   readonly #number: number
   readonly #cost: Cost | undefined
 
-  /** Without a kind, it is an index of rows that another table counts. */
+  /**
+   * If `kind` is absent, the rows are not charged to the namespace's memory estimate. The table is then only an index
+   * of rows that another table charges.
+   */
   constructor(namespaces: Namespaces, kind?: Kind, bytes = 0) {
     this.#namespaces = namespaces
     this.#number = namespaces.nextTable()
@@ -68,12 +74,18 @@ export class NamespaceTable<V> {
     return (this.#namespaces.byName.get(namespace)?.parts[this.#number] as Part<V> | undefined) ?? NO_ROWS
   }
 
-  /** Those that have a row here, by name. The order in which they came differs among members. */
+  /**
+   * Returns the namespaces that have a row in this table. They are sorted by name, because their insertion order
+   * differs among members.
+   */
   namespaces(): string[] {
     return [...this.#namespaces.byName.keys()].filter((name) => this.in(name).size > 0).sort()
   }
 
-  /** Namespace after namespace. Only a {@link SortedTable} has the same order on every member. */
+  /**
+   * Yields all rows, one namespace after another. Within a namespace, only a {@link SortedTable} has the same order on
+   * every member.
+   */
   *values(): Generator<V> {
     if (this.size === 0) return
     for (const name of this.namespaces()) yield* this.in(name).values()
@@ -88,9 +100,15 @@ type Tree<V> = InstanceType<typeof sortedBtree.default<string, V>>
 
 const STOP = { break: true } as const
 
-/** Its parts are in the order of their keys, which is the same on every member. It must not change while somebody iterates. */
+/**
+ * A table that keeps the rows of each namespace sorted by key, so their order is the same on every member. The table
+ * must not be changed during an iteration.
+ */
 export class SortedTable<V> extends NamespaceTable<V> {
-  /** The rows whose keys begin with `prefix` and follow `after`. The prefix has at least the namespace and its \0. */
+  /**
+   * Yields the rows whose keys begin with `prefix` and sort after `after`. The prefix must contain at least the
+   * namespace and its `\0`.
+   */
   *from(prefix: string, after = ''): Generator<V> {
     const part = this.in(namespaceOf(prefix))
     if (part.size === 0) return
@@ -101,8 +119,9 @@ export class SortedTable<V> extends NamespaceTable<V> {
   }
 
   /**
-   * The first `max` rows of {@link from}. It makes no garbage for a row: during a full collection, each megabyte of garbage costs
-   * the member about 80 ms.
+   * Returns the first `max` rows whose keys begin with `prefix` and sort after `after`, like {@link from}. It allocates
+   * no temporary object per row, because during a full garbage collection each megabyte of garbage costs the member
+   * about 80 ms.
    */
   take(prefix: string, after = '', max = Number.POSITIVE_INFINITY): V[] {
     const rows: V[] = []
@@ -114,7 +133,10 @@ export class SortedTable<V> extends NamespaceTable<V> {
     return rows
   }
 
-  /** The first `max` rows of all namespaces that follow the key `after`; '' is before all. */
+  /**
+   * Returns the first `max` rows after the key `after`, across all namespaces. An empty `after` starts at the first
+   * row.
+   */
   takeOfAll(after: string, max: number): V[] {
     const first = after === '' ? '' : namespaceOf(after)
     const rows: V[] = []
@@ -125,14 +147,14 @@ export class SortedTable<V> extends NamespaceTable<V> {
     return rows
   }
 
-  /** The last row whose key begins with `parent` and a \0. */
+  /** Returns the last row whose key begins with `parent` followed by `\0`. */
   lastBelow(parent: string): V | undefined {
     const part = this.in(namespaceOf(`${parent}\0`))
     const [key, value] = (part.size > 0 && (part as Tree<V>).nextLowerPair(`${parent}\x01`)) || []
     return key?.startsWith(`${parent}\0`) ? value : undefined
   }
 
-  /** How many keys begin with `parent` and a \0. */
+  /** Returns the number of keys that begin with `parent` followed by `\0`. */
   countBelow(parent: string): number {
     const part = this.in(namespaceOf(`${parent}\0`))
     return part.size === 0 ? 0 : (part as Tree<V>).forRange(`${parent}\0`, `${parent}\x01`, false)

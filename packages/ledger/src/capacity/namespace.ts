@@ -1,4 +1,7 @@
-/** What a namespace can have more and more of. Each kind is refused by itself, so the others go on. */
+/**
+ * The kinds of data with which a namespace's memory use can grow. Each kind is limited separately, so the other kinds
+ * keep working when one is refused.
+ */
 export const kinds = [
   'sessions',
   'requests',
@@ -14,25 +17,33 @@ export const kinds = [
   'checks',
 ] as const
 export type Kind = (typeof kinds)[number]
-/** The next period of a counter in use is work, so a limit of `counters` does not refuse it. */
+/**
+ * The kind of data that a request would add to a namespace. `periods` is the next period of a counter already in use.
+ * That is normal work, so a memory limit on `counters` does not refuse it.
+ */
 export type Growth = Kind | 'periods'
 
 /**
- * Estimates of the heap that one row takes, without its names. They decide results, so they are frozen with their feature level.
- * `test/capacity-heap.test.ts` compares them with a real heap.
+ * The estimated heap bytes of one row of each type, not counting its names. The estimates decide which requests are
+ * refused, so they must not change within a feature level. `test/capacity-heap.test.ts` compares them with a real heap.
  */
 export const rowBytes = {
   namespace: 1_500,
   session: 1_800,
   answer: 400,
-  /** Each further number in an answer. */
+  /** The estimated bytes for each additional number in a stored response. */
   answered: 100,
-  /** Each line of a long request for locks, in its answer or while it waits. */
+  /**
+   * The estimated bytes for each lock in a request for many locks, while the request waits or its response is stored.
+   */
   line: 8,
   waiter: 600,
   claim: 500,
   holding: 350,
-  /** A reservation counts at least as much as the doubt that it may become. */
+  /**
+   * The estimated bytes of a reserved number. They are at least those of a number in doubt, which a reservation may
+   * become.
+   */
   reservation: 550,
   grant: 1_200,
   lock: 250,
@@ -54,27 +65,36 @@ export const rowBytes = {
   confirmed: 1_500,
 } as const
 
-/** A character takes up to two bytes. */
+/** The estimated heap bytes of one character in a string, which takes up to two bytes. */
 export const CHARACTER_BYTES = 2
 
-/** What the index needs of all namespaces together. */
+/** The memory totals and the map of all namespaces, which each `Namespace` updates when its rows change. */
 export interface Totals {
   usedBytes: number
   reportedBytes: number
   readonly byName: Map<string, Namespace>
 }
 
-/** The rows of one namespace, and the memory that they take. It exists while it has any. Nothing of it is stored. */
+/**
+ * The rows of one namespace, and an estimate of their memory. The object exists only while the namespace has rows, and
+ * is not itself stored in checkpoints.
+ */
 export class Namespace {
   readonly name: string
-  /** Its part of each `NamespaceTable`, by the number of that table. */
+  /** The rows that this namespace has in each `NamespaceTable`, indexed by the table's number. */
   readonly parts: unknown[] = []
   readonly bytes = Object.fromEntries(kinds.map((kind) => [kind, 0])) as Record<Kind, number>
   totalBytes = 0
-  /** What answers and leases take beyond their charge. It decides no result, so any release may count it in another way. */
+  /**
+   * The bytes that stored responses and leases take beyond their fixed estimate. No command's result depends on this
+   * value, so any release may compute it differently.
+   */
   reportedBytes = 0
   sessionCount = 0
-  /** Reservations that a database records. */
+  /**
+   * The number of open reservations in this namespace that an application's database records in its table
+   * `tranca_numbers`.
+   */
   boundCount = 0
   readonly #totals: Totals
 
@@ -89,12 +109,20 @@ export class Namespace {
     this.#totals.reportedBytes += bytes
   }
 
-  /** For the leader and for people. */
+  /**
+   * Returns the estimated bytes of one kind of data in this namespace, for the leader's memory limits and for reports
+   * to administrators.
+   */
   sizeOf(kind: Kind): number {
     return this.bytes[kind] + (kind === 'requests' ? this.reportedBytes : 0)
   }
 
-  /** @param bytes below zero when a row goes; it must then be as large as when the row came */
+  /**
+   * Adds the bytes of a row to the namespace's memory estimate, and removes the namespace when the estimate reaches
+   * zero.
+   *
+   * @param bytes negative when a row is removed. The amount must then equal the one charged when the row was added.
+   */
   charge(kind: Kind, bytes: number): void {
     this.bytes[kind] += bytes
     this.totalBytes += bytes

@@ -4,18 +4,27 @@ import { HEAP_LEVEL } from '../levels.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { type Growth, Namespace, type Totals } from './namespace.ts'
 
-/** What the smallest heap can hold. From feature level 8, it bounds only a copy and the license usage. Row `x` stores it. */
+/**
+ * The size of the smallest heap among the members, and the bytes of ledger data that fit into it. From feature level 8
+ * on, this budget limits only the copying of counters and the records of license usage. It is stored in row `x`.
+ */
 export type Budget = { readonly heapBytes: number; readonly bytes: number }
 
-/** A leader's decision that a namespace gets no more of a kind. Row `x` stores it. */
+/**
+ * The leader's decision that a namespace may add no more data of one kind, to protect the members' memory. It is stored
+ * in row `x`.
+ */
 export type MemoryLimit = RequestOf<'memory.limited'>['limits'][number]
 
-/** All namespaces, and what they get no more of. */
+/** All namespaces with their memory estimates, and the memory limits that stop them from growing. */
 export class Namespaces implements Totals {
   readonly byName = new Map<string, Namespace>()
   usedBytes = 0
   reportedBytes = 0
-  /** Undefined until a leader has measured the heaps, which it does from feature level 7. */
+  /**
+   * The memory budget for the ledger's data. Undefined until a leader has measured the members' heaps, which it does
+   * from feature level 7 on.
+   */
   budget: Budget | undefined
   #tables = 0
   #isAdmitted = false
@@ -30,12 +39,15 @@ export class Namespaces implements Totals {
     return this.#core.level >= HEAP_LEVEL
   }
 
-  /** The estimate for the leader and for people. */
+  /** The estimated bytes of all namespaces, for the leader's memory limits and for reports to administrators. */
   get dataBytes(): number {
     return this.usedBytes + (this.isJudgedByLeader ? this.reportedBytes : 0)
   }
 
-  /** Finds or adds a namespace. The caller must then charge a row to it, because only its last row removes it. */
+  /**
+   * Returns a namespace, and adds it if it is new. The caller must then charge a row to it, because a namespace is
+   * deleted only when its last row is removed.
+   */
   open(name: string): Namespace {
     let namespace = this.byName.get(name)
     if (namespace === undefined) {
@@ -56,9 +68,10 @@ export class Namespaces implements Totals {
   }
 
   /**
-   * Refuses more of one kind in a namespace.
+   * Returns a `memoryExceeded` refusal if the namespace may add no more data of this kind, else undefined.
    *
-   * @param moreBytes of a copy. No leader can stop it halfway, so it must fit as a whole.
+   * @param moreBytes the size of the counters that a command is about to copy. The leader cannot stop the command
+   *   halfway, so the whole copy must fit.
    */
   check(name: string, growth: Growth, moreBytes = 0): Refusal | undefined {
     if (this.#isAdmitted) return undefined
@@ -78,7 +91,10 @@ export class Namespaces implements Totals {
     return false
   }
 
-  /** Runs a step whose parts were all checked before, and which must not end halfway. */
+  /**
+   * Runs `step` with the memory checks turned off. Use it for work whose parts were all checked before, and that must
+   * not fail halfway.
+   */
   admitted<T>(step: () => T): T {
     this.#isAdmitted = true
     try {
@@ -88,7 +104,10 @@ export class Namespaces implements Totals {
     }
   }
 
-  /** Sequences and semaphores keep a namespace after its sessions have ended. */
+  /**
+   * Returns true if the request would create the namespace's first sequence or semaphore. These rows keep a namespace
+   * in memory after its sessions have ended.
+   */
   #isFirstName(name: string, growth: Growth): boolean {
     const { sequences = 0, semaphores = 0 } = this.byName.get(name)?.bytes ?? {}
     return (growth === 'sequences' || growth === 'semaphores') && sequences + semaphores === 0

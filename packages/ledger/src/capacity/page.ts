@@ -1,22 +1,29 @@
 import { byCodeUnits, nameKey, nameOf, pageSize } from '../names.ts'
 import { type NamespaceTable, SortedTable } from './namespace-table.ts'
 
-/** How much of a list is asked for: names that begin with `prefix`, after `after`. */
+/**
+ * The parameters of a request for one page of a list: at most `limit` names that begin with `prefix` and sort after
+ * `after`.
+ */
 interface Asked {
   readonly prefix: string
   readonly after?: string
   readonly limit: number
 }
 
-/** Where the next page begins and, on the first page, the rows of all pages. Empty on the last page. */
+/**
+ * The paging fields of a response. `next` is where the next page begins. `total`, set only on the first page, is the
+ * number of rows on all pages. Both are absent on the last page.
+ */
 interface Rest {
   readonly next?: string
   readonly total?: number
 }
 
 /**
- * The keys of `table` that lie in `namespace` and are asked for, in code-unit order, at most `max`. It looks at each key of the
- * namespace at most once, and sorts at most two pages at a time: the leader answers nobody meanwhile.
+ * Returns one page of the keys that `namespace` has in `table`: at most `max`, sorted by UTF-16 code unit. It visits
+ * each key at most once, and sorts at most two pages at a time, because the leader can serve no other request
+ * meanwhile.
  */
 export function page<Row extends { readonly key: string }>(
   table: NamespaceTable<Row>,
@@ -30,12 +37,13 @@ export function page<Row extends { readonly key: string }>(
   const size = pageSize(limit, max)
   const keys: string[] = []
   let total = 0
-  /** No key beyond this one is on the page. */
+  /** The largest key that can still be on the page. Undefined until enough keys are collected. */
   let bound: string | undefined
   const visit = (row: Row, key: string): void => {
     if ((afterKey !== undefined && key <= afterKey) || (prefix !== '' && !key.startsWith(begin))) return
     const isBeyond = bound !== undefined && key > bound
-    // Only the first page needs to count them.
+    // Skip unwanted rows, and rows beyond the end of the page. Only the first page counts the rows beyond its end,
+    // because it reports the total.
     if ((isBeyond && afterKey !== undefined) || isWanted?.(row) === false) return
     total += 1
     if (isBeyond || keys.push(key) < 2 * size) return

@@ -6,28 +6,31 @@ import { type Kind, kinds, type Namespace } from './namespace.ts'
 import type { Part } from './namespace-table.ts'
 import type { Budget } from './namespaces.ts'
 
-/** One kind in one namespace. */
+/** The memory that one kind of data, such as locks or counters, takes in one namespace. */
 export interface Consumer {
   readonly namespace: string
   readonly kind: Kind
   readonly bytes: number
-  /** More of it is refused. */
+  /** True if a memory limit refuses more data of this kind in the namespace. */
   readonly isRefused: boolean
-  /** Of a kind with names: how many there are, and how most of them begin, followed by `*`. */
+  /**
+   * The number of names, for a kind of data with names, such as locks. `pattern` is the prefix that most of the names
+   * share, followed by `*`.
+   */
   readonly count?: number
   readonly pattern?: string
-  /** It is listed for its growth. */
+  /** True if this kind of data is listed in the memory report because it is growing. */
   readonly isGrowing?: boolean
 }
 
-/** What a member has measured, and the ledger cannot know. */
+/** The memory measurements of one member, which are not part of the replicated ledger. */
 export interface Observed {
   readonly budget: Budget
-  /** The likely cause comes first. */
+  /** The namespaces and kinds of data whose memory use is growing. The most likely cause of the growth comes first. */
   readonly growing: readonly Pick<Consumer, 'namespace' | 'kind'>[]
 }
 
-/** A limit that counts things, and to which a namespace has come near. */
+/** A limit on the number of sessions or of numbers in doubt that a namespace has nearly reached. */
 export interface NearLimit {
   readonly namespace: string
   readonly limit: 'sessionsMax' | 'doubtsMax'
@@ -36,22 +39,31 @@ export interface NearLimit {
 }
 
 export interface Capacity {
-  /** An estimate, which is the same on all members. */
+  /** The estimated bytes of the ledger's data. The estimate is the same on all members. */
   readonly usedBytes: number
-  /** These two are absent until the heaps are measured. */
+  /**
+   * The memory budget for the ledger's data. It is absent, like `heapBytes`, until the members' heaps have been
+   * measured.
+   */
   readonly budgetBytes?: number
   readonly heapBytes?: number
-  /** What grows, and then what takes most memory. Empty while more than half of the budget is free. */
+  /**
+   * The main consumers of memory: first the growing ones, then the largest. Empty while no memory limit is set and more
+   * than half of the budget is free.
+   */
   readonly largest: readonly Consumer[]
   readonly nearLimits: readonly NearLimit[]
-  /** Those that have begun and are not finished. Absent: there is none. */
+  /** The removals of sequences or counters that have begun and are not finished. Absent if there are none. */
   readonly removals?: readonly { readonly namespace: string; readonly name: string }[]
 }
 
 const WARNING_SHARE = 0.5
 const NEAR_SHARE = 0.8
 const LISTED_MAX = 5
-/** A smaller share of what is used is not worth naming, unless nothing is larger. */
+/**
+ * A kind of data in a namespace is left out of the memory report if it has less than this share of the used memory,
+ * unless it is the largest or a limit refuses it.
+ */
 const LISTED_SHARE = 0.1
 const SAMPLE_SIZE = 200
 
@@ -117,7 +129,10 @@ function namesOf({ codes, locks, semaphores, sequences }: State, kind: Kind) {
   return tables[kind]
 }
 
-/** The longest beginning of half of the names, without the digits at its end. The parts of a counter's name have `/` between them. */
+/**
+ * Returns a pattern such as `order-*`: the longest prefix that half of the sampled names share, without its trailing
+ * digits. The parts of a counter's name are joined with `/`.
+ */
 function patternOf(names: Part<unknown>): string {
   const stride = Math.ceil(names.size / SAMPLE_SIZE)
   const sample: string[] = []

@@ -4,7 +4,10 @@ import { type Refusal, refuse } from '../result.ts'
 import type { Growth } from './namespace.ts'
 import type { NamespaceTable } from './namespace-table.ts'
 
-/** Whether a namespace may have more names in a table: by their number, and by the members' memory. */
+/**
+ * Returns a refusal if a namespace may not add `more` names to a table, because of the limit `namesMax` or of the
+ * members' memory. Otherwise returns undefined.
+ */
 export function checkNames(
   core: Core,
   table: Pick<NamespaceTable<unknown>, 'size' | 'in'>,

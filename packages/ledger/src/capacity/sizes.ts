@@ -3,7 +3,7 @@ import type { Namespaces } from './namespaces.ts'
 
 type BytesByKind = Record<Kind, number>
 
-/** What the namespaces take at one moment. Two of them show what has grown. */
+/** A snapshot of the namespaces' estimated memory use. Comparing two snapshots shows which data has grown. */
 export interface Sizes {
   readonly dataBytes: number
   readonly namespaceCount: number

@@ -1,7 +1,8 @@
 import { count, flag, list, ms, optional, record, rowOf, type TypeOf, text } from '../row-shape.ts'
 
-// What the cluster knows of one name, and the rule that judges its certificates and tokens. No clock has a say: a
-// revoked name refuses everything but what was recorded after the revocation.
+// The stored certificates and tokens of one client name, and the rule that decides which of them are refused. The rule
+// uses no clock: once a name is revoked, only the certificates and tokens that an administrator records afterwards are
+// accepted.
 
 const entryShape = record({
   serial: text,
@@ -10,35 +11,44 @@ const entryShape = record({
   endMs: ms,
   atMs: ms,
   isRevoked: flag,
-  /** How often an administrator has changed `isRevoked`: a restore tells by it which of two states is the later one. */
+  /**
+   * The number of times that an administrator has changed `isRevoked`. A restore uses it to decide which of two states
+   * of a credential is newer.
+   */
   changes: count,
-  /** Id of the key of the authority that signed it, once a client has shown it. */
+  /**
+   * The key id of the certificate authority that signed this certificate. Absent until a client has presented the
+   * certificate.
+   */
   issuer: optional(text),
 })
 
 export const clientShape = rowOf({
-  /** The oldest comes first. */
+  /** The certificates and tokens of this client name, the oldest first. */
   entries: list(entryShape),
-  /** The last revocation of the whole name, and how many there were. */
+  /** The last revocation of the whole client name. `count` is the number of times that the name was revoked. */
   revocation: optional(record({ count, atMs: ms, by: text, reason: text })),
 })
 
 export type Entry = TypeOf<typeof entryShape>
 export type ClientRow = TypeOf<typeof clientShape>
 
-/** What tells one certificate or token from the others of its name. */
+/** The fields that distinguish one certificate or token from the others with the same client name. */
 export interface CredentialId {
   readonly serial: string
-  /** Empty for a token, and where it is not known. */
+  /** The id of the certificate's key. Empty for a token, and if the key is not known. */
   readonly keyId: string
 }
 
-/** Certificates and tokens of one name. */
+/** The limit on the certificates and tokens that are stored for one client name. */
 const ENTRIES_MAX = 64
 
 export const NEW_CLIENT: ClientRow = { entries: [] }
 
-/** A renewed certificate has another serial number and the same key, so it shares the fate of the one before. */
+/**
+ * Returns true if two credentials have the same serial number or the same key. A renewed certificate has a new serial
+ * number but the same key, so it is accepted or revoked together with the previous one.
+ */
 export function isSame(one: CredentialId, other: CredentialId): boolean {
   return one.serial === other.serial || (one.keyId !== '' && one.keyId === other.keyId)
 }
@@ -61,10 +71,11 @@ export function withState(row: ClientRow, shown: CredentialId, isRevoked: boolea
 }
 
 /**
- * Adds an entry, or completes the one that has its serial number. To make room, it drops only an entry that has ended, or
- * that is judged like an unknown one.
+ * Adds a certificate or token to a client's list, or fills in the entry that has its serial number. If the list is
+ * full, it drops an entry that has expired, or one that would be accepted or refused in the same way if it were
+ * unknown.
  *
- * @returns the limit, if there is no room
+ * @returns the new row, or the limit on entries if no entry can be dropped
  */
 export function withEntry(row: ClientRow, shown: Omit<Entry, 'isRevoked' | 'changes'>): ClientRow | number {
   const { serial, keyId, role, endMs, atMs, issuer } = shown
@@ -101,7 +112,10 @@ export function hasEnded({ endMs }: Entry, wallMs: number): boolean {
   return endMs > 0 && endMs < wallMs
 }
 
-/** One name as two states of a cluster know it. The later word counts; where neither is later, the revocation does. */
+/**
+ * Merges the credentials of one client name from two states of a cluster. The newer decision of an administrator wins.
+ * If neither is newer, the revocation wins.
+ */
 export function merged(one: ClientRow, other: ClientRow): ClientRow {
   const [count = 0, otherCount = 0] = [one.revocation?.count, other.revocation?.count]
   if (count !== otherCount) return count > otherCount ? one : other
@@ -112,7 +126,8 @@ export function merged(one: ClientRow, other: ClientRow): ClientRow {
       !known || entry.changes > known.changes || (entry.changes === known.changes && entry.isRevoked)
     if (isLater) entries.set(entry.serial, entry)
   }
-  // Two histories have each revoked the name: neither knows whether the other one's newer entries are meant.
+  // If the two states have revoked the client name at different times, it is unknown whether each revocation covers the
+  // newer credentials of the other state. All credentials are then revoked.
   const isForked = one.revocation?.atMs !== other.revocation?.atMs
   return {
     ...one,

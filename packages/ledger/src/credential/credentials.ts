@@ -3,10 +3,10 @@ import { ISSUER_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type ClientRow, type CredentialId, hasRevoked, isRefused, NEW_CLIENT } from './client.ts'
 
-/** One name. Row `K/<name>`. */
+/** The certificates and tokens of one client name. Stored as row `K/<name>`. */
 export class Client implements Row {
   readonly name: string
-  /** Replaced, never changed. */
+  /** The client's stored credentials. A change replaces the whole object, and never modifies it in place. */
   value: ClientRow
   dirtyAt = -1
   stored = false
@@ -28,14 +28,22 @@ export class Client implements Row {
 
 type Shown = CredentialId & { readonly role: string; readonly issuer?: string | undefined }
 
-/** By what a member judges its clients. */
+/**
+ * The read-only view of the credentials with which a member decides whether to accept a client's certificate or token.
+ */
 export interface CredentialsView {
-  /** Not stored: it grows whenever somebody may have been shut out. */
+  /**
+   * A counter that grows with each revocation, so that a member can detect when to check its connected clients again.
+   * It is not stored.
+   */
   readonly version: number
   isRefused(name: string, shown: CredentialId): boolean
-  /** The list has it, and knows its role and its issuer. */
+  /** Returns true if this certificate or token is already stored for the client name, with the same role and issuer. */
   has(name: string, shown: Shown): boolean
-  /** Undefined: not known, or it is a token. */
+  /**
+   * Returns the key id of the authority that signed a client's certificate. Undefined for a token, or if the issuer is
+   * not known.
+   */
   issuerOf(name: string, serial: string): string | undefined
 }
 
@@ -66,12 +74,12 @@ export class Credentials implements CredentialsView {
     return this.get(name).entries.find((entry) => entry.serial === serial)?.issuer
   }
 
-  /** It may be set without a loss of another name. */
+  /** Returns true if this client name can be stored without evicting another name. */
   fits(name: string): boolean {
     return this.table.has(name) || this.table.size < this.#core.limits.clientsMax
   }
 
-  /** It fits, or a name of which nothing is revoked can make room. */
+  /** Returns true if this client name can be stored, if necessary by evicting a name that has no revocation. */
   hasRoomFor(name: string): boolean {
     return this.fits(name) || this.#spare() !== undefined
   }
@@ -88,7 +96,10 @@ export class Credentials implements CredentialsView {
     this.#core.rows.mark(client)
   }
 
-  /** The name that has got nothing new for the longest time. The order of the table differs between members. */
+  /**
+   * Returns the client name to evict: of those without any revocation, the one that has had no new credential for the
+   * longest time. Ties are decided by name, because the map's order differs among members.
+   */
   #spare(): Client | undefined {
     const lastMs = ({ value }: Client) => value.entries.at(-1)?.atMs ?? 0
     let found: Client | undefined

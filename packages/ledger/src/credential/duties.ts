@@ -5,7 +5,11 @@ import { endByAdministrator } from '../session/end.ts'
 import { hexOf } from '../session/open.ts'
 import { withEntry } from './client.ts'
 
-/** It lets nobody in: the leader may have accepted the client just before its revocation was applied. */
+/**
+ * Records the certificate or token that a client has presented, and links it to the client's session. This never lifts
+ * a revocation: the leader may have accepted the client just before the revocation was applied, and the session is then
+ * ended.
+ */
 export const credentialSeen: Duty<'credential.seen'> = (state, request) => {
   const { core, credentials, sessions } = state
   const { keyId, name, serial, sessionKey } = request

@@ -3,7 +3,10 @@ import { byCodeUnits, pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { hasEnded } from './client.ts'
 
-/** Of one page, so that it fits into a frame however many each name has. */
+/**
+ * The limit on the credentials in one page of the list. It keeps the response within one frame, however many
+ * credentials each client name has.
+ */
 const CREDENTIALS_MAX = 2_000
 const NAMES_MAX = 250
 

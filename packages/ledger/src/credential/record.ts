@@ -2,7 +2,8 @@ import type { SessionCommand } from '../operation.ts'
 import { DONE, type Found, refuse } from '../result.ts'
 import { type ClientRow, isSame, withEntry, withState } from './client.ts'
 
-// credential.record: the only way by which a revoked name gets in again.
+// The command `credential.record`, which stores a certificate or token as valid. It is the only way to admit a revoked
+// client name again.
 
 interface Looked extends Found {
   readonly row: ClientRow

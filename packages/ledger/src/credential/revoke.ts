@@ -8,10 +8,14 @@ import { endByAdministrator } from '../session/end.ts'
 import type { State } from '../state.ts'
 import { type ClientRow, isRefused, withEntry, withState } from './client.ts'
 
-// credential.revoke: nobody can revoke what the request itself comes with, so one administrator always remains. Of two
-// who revoke each other, the second has no session any more.
+// The command `credential.revoke`. An administrator cannot revoke the credential with which the request is made, so one
+// administrator always remains. If two administrators revoke each other, the first request ends the session of the
+// second.
 
-/** Each member has such a certificate for its own commands and timers, and renews it without asking the cluster. */
+/**
+ * The client name of the certificate that each member uses for its own commands and scheduled jobs. A member renews it
+ * without asking the cluster, so this name cannot be revoked as a whole.
+ */
 const MEMBERS_ADMINISTRATOR = 'admin'
 
 type Request = RequestOf<'credential.revoke'>

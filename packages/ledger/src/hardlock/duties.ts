@@ -10,7 +10,10 @@ export type HardlocksView = Pick<
   'escrows' | 'enrolled' | 'struck' | 'isMissing' | 'isOver' | 'isUnproved' | 'needsProofs'
 >
 
-/** Operations that grant something. They are refused if the cluster was without a hardlock for too long. */
+/**
+ * The operations that grant a lock, code, permit or number. They are refused once the cluster has been without a
+ * hardlock (USB or TPM key) for longer than the grace period.
+ */
 export const gives: ReadonlySet<CommandName> = new Set([
   'bundle',
   'code.reserve',
@@ -20,14 +23,20 @@ export const gives: ReadonlySet<CommandName> = new Set([
   'sequence.reserve',
 ])
 
-/** Of a leader of the version before. */
+/**
+ * Stores the data for checking hardlocks (USB or TPM keys) in the old format. Only leaders of releases before feature
+ * level 3 send this command.
+ */
 export const hardlockEscrow: Duty<'hardlock.escrow'> = ({ hardlocks }, request) => {
   const { challenge, term, members, hashes, spent } = request
   hardlocks.addOld({ challenge, term, members, hashes }, spent)
   return DONE
 }
 
-/** Of a leader of the version before. */
+/**
+ * Records, without a proof, which member has a hardlock (USB or TPM key). Only leaders of releases before feature level
+ * 3 send this command, and it is refused from that level on.
+ */
 export const hardlockEnrolled: Duty<'hardlock.enrolled'> = ({ hardlocks }, { serial, member, spent }) => {
   if (hardlocks.needsProofs) return refuse('noHardlock')
   hardlocks.enroll(serial, member)
@@ -35,7 +44,10 @@ export const hardlockEnrolled: Duty<'hardlock.enrolled'> = ({ hardlocks }, { ser
   return DONE
 }
 
-/** A leader leaves something by which its successor is checked. Only one that has a hardlock itself may do so. */
+/**
+ * Stores a verifier: a challenge and a public key with which members check the hardlock (USB or TPM key) of the next
+ * leader. Only a leader that has proved its own hardlock may store one.
+ */
 export const hardlockVerifier: Duty<'hardlock.verifier'> = (state, { challenge, publicKey }) => {
   const { hardlocks } = state
   if (hardlocks.isUnproved) return refuse('noHardlock')
@@ -43,21 +55,28 @@ export const hardlockVerifier: Duty<'hardlock.verifier'> = (state, { challenge, 
   return DONE
 }
 
-/** A member has proved which hardlock it holds. The leader's word for it is not enough. */
+/**
+ * Records which hardlock (USB or TPM key) a member has. The ledger checks the device's signature itself, and does not
+ * trust the leader's statement.
+ */
 export const hardlockProved: Duty<'hardlock.proved'> = (state, request) => {
   const { core, hardlocks, licenses } = state
   const { serial, member, term, challenge, signature } = request
   const device = licenses.validity.key?.hardlock?.devices.find((each) => each.serial === serial)
   const verifier = device?.verifiers.find((each) => each.challenge === challenge)
   const claim: HardlockClaim = { says: 'stands', cluster: core.incarnation, term, member, serial }
-  // A proof for a term that has begun may be a recording.
+  // Accept the hardlock's signature only if it is for a future Raft term. A signature for a term that has already begun
+  // may be a replay.
   const isProved = term > core.stampTerm && verifier !== undefined && isSigned(verifier, claim, signature)
   if (!isProved) return refuse('noHardlock')
   hardlocks.enroll(serial, member)
   return DONE
 }
 
-/** An administrator says that a device is lost, or that it is found again. */
+/**
+ * Records an administrator's statement that a hardlock (USB or TPM key) is lost and no longer valid, or that it was
+ * found again.
+ */
 export const hardlockStruck: Duty<'hardlock.struck'> = (
   { hardlocks, history },
   { serial, isStruck, by = '' },
@@ -68,7 +87,10 @@ export const hardlockStruck: Duty<'hardlock.struck'> = (
   return DONE
 }
 
-/** The cluster is led without a hardlock from now on, or with one. */
+/**
+ * Records whether the current leader has a hardlock (USB or TPM key). If the license key requires one, the leader must
+ * prove it with a signature.
+ */
 export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, proof }) => {
   const { hardlocks, licenses, sessions, waiters } = state
   if (isMissing) {
@@ -81,7 +103,8 @@ export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, p
   }
   const wasMissing = hardlocks.isMissing
   if (wasMissing) hardlocks.lead(undefined)
-  // Those who wait may get now what came free meanwhile.
+  // Check the waiting license requests again, because they may now get the units that were released while the hardlock
+  // (USB or TPM key) was missing.
   licenses.touchAll()
   if (!wasMissing) return DONE
   for (const { waiting } of sessions.table.values()) {
@@ -91,8 +114,8 @@ export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, p
 }
 
 /**
- * Whether this term's leader has a hardlock. Only the leader of a term says that it leads in it, and what it signed then is
- * worth nothing in another one.
+ * Returns true if the signature proves that the leader of the current term has a valid hardlock (USB or TPM key). Only
+ * a term's leader signs that it leads in that term, and the signature is invalid in any other term.
  */
 function leads(
   { core, hardlocks, licenses }: State,

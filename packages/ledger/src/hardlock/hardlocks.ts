@@ -2,16 +2,31 @@ import type { Verifier } from '@tranca/license-key'
 import type { Core } from '../core.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/** Members of an older version decide without these rules, so nobody uses them before all know them. */
+/**
+ * The feature level from which the ledger requires signed proofs of hardlocks (USB or TPM keys). Older members do not
+ * apply these rules, so the rules start only when all members support them.
+ */
 const RULES_LEVEL = 3
-/** More are of no use: a member that lags further cannot be elected, nor judge. */
+/**
+ * The limit on the stored verifiers (challenges with which a candidate's hardlock is checked). More are useless: a
+ * member that lags further behind can neither be elected nor check a candidate.
+ */
 const ESCROWS_MAX = 4
-/** Oldest first out: a license key has no more devices. */
+/**
+ * The limit on the hardlock devices in each stored list. Beyond it, the oldest is dropped. A license key cannot list
+ * more devices than this.
+ */
 const DEVICES_MAX = 128
-/** Where the rule begins while somebody leads already, that leader has so long to prove its hardlock. */
+/**
+ * The time that the current leader has to prove its hardlock (USB or TPM key), if that requirement begins during its
+ * term.
+ */
 const EXCUSED_MS = 15_000
 
-/** What members of the version before left: nobody uses it, but all must write the same rows while they take part. */
+/**
+ * The data for checking hardlocks (USB or TPM keys) that releases before feature level 3 store. This release does not
+ * use it, but keeps it while such members take part, because all members must write the same rows.
+ */
 export interface OldEscrow {
   readonly challenge: string
   readonly term: number
@@ -21,23 +36,32 @@ export interface OldEscrow {
 const OLD_SPENT_MAX = 4_096
 
 /**
- * The knowledge of the members about each other's hardlocks. It is the row `y/hardlocks`, as soon as there is
- * something to store.
+ * The replicated state about the members' hardlocks (the USB or TPM keys that a leader needs to grant licenses). It is
+ * stored as row `y/hardlocks` from its first change on.
  */
 export class Hardlocks implements Row {
   readonly #core: Core
-  /** Verifiers for the secret of all clones: by them voters check the next candidate. The newest last. */
+  /**
+   * The verifiers (challenge and public key) with which voters check the hardlock of the next candidate, the newest
+   * last. They work for all hardlocks of the installation, because these share one secret.
+   */
   escrows: readonly Verifier[] = []
-  /** To which member each device belongs, by its serial. */
+  /** The id of the member that has each hardlock (USB or TPM key), by the device's serial number. */
   readonly enrolled = new Map<string, number>()
-  /** Devices that an administrator struck: they count no more, whatever the license key lists. */
+  /**
+   * The serial numbers of the hardlocks (USB or TPM keys) that an administrator has declared lost. They are invalid
+   * even if the license key lists them.
+   */
   readonly struck = new Set<string>()
-  /** Since when the cluster is led without a hardlock, in cluster time, and until when it gives anything; 0: it is not. */
+  /**
+   * The cluster time since which the leader has had no hardlock (USB or TPM key). At `missingEndsMs`, the cluster stops
+   * granting anything. Both are 0 while the hardlock is not missing.
+   */
   missingSinceMs = 0
   missingEndsMs = 0
-  /** The last term whose leader has proved its hardlock to all members. */
+  /** The last Raft term whose leader has proved to all members that it has a hardlock (USB or TPM key). */
   provedTerm = 0
-  /** Until then, in cluster time, a leader need not have done so. */
+  /** Until this cluster time, the leader may grant licenses without having proved its hardlock (USB or TPM key). */
   excusedMs = 0
   oldEscrows: readonly OldEscrow[] = []
   readonly oldSpent = new Set<string>()
@@ -55,7 +79,10 @@ export class Hardlocks implements Row {
     this.#changed()
   }
 
-  /** A device has one member; a member may have several. */
+  /**
+   * Records that a member has the hardlock with this serial number. A device belongs to one member, but a member may
+   * have several devices.
+   */
   enroll(serial: string, member: number): void {
     this.enrolled.delete(serial)
     this.enrolled.set(serial, member)
@@ -70,7 +97,7 @@ export class Hardlocks implements Row {
     this.#changed()
   }
 
-  /** All members are of this version. */
+  /** Deletes the hardlock data in the old format, once all members support feature level 3. */
   dropOld(): void {
     if (!this.exists) return
     this.oldEscrows = []
@@ -78,31 +105,43 @@ export class Hardlocks implements Row {
     this.#changed()
   }
 
-  /** Another license key may be for devices with other secrets: they could not answer what was left before. */
+  /**
+   * Deletes the stored verifiers (challenges for checking hardlocks) when the license key changes. The new key may list
+   * devices with other secrets, which could not answer the old challenges.
+   */
   dropEscrows(): void {
     if (this.escrows.length === 0) return
     this.escrows = []
     this.#changed()
   }
 
-  /** The leader of this term has a hardlock. */
+  /** Records that the leader of the current term has proved its hardlock (USB or TPM key). */
   prove(): void {
     this.provedTerm = this.#term
     this.#changed()
   }
 
-  /** From now on leaders must prove their hardlock, and the present one did not know it. */
+  /**
+   * Gives the current leader a short time to prove its hardlock (USB or TPM key), because the requirement has begun or
+   * changed during its term.
+   */
   excuse(): void {
     this.excusedMs = this.#core.timeMs + EXCUSED_MS
     this.#changed()
   }
 
-  /** Members take no leader's word any more. */
+  /**
+   * True if a leader must prove its hardlock (USB or TPM key) with a signature. Below feature level 3, members trust
+   * the leader's statement.
+   */
   get needsProofs(): boolean {
     return this.#core.level >= RULES_LEVEL
   }
 
-  /** Whether the leader of this term still has to prove its hardlock, if one is asked for. */
+  /**
+   * True if the leader of the current term has not proved its hardlock (USB or TPM key) yet. That matters only if the
+   * license key requires one.
+   */
   get isUnproved(): boolean {
     return this.needsProofs && this.provedTerm !== this.#term
   }
@@ -111,7 +150,10 @@ export class Hardlocks implements Row {
     return this.#core.timeMs < this.excusedMs
   }
 
-  /** Of the entry that is being applied. After a restore none is. */
+  /**
+   * The Raft term of the entry that is being applied. Right after a restore there is no such entry, and the ledger's
+   * stored term is used.
+   */
   get #term(): number {
     return Math.max(this.#core.term, this.#core.stampTerm)
   }
@@ -123,27 +165,38 @@ export class Hardlocks implements Row {
     this.#changed()
   }
 
-  /** @param graceMs so long what is no license is still given; undefined: somebody leads with a hardlock */
+  /**
+   * Records whether the leader has a hardlock (USB or TPM key).
+   *
+   * @param graceMs undefined if the leader has one. Otherwise, the time for which locks, numbers and everything else
+   *   except licenses are still granted.
+   */
   lead(graceMs: number | undefined): void {
     const { timeMs } = this.#core
-    // A change of leaders does not begin the time anew.
+    // If the hardlock (USB or TPM key) is already missing, a change of leader does not restart the grace period.
     if (graceMs !== undefined && this.missingSinceMs > 0) return
     this.missingSinceMs = graceMs === undefined ? 0 : Math.max(1, timeMs)
     this.missingEndsMs = graceMs === undefined ? 0 : this.missingSinceMs + graceMs
     this.#changed()
   }
 
-  /** No license is given to whoever has none yet. */
+  /** True while the leader has no hardlock (USB or TPM key). Consumers that have no license unit yet then get none. */
   get isMissing(): boolean {
     return this.missingSinceMs > 0
   }
 
-  /** Nothing is given any more. */
+  /**
+   * True if the hardlock (USB or TPM key) has been missing for longer than the grace period. The cluster then grants
+   * nothing, not even locks or numbers.
+   */
   get isOver(): boolean {
     return this.isMissing && this.#core.timeMs >= this.missingEndsMs
   }
 
-  /** Nor to those who wait: they keep their place until there is a hardlock. */
+  /**
+   * True if waiting requests get no grants either, because the hardlock (USB or TPM key) has been missing beyond the
+   * grace period. They keep their places in the queues until a leader has a hardlock.
+   */
   get isOverForWaiters(): boolean {
     return this.isOver && this.needsProofs
   }

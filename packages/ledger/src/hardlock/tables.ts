@@ -2,18 +2,27 @@ import { count, list, ms, optional, record, rowOf, type TypeOf, text, tuple } fr
 import type { Table } from '../table.ts'
 
 const shape = rowOf({
-  /** Below feature level 3, as `spent`. */
+  /**
+   * The data for checking hardlocks (USB or TPM keys) in the old format. Like `spent`, it is used only below feature
+   * level 3.
+   */
   escrows: list(record({ challenge: text, term: count, members: list(count), hashes: text })),
-  /** [serial, member] */
+  /** The pairs of a hardlock's serial number and the id of the member that has this device. */
   enrolled: list(tuple(text, count)),
   spent: list(text),
   missingSinceMs: ms,
   missingEndsMs: ms,
-  /** Absent: none. */
+  /** The serial numbers of the hardlocks that an administrator has declared lost. Absent if there are none. */
   struck: optional(list(text)),
-  /** Absent: no leader left one. */
+  /**
+   * The challenges and public keys with which the next leader's hardlock is checked. Absent if no leader has stored
+   * one.
+   */
   verifiers: optional(list(record({ challenge: text, publicKey: text }))),
-  /** Absent: no leader has proved its hardlock yet, or was excused. */
+  /**
+   * The last Raft term whose leader has proved its hardlock (USB or TPM key). Absent if no leader has done so.
+   * Likewise, `excusedMs` is absent if no leader was ever given time for its proof.
+   */
   provedTerm: optional(count),
   excusedMs: optional(ms),
 })

@@ -21,7 +21,10 @@ export const incidentChanged: Duty<'incident.changed'> = ({ incidents }, request
   return DONE
 }
 
-/** The session may have ended meanwhile. */
+/**
+ * Stores the identity behind a session (credential, client and address) for the audit trail, and the namespaces that
+ * the session may use. Does nothing if the session has ended meanwhile.
+ */
 export const sessionNamed: Duty<'session.named'> = ({ core, sessions }, { session: id, by, namespaces }) => {
   const session = sessions.table.get(id)
   if (session === undefined || (session.by === by && session.rights === namespaces)) return DONE

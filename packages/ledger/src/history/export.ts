@@ -1,4 +1,5 @@
-// history.export: the leader has checked the address and the authorities before it proposed this.
+// The command `history.export`, which sets the server that receives the audit trail. The leader has validated the URL
+// and the CA certificates before it proposed the command.
 import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 

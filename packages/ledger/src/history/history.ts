@@ -7,26 +7,44 @@ import { INCIDENT_LEVEL, RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type Target, Trail, type TrailRow } from './trail.ts'
 
-/** Members of an older version do not write these rows, so none is written before all can (`history.written`). */
+/**
+ * The feature level from which the history (audit trail) is stored. Older members do not write these rows, so no line
+ * is written until all members can. See the command `history.written`.
+ */
 export const HISTORY_LEVEL = 3
 
-/** Refusals may take this part of the lines that are kept. */
+/** The largest share of the stored history lines that lines about refused requests may take. */
 const REFUSALS_SHARE = 1 / 4
-/** Those beyond it get one line with their sum so often, or as soon as there is room. */
+/**
+ * Refusals that exceed their share of the history are only counted. A line with their total is written after this
+ * interval, or as soon as there is space.
+ */
 const SUM_MS = 86_400_000
-/** Each member has one batch on its way. */
+/**
+ * The limit on the stored ids of batches of history notes, which detect a batch that is sent twice. Each member has
+ * only one batch in flight, so a few are enough.
+ */
 const BATCHES_MAX = 32
-/** A note that is younger than this has the time of its line. */
+/**
+ * An event that a member reports within this delay gets only the timestamp of its history line. If it is reported
+ * later, the line also stores when it happened.
+ */
 const LATE_MS = 1_000
-/** Characters of a page: at three bytes each it still fits into a frame. */
+/**
+ * The limit on the characters in one page of history lines. At three bytes per character, a page still fits into one
+ * frame.
+ */
 const PAGE_LENGTH_MAX = 250_000
 
 export type LineRow = HistoryLine & { readonly isOlder?: boolean }
 
-/** One line. Row `j/<id>`. */
+/** One line of the history (audit trail). Stored as row `j/<id>`. */
 class Line implements Row {
   readonly view: HistoryLine
-  /** It is kept although it is not among the last lines. */
+  /**
+   * True if the line is no longer among the latest lines of the history, and is kept only because its class of lines,
+   * such as incidents, is below its own limit.
+   */
   isOlder = false
   dirtyAt = -1
   stored = false
@@ -45,10 +63,16 @@ class Line implements Row {
   }
 }
 
-/** The fields of a line: what they contain is in `historyContents` of the protocol. */
+/**
+ * The fields of a line in the history (audit trail). `historyContents` in the protocol package describes their content
+ * for each kind of line.
+ */
 export interface HistoryNote {
   readonly name?: string
-  /** Who asked for it; '': nobody. Of a session's command: `session.who`. */
+  /**
+   * The user or client that requested the action, or empty if there is none. For a command of a session, pass
+   * `session.who`.
+   */
   readonly by?: string
   readonly value?: string
   readonly reason?: string
@@ -60,7 +84,10 @@ export interface HistoryNote {
   readonly detail?: string
 }
 
-/** The lines of one class: how many there are, and those that are older than the last lines, the oldest first. */
+/**
+ * The history lines of one class, such as incidents. `count` is their number. `older` has those that are kept although
+ * they are no longer among the latest lines of the history, the oldest first.
+ */
 interface LineClass {
   count: number
   readonly older: Line[]
@@ -68,13 +95,17 @@ interface LineClass {
 
 type Delivery = NonNullable<ResultOf<'history.list'>['delivery']>
 
-/** What the leader needs to send the history, and to notice repetitions. */
+/**
+ * The read-only view of the history (audit trail) that the leader needs to export its lines, and to detect repeated
+ * events.
+ */
 export type HistoryView = Pick<History, 'target' | 'delivery' | 'after' | 'list' | 'recoveryFile'>
 
 /**
- * What happened to the cluster, and who did it: the last `historyMax` lines, and up to `unsentMax` that their target has
- * not taken. Incidents, the churn of members and all other lines also keep `historyMax` each, so that none of these classes
- * pushes another one out. Each command writes its own line, when it has been done:
+ * The audit trail: the events of the cluster, and who caused them. It keeps the last `historyMax` lines, and up to
+ * `unsentMax` lines that the export server has not received yet. In addition, each of three classes keeps `historyMax`
+ * lines, so that no class pushes another out: incidents, member starts and leader changes, and all other lines. Each
+ * command writes its own line after it has succeeded:
  *
  * @example
  * take({ history }, session, { reason }) {
@@ -92,7 +123,7 @@ export class History {
   }
   #oldest = 1
   #last = 0
-  /** Lines of refusals that are kept, and not sent. */
+  /** The number of stored history lines about refused requests that have not been exported yet. */
   #refusals = 0
 
   constructor(core: Core) {
@@ -103,7 +134,7 @@ export class History {
     return this.trail.value?.target
   }
 
-  /** No line is missing from this id on. */
+  /** The id from which the stored history is complete. Of the lines before it, only some are kept. */
   get wholeFrom(): number {
     return this.#oldest
   }
@@ -112,7 +143,11 @@ export class History {
     return this.trail.value?.recoveryFile
   }
 
-  /** @param kind one of `historyContents`; a leader of a later version may know more */
+  /**
+   * Appends a line to the history (audit trail).
+   *
+   * @param kind a key of `historyContents`. A leader of a later release may use further kinds.
+   */
   write(kind: HistoryKind, note?: HistoryNote): void
   write(kind: string, note?: HistoryNote): void
   write(kind: string, { name = '', by = '', value = '', reason = '', ...more }: HistoryNote = {}): void {
@@ -129,12 +164,18 @@ export class History {
     this.#forgetOld()
   }
 
-  /** A line of a command that had none below {@link TRAIL_LEVEL}. */
+  /**
+   * Writes the history line of a session's command, but only from feature level {@link TRAIL_LEVEL} on. Use it for
+   * commands that write no line below that level.
+   */
   record(kind: HistoryKind, { who }: Session, note: HistoryNote): void {
     if (this.#core.level >= TRAIL_LEVEL) this.write(kind, { ...note, by: who })
   }
 
-  /** What a member has seen. Refusals that have no room are only counted. */
+  /**
+   * Writes a batch of events that a member has observed to the history, unless that batch was already applied. Refusals
+   * that exceed their share of the history are only counted.
+   */
   note({ batch, notes }: RequestOf<'history.noted'>): void {
     const batches = this.trail.value?.batches ?? []
     if (batches.includes(batch)) return
@@ -153,12 +194,17 @@ export class History {
     this.#sumRefusals()
   }
 
-  /** The same target continues where it was. Returns the id of the line that says so. */
+  /**
+   * Sets the server to which the history is exported, or stops the export if `wanted` is undefined. If the URL is
+   * unchanged, the export continues after the last line sent. Returns the id of the history line that records this
+   * setting.
+   */
   sendTo(wanted: Pick<Target, 'url' | 'format' | 'ca'> | undefined, by: string): number {
     const before = this.target
     const isSame = before !== undefined && before.url === wanted?.url
     if (before !== undefined && !isSame && before.sent + 1 < this.#oldest) {
-      // Its own line pushes one more out.
+      // Record the lines that were deleted before the previous export server received them. The range includes the
+      // oldest stored line, because writing this record pushes that line out too.
       this.#writeHole('dropped', `${before.sent + 1}..${this.#oldest}`)
     }
     const sent = isSame ? before.sent : this.#oldest - 1
@@ -168,7 +214,7 @@ export class History {
     return this.#last
   }
 
-  /** The leader's report of one attempt. */
+  /** Records the result of one attempt by the leader to send history lines to the export server. */
   sent({ setting, first, last, failure }: RequestOf<'history.sent'>): void {
     const { target } = this
     if (target?.setting !== setting || last <= target.sent || last > this.#last) return
@@ -189,7 +235,10 @@ export class History {
     this.#forgetOld()
   }
 
-  /** The first lines of a new incarnation. A copy of a cluster does not write into the trail of the original. */
+  /**
+   * Writes the history lines that record a restore. If the restored cluster is a copy, its export is turned off, so
+   * that it does not write into the audit trail of the original.
+   */
   restored(before: string, { by, index, isCopy }: { by: string; index: number; isCopy?: boolean }): void {
     const last = this.#last
     this.write('cluster.restored', { by, value: String(index) })
@@ -201,7 +250,10 @@ export class History {
     if (isCopy === true && this.target !== undefined) this.sendTo(undefined, by)
   }
 
-  /** The lost entries may have had lines, whose ids are now used again. */
+  /**
+   * Writes the history lines that record that the cluster was started from old data. They include a notice of missing
+   * lines, because the lost log entries may have written lines whose ids are now used again.
+   */
   setBack(note: HistoryNote): void {
     const last = this.#last
     this.write('cluster.setBack', note)
@@ -211,7 +263,8 @@ export class History {
   delivery(): Delivery | undefined {
     if (this.target === undefined) return undefined
     const { url, format, sent, failure, hole: known } = this.target
-    // Its line is written when the target takes lines again: until then the hole grows.
+    // The range of history lines that were deleted before the export server received them. It grows while the server
+    // fails, and is written to the history only when the server accepts lines again.
     const open = { atMs: this.#core.wallMs, reason: 'dropped', lines: `${sent + 1}..${this.#oldest - 1}` }
     const hole = sent + 1 < this.#oldest ? open : known
     return {
@@ -225,7 +278,10 @@ export class History {
     }
   }
 
-  /** The latest first. `beside` are other lines of the same answer. */
+  /**
+   * Returns one page of history lines, the newest first. `beside` lists other lines in the same response, which count
+   * towards the page's size limit.
+   */
   list(
     after: number | undefined,
     limit: number,
@@ -242,7 +298,7 @@ export class History {
     return { lines }
   }
 
-  /** The lines after this one that are still kept, the oldest first. */
+  /** Returns up to `limit` stored history lines with ids greater than `known`, the oldest first. */
   after(known: number, limit: number): HistoryLine[] {
     const lines: HistoryLine[] = []
     for (let id = Math.max(known + 1, this.#oldest); id <= this.#last && lines.length < limit; id++) {
@@ -255,7 +311,7 @@ export class History {
     return [...this.#older().reverse(), ...this.#lines.values()]
   }
 
-  /** In the order of ids. */
+  /** Loads one history line from a checkpoint. Lines must be loaded in the order of their ids. */
   restore({ isOlder = false, ...view }: LineRow): void {
     const line = new Line(view)
     line.stored = true
@@ -271,7 +327,7 @@ export class History {
     if (isRefusalKind(view.kind)) this.#refusals += 1
   }
 
-  /** After the lines. */
+  /** Loads the state of the history's export from a checkpoint. Call this method after all history lines are loaded. */
   restoreTrail(value: TrailRow): void {
     this.trail.value = value
     this.trail.stored = true
@@ -283,7 +339,7 @@ export class History {
     if (withOlder) yield* this.#older().filter(({ view }) => view.id < end)
   }
 
-  /** The latest first. */
+  /** Returns the old lines that are kept in addition to the latest lines of the history, the newest first. */
   #older(): Line[] {
     return Object.values(this.#classes)
       .flatMap(({ older }) => older)
@@ -300,7 +356,10 @@ export class History {
     return { ...view, incarnation }
   }
 
-  /** All members must encode the row alike, also after a restart: so its fields have one order, and none is undefined. */
+  /**
+   * Changes fields of the row `J/trail`. All members must encode the row identically, also after a restart, so the
+   * fields are written in a fixed order and undefined ones are left out.
+   */
   #change(change: { readonly [K in keyof TrailRow]?: TrailRow[K] | undefined }): void {
     const { target, uncounted, batches = [], earlier = [], recoveryFile } = { ...this.trail.value, ...change }
     this.trail.value = {
@@ -329,7 +388,8 @@ export class History {
   #sumRefusals(): void {
     const { count, sinceMs = 0 } = this.trail.value?.uncounted ?? {}
     if (count === undefined) return
-    // A line that is due must still not push out one that waits.
+    // The daily line with the total of refusals is forced only if the history is not exported. With an export, it could
+    // push out a line that is not sent yet.
     const isDue = this.target === undefined && this.#core.wallMs - sinceMs >= SUM_MS
     if (!isDue && !this.#hasRoomForRefusal) return
     this.#change({ uncounted: undefined })

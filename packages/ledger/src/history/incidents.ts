@@ -9,9 +9,12 @@ import type { Row, RowKey } from '../rows.ts'
 import type { History } from './history.ts'
 import { countText, NO_NAMES, nameSetShape, namesText, withNames } from './name-set.ts'
 
-/** All of them fit into one answer. */
+/** The limit on open incidents, chosen so that all of them fit into one response. */
 const OPEN_MAX = 250
-/** Beyond this, the users of further namespaces are counted together. */
+/**
+ * Once this many incidents are open, further namespaces get no incident of their own for affected users. Their users
+ * are counted in one shared incident.
+ */
 const APART_MAX = 150
 const AWAITED_MAX = 100
 
@@ -26,13 +29,16 @@ export const incidentShape = rowOf({
     detail: optional(text),
   }),
   sinceMs: ms,
-  /** How often it began. */
+  /** The number of times that the fault has begun during this incident. */
   count,
-  /** Absent while the fault lasts. `timeMs` is the cluster's time, which does not jump. */
+  /**
+   * The time at which the fault ended. Absent while it lasts. `timeMs` is the cluster time, which does not jump as a
+   * wall clock can.
+   */
   end: optional(record({ wallMs: ms, timeMs: ms })),
-  /** `subjects` are clients or products. */
+  /** The parties that the incident has affected: the clients or products in `subjects`, and the users in `users`. */
   hit: optional(record({ subjects: nameSetShape, users: nameSetShape })),
-  /** The hashes of the clients that fell silent, and have opened no session since. */
+  /** The hashed names of the clients that stopped responding, and have not opened a new session since. */
   awaited: optional(list(whole)),
 })
 
@@ -41,7 +47,10 @@ export const HIT_KINDS = ['sessions.lost', 'sessions.silent', 'users.unserved'] 
 export type IncidentRow = TypeOf<typeof incidentShape>
 export type IncidentsView = Pick<Incidents, 'get' | 'open'>
 
-/** Row `O/<key>`. Its value is replaced, and never changed. */
+/**
+ * One open incident (a fault of the cluster or its clients), stored as row `O/<key>`. A change replaces `value`, and
+ * never modifies it in place.
+ */
 class Incident implements Row {
   value: IncidentRow
   dirtyAt = -1
@@ -62,8 +71,9 @@ class Incident implements Row {
 }
 
 /**
- * The faults whose last line is not in the history yet. They are replicated, so a new leader continues them. The leader
- * decides when one is closed: until then, a repetition is only counted.
+ * The open incidents: faults whose closing line is not in the history yet. They are replicated, so a new leader
+ * continues them. The leader decides when an incident is closed. Until then, a repetition of the fault only raises its
+ * count.
  */
 export class Incidents {
   readonly #core: Core
@@ -85,7 +95,7 @@ export class Incidents {
     return [...this.#open.keys()].sort().map((key) => this.get(key)!)
   }
 
-  /** The lines that would close them now. */
+  /** Returns the history lines that would be written if the open incidents were closed now. */
   lines(): HistoryLine[] {
     return this.open().map(({ end, ...row }) => ({
       id: 0,
@@ -106,15 +116,20 @@ export class Incidents {
       if (known)
         this.#store({ ...known, about: aboutOf(request), ...(ageMs !== undefined && { sinceMs: atMs }) })
     } else if (this.#core.wallMsBefore > 0) {
-      // Before the first entry, there was no service to interrupt.
+      // An interruption of service lasts from the previous log entry to this one. None is recorded for the cluster's
+      // first entry, because there was no service before it.
       const gapMs = this.#core.wallMs - this.#core.wallMsBefore
-      // Without a gap, the clock of this leader is behind that of the last one.
+      // Date the start of the interruption no earlier than the previous log entry. If the gap is not positive, this
+      // leader's clock is behind the previous leader's, so use the reported age alone.
       this.#begin(request, gapMs > 0 ? this.#ago(Math.min(gapMs, ageMs ?? gapMs)) : atMs)
       this.#end(incident, this.#ago(0))
     }
   }
 
-  /** Users of production have lost their licenses, or got none. The leader says when a shortage has ended. */
+  /**
+   * Adds users of a production session to an incident, because they have lost their licenses or got none. An incident
+   * for a shortage of licenses stays active until the leader reports its end.
+   */
   hit(kind: (typeof HIT_KINDS)[number], session: Session, subject: string, users: readonly string[]): void {
     if (this.#core.level < INCIDENT_LEVEL || session.installation !== 'production') return
     const { namespace } = session
@@ -136,7 +151,10 @@ export class Incidents {
     })
   }
 
-  /** The silence of a client ends with its next session. */
+  /**
+   * Updates the incident about clients that stopped responding: the outage of a client ends when it opens a new
+   * session.
+   */
   sessionOpened({ client, namespace }: Session): void {
     const known = this.get(`sessions.silent ${namespace}`)
     if (!known?.awaited?.includes(hashOf(client))) return

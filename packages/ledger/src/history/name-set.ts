@@ -4,10 +4,15 @@ import { list, record, type TypeOf, text, whole } from '../row-shape.ts'
 
 const COUNT_MAX = 5_000
 const NAME_SIZE_MAX = 100
-/** With the count of the others, the names fit into a field of a line. */
+/**
+ * The size limit for a list of names. It leaves space for a suffix such as `(+3)` within one field of a history line.
+ */
 const NAMES_SIZE_MAX = 490
 
-/** Counts different names by their hashes, and keeps the first names. It is replaced, and never changed. */
+/**
+ * A set that counts distinct names by their hashes, and keeps only the first few names as text. A change creates a new
+ * object, and never modifies one in place.
+ */
 export const nameSetShape = record({ hashes: list(whole), first: list(text) })
 export type NameSet = TypeOf<typeof nameSetShape>
 
@@ -33,7 +38,7 @@ export function countText({ hashes }: NameSet): string {
   return `${hashes.length}${hashes.length >= COUNT_MAX ? '+' : ''}`
 }
 
-/** `ana, bia (+3)` */
+/** Formats the kept names of a set, followed by the number of further names, such as `ana, bia (+3)`. */
 export function namesText({ hashes, first }: NameSet): string {
   const more = hashes.length - first.length
   return first.toSorted().join(', ') + (first.length > 0 && more > 0 ? ` (+${more})` : '')

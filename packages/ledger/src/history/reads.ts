@@ -13,7 +13,8 @@ export const historyList: Read<'history.list'> = ({ core, history, incidents, li
     beside: open,
   })
   const delivery = history.delivery()
-  // Users are named for as long as the administrator keeps their usage.
+  // The user names in incident lines are shown only for as long as the records of license usage are kept, a period that
+  // the administrator sets.
   const namedFromMs = keptFromMs(core, licenses.book)
   const shown = (line: HistoryLine): HistoryLine =>
     line.atMs < namedFromMs && HIT_KINDS.some((kind) => kind === line.kind) ? { ...line, reason: '' } : line

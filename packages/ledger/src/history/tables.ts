@@ -30,7 +30,7 @@ export const historyTable: Table<'j', LineRow> = {
   },
 }
 
-/** One row. */
+/** The table with the single row `J/trail`, which stores the state of the audit trail's export. */
 export const trailTable: Table<'J', TrailRow> = {
   shape: trailShape,
   rows: ({ history: { trail } }) => (trail.value === undefined ? [] : [trail]),

@@ -4,31 +4,37 @@ import type { Row, RowKey } from '../rows.ts'
 export const trailShape = rowOf({
   target: optional(
     record({
-      /** Id of the line that set it. */
+      /** The id of the history line that recorded the setting of this export server. */
       setting: count,
       url: text,
       format: oneOf('syslog', 'json'),
       ca: text,
-      /** Id of the last line that it has taken. */
+      /** The id of the last history line that the export server has received. */
       sent: count,
       failure: optional(record({ sinceMs: ms, reason: text })),
       hole: optional(record({ atMs: ms, reason: text, lines: text })),
     }),
   ),
-  /** Refusals that got no line, and since when. */
+  /** The number of refused requests that got no history line of their own, and the time of the first one. */
   uncounted: optional(record({ count, sinceMs: ms })),
-  /** The last batches of notes. */
+  /** The ids of the latest batches of history notes from members. A batch that arrives again is ignored. */
   batches: list(text),
-  /** The lines up to `last` were written by this earlier incarnation. The oldest first. */
+  /**
+   * The cluster's earlier incarnations (its lives before restores), the oldest first. Each one wrote the history lines
+   * up to the id `last`.
+   */
   earlier: list(record({ last: count, incarnation: text })),
-  /** The time and the value of the last line `recoveryFile.written`. */
+  /** The time and the value of the last history line of kind `recoveryFile.written`. */
   recoveryFile: optional(record({ atMs: ms, settings: text })),
 })
 
 export type TrailRow = TypeOf<typeof trailShape>
 export type Target = NonNullable<TrailRow['target']>
 
-/** What the history knows beside its lines. Row `J/trail`, once there is something. */
+/**
+ * The state of the history (audit trail) apart from its lines, such as the export server and the progress of the
+ * export. It is stored as row `J/trail` from its first change on.
+ */
 export class Trail implements Row {
   value: TrailRow | undefined
   dirtyAt = -1
@@ -39,7 +45,10 @@ export class Trail implements Row {
     return 'J/trail'
   }
 
-  /** Its parts are replaced, and never changed. */
+  /**
+   * Returns the row without copying it. That is safe, because its parts are always replaced, and never modified in
+   * place.
+   */
   rowValue(): TrailRow {
     return this.value!
   }

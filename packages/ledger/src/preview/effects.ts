@@ -3,12 +3,12 @@ import type { Refusal } from '../result.ts'
 import type { Holder } from './holders.ts'
 import type { Effect, Steps } from './types.ts'
 
-/** The worst first. */
+/** The outcomes that a license change can have for a holder, the worst first. */
 export const OUTCOMES = ['loses', 'refused', 'idle', 'reduced', 'notLentAgain', 'waits'] as const
 type Outcome = (typeof OUTCOMES)[number]
 export type Reason = Pick<Effect, 'cause' | 'product' | 'name' | 'rule'>
 
-/** The holders to whom the same thing happens for the same reason. */
+/** A group of license holders for whom a previewed change has the same outcome for the same reason. */
 export class Affected {
   readonly #what: Reason & Pick<Effect, 'outcome' | 'installation'>
   readonly #namesMax: number
@@ -31,13 +31,19 @@ export class Affected {
     this.mayHit(holder)
   }
 
-  /** For one who was served only because of the order of sign-ins. Call it after all calls of {@link hit}. */
+  /**
+   * Lists a license holder as possibly affected, without raising the count: the holder got a unit only because of the
+   * order of sign-ins. Call this method after all calls of {@link hit}.
+   */
   mayHit({ id, kind, subject: { user, host }, session: { client } }: Holder): void {
     this.#ids.add(id)
     if (this.#names.size < this.#namesMax) this.#names.set(`${id}\0${user}`, { kind, user, host, client })
   }
 
-  /** Records where the shortage began for one holder. The effect names the most frequent origin. */
+  /**
+   * Records the product or rule at which one holder's shortage of license units began. The preview reports the most
+   * frequent origin of the group.
+   */
   addOrigin(reason: Reason): void {
     const key = reasonKey(reason)
     this.#origins.set(key, { reason, count: 1 + (this.#origins.get(key)?.count ?? 0) })
@@ -51,7 +57,10 @@ export class Affected {
     return this.#units
   }
 
-  /** Adds what another order of sign-ins has shown. */
+  /**
+   * Merges in the affected holders that a simulation with another order of sign-ins has found. The larger of the two
+   * counts is kept.
+   */
   *merge(other: Affected): Steps {
     this.#count = Math.max(this.#count, other.#count)
     this.#units = Math.max(this.#units, other.#units)
@@ -71,10 +80,10 @@ export class Affected {
   }
 }
 
-/** What happens at one moment, grouped by outcome and reason. */
+/** The effects of a previewed license change on the holders at one point in time, grouped by outcome and reason. */
 export class Effects {
   readonly groups = new Map<string, Affected>()
-  /** The grants that end at once. */
+  /** The ids of the license grants that the change would end immediately. */
   readonly ended: number[] = []
   readonly #namesMax: number
 
@@ -94,13 +103,16 @@ export class Effects {
     return group
   }
 
-  /** Whether some order of sign-ins is known to refuse this holder. */
+  /** Returns true if some order of sign-ins is already known to refuse this license holder. */
   mayRefuse(holder: Holder): boolean {
     for (const [key, group] of this.groups) if (key.startsWith('refused ') && group.has(holder)) return true
     return false
   }
 
-  /** For one who is refused if it comes first. Its refusal frees a unit, so only one of each group counts as certain. */
+  /**
+   * Records a license holder that is refused if it is the first to sign in again. Each such refusal frees a unit for
+   * the others, so only one holder of each group counts as certainly refused.
+   */
   addIfFirst(reason: Reason, holder: Holder, units: number): void {
     const group = this.groups.get(groupKey('refused', reason, holder))
     if (group === undefined) this.add('refused', reason, holder, units)

@@ -12,40 +12,46 @@ import { waitingFor } from '../license/waiting.ts'
 import { NO_SESSION } from './scratch.ts'
 import type { Steps } from './types.ts'
 
-/** Somebody whom a change may hit. */
+/** A user or site that holds or waits for license units, and that a change of keys, rules or site shares may affect. */
 export interface Holder {
   readonly kind: 'grant' | 'lease' | 'loan' | 'site' | 'named' | 'waiter'
-  /** The same for all who share a unit. */
+  /** The id by which affected holders are counted. Holders that share a license unit have the same id. */
   readonly id: number | string
   readonly subject: Subject
   readonly session: SessionFields
 }
 
-/** A holder, and the request with which it would come again. */
+/** A license holder, together with the request that it would send to get its units again. */
 export interface SignIn extends Holder {
   readonly request: RequestOf<'license.checkout'> | RequestOf<'license.lease'>
-  /** The pool of the real ledger from which a check-out has its unit today. */
+  /** The pool of the real ledger in which the holder currently has its unit. Set only for an existing check-out. */
   readonly held?: Pool
 }
 
-/** A seat that counts also while its user is signed out: it is borrowed, assigned or lingering. */
+/**
+ * A seat (the license units of one consumer) that stays in use while its user is signed out: it is borrowed, assigned
+ * to a named user, or lingering after its release.
+ */
 export interface KeptSeat {
   readonly seat: Seat
   readonly row: SeatRow
   readonly loans: readonly Borrow[]
 }
 
-/** Who holds or waits in the real ledger. The preview only reads these objects. */
+/** The holders of license units and the waiting requests in the real ledger. The preview only reads these objects. */
 export interface Holders {
   readonly grants: readonly Grant[]
   readonly waiters: readonly CheckoutWaiter[]
   readonly kept: readonly KeptSeat[]
-  /** Named users who are not signed in. */
+  /** The seats (license units) that are assigned to named users who are not signed in. */
   readonly named: readonly Seat[]
   readonly count: number
 }
 
-/** The first step only copies references, so that all are of one moment while the real ledger goes on. */
+/**
+ * Collects the license holders and waiting requests of the real ledger. The first step copies all references at once,
+ * so they are from one moment even though the ledger applies entries between steps.
+ */
 export function* holdersOf(licenses: Licenses): Steps<Holders> {
   const grants = [...licenses.grants.table]
   const waiters = waitingFor(licenses)
@@ -81,7 +87,8 @@ export function signInOfGrant(grant: Grant): SignIn {
     const request = { op: 'license.lease', owner, product: pool.product, max: units, host } as const
     return { kind: 'lease', id, subject, session, request }
   }
-  // Only the consumer key remembers the group that the application named.
+  // The group that the application named in its check-out is stored only in the seat's consumer key, so read it from
+  // there.
   const at = pool.spec.consumerKey.indexOf('callerGroup')
   const group = (at < 0 ? undefined : seat?.key?.split('\0')[at]) ?? subject.group
   const request: RequestOf<'license.checkout'> = {

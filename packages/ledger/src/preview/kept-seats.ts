@@ -12,23 +12,31 @@ import type { Holder, KeptSeat } from './holders.ts'
 import { NO_SESSION } from './scratch.ts'
 import type { Steps } from './types.ts'
 
-/** Copies a seat into the scratch ledger, and tries whether its loan would be given again. */
+/**
+ * Copies a seat (the license units of one consumer) into the preview's temporary ledger. If the seat is borrowed,
+ * records whether the same loan would be refused after the change.
+ */
 export function keepSeat(state: State, kept: KeptSeat, effects: Effects): void {
   const { licenses, core } = state
   const { pool, subject } = kept.seat
   const share = licenses.sites.share(subject.user, pool.product)
-  // A site renews its loans, and returns those beyond its share.
+  // Keep the loans that still exist at the simulated time. A site's loans do not expire, because the site renews them,
+  // but the site returns them if its share is zero. Other loans end at their deadline.
   const loans = kept.loans.filter(({ deadlineMs }) => (share ? share.max > 0 : deadlineMs > core.timeMs))
   const before = loans.some(({ isReturned }) => !isReturned) ? askLoan(state, pool, subject) : undefined
   copySeat(state, { ...kept, loans })
   if (before === undefined) return
-  // A shortage shows only without the seat. Rules about its host and company see the loan only with it.
+  // Request the loan a second time, now that its seat (the borrower's license units) is copied. Exclusion rules about
+  // host and company match only with the seat, while a shortage of units shows only without it.
   const after = askLoan(state, pool, subject)
   if (!after.ok && after.cause === 'excluded') refuseLoan(state, pool, subject, after, effects)
   else if (!before.ok && before.cause !== 'excluded') refuseLoan(state, pool, subject, before, effects)
 }
 
-/** Only if it still counts at the time of the scratch ledger. */
+/**
+ * Copies a seat (the license units of one consumer) into the preview's temporary ledger, if it is still borrowed,
+ * assigned or lingering at that ledger's time.
+ */
 function copySeat({ licenses, core }: State, { seat: real, row, loans }: KeptSeat): void {
   const pool = licenses.catalog.pools.get(row.pool)
   if (pool === undefined) return
@@ -47,7 +55,9 @@ function copySeat({ licenses, core }: State, { seat: real, row, loans }: KeptSea
   if (lingers) licenses.seats.keepAgain({ ...row, seat, assignedBy: '', askedLingerMs: row.askedLingerMs })
 }
 
-/** The site fetches all units that its new share allows. */
+/**
+ * Simulates that a site borrows all license units that its new share allows, and records the loans that are refused.
+ */
 export function* fillShare(state: State, share: RequestOf<'site.delegate'>, effects: Effects): Steps {
   const { sites, catalog } = state.licenses
   const site = sites.find(share.site)!

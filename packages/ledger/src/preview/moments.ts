@@ -5,15 +5,18 @@ import type { Steps } from './types.ts'
 
 const HORIZON_MS = 5 * 366 * 24 * HOUR_MS
 
-/** From here on the ledger decides by other terms. */
+/** A point in time at which the license key in force, or the number of available units, changes. */
 export interface Moment {
   readonly timeMs: number
   readonly calendarMs: number
-  /** No key is valid. */
+  /** True if no license key is valid from this moment on. */
   readonly isClosed: boolean
 }
 
-/** Now, and each later moment at which keys or units begin or end. The ledger's own timers find them. */
+/**
+ * Returns the current moment, and each moment in the next five years at which license keys or units begin or end. It
+ * finds them by firing the timers of the preview's temporary ledger.
+ */
 export function* momentsOf(scratch: Scratch): Steps<Moment[]> {
   const { core, licenses } = scratch.state
   const { validity } = licenses
@@ -37,7 +40,10 @@ function offerOf({ validity, catalog }: Licenses): readonly unknown[] {
   return [validity.key?.serial, ...catalog.poolList.map(({ total }) => total)]
 }
 
-/** Whether a later gap between two keys begins at this index, and is the same without the change. */
+/**
+ * Returns true if the moment at index `at` begins a future period without a valid license key, and the same period
+ * exists without the previewed change.
+ */
 export function isOldGap(moments: readonly Moment[], at: number, before: readonly Moment[]): boolean {
   const { isClosed, calendarMs } = moments[at]!
   const endIn = (all: readonly Moment[]): number | undefined =>
@@ -46,7 +52,9 @@ export function isOldGap(moments: readonly Moment[], at: number, before: readonl
   return at > 0 && isClosed && wasClosed && endIn(moments) === endIn(before)
 }
 
-/** When the last key ends. */
+/**
+ * Returns the time at which the last license key ends, or infinity if a key is still valid at the last of the moments.
+ */
 export function endOf(moments: readonly Moment[]): number {
   const last = moments.at(-1)!
   return last.isClosed ? last.calendarMs : Number.POSITIVE_INFINITY

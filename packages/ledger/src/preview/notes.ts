@@ -6,10 +6,13 @@ import type { Holders } from './holders.ts'
 import type { LicenseChange, Note, Steps } from './types.ts'
 
 const GROUPS_SHOWN_MAX = 10
-/** A shorter idle time was probably meant as seconds or minutes. */
+/**
+ * An `idle` rule with a time below this value gets a warning, because the administrator probably meant seconds or
+ * minutes, not milliseconds.
+ */
 const SHORT_IDLE_MS = 10_000
 
-/** The worst first. */
+/** The codes of the notes (warnings) in the preview of a license change, the most serious first. */
 export const NOTE_CODES: readonly string[] = [
   'noKey',
   'siteShort',
@@ -23,7 +26,10 @@ export const NOTE_CODES: readonly string[] = [
   'reserved',
 ]
 
-/** What is worth knowing about the terms of a scratch ledger, in which nobody holds anything yet. */
+/**
+ * Returns the notes (warnings) about the license keys, rules and site shares after a previewed change. `licenses`
+ * belongs to a temporary ledger in which no unit is in use yet.
+ */
 export function* notesOn(licenses: Licenses, holders: Holders, change: LicenseChange): Steps<Note[]> {
   const { catalog, book, validity } = licenses
   if (validity.refusal() !== undefined) return [{ code: 'noKey' }]
@@ -47,7 +53,10 @@ export function* notesOn(licenses: Licenses, holders: Holders, change: LicenseCh
   return notes
 }
 
-/** Rules for groups that the key does not have. If the applications name the groups, only those in use are known. */
+/**
+ * Returns a warning for each license rule that matches no known group. The groups come from the license key. If the key
+ * has none, the applications name the groups, and only those in use are known.
+ */
 function* groupNotes(licenses: Licenses, { grants, waiters }: Holders): Steps<Note[]> {
   const { catalog, book, core } = licenses
   const unmatched = new Set<LicenseRule>(book.rules.filter(({ subject }) => subject.type === 'group'))

@@ -4,10 +4,13 @@ import { decidingRule, judge } from '../license/judge.ts'
 import type { Pool } from '../license/pool.ts'
 import type { Reason } from './effects.ts'
 
-/** Finds where a shortage begins. A refusal names a full product of the feature, which may only be the last resort. */
+/**
+ * Finds the product at which a shortage of license units begins. A refusal names one exhausted product of the requested
+ * feature, but that product may be full only because holders of other products have moved to it.
+ */
 export class Origins {
   readonly #catalog: Catalog
-  /** Why holders of other products came to a pool; one entry for each. */
+  /** For each pool, the reasons why holders of other products have moved to it: one item for each holder. */
   readonly #arrivals = new Map<Pool, Reason[]>()
 
   constructor(catalog: Catalog) {
@@ -21,7 +24,11 @@ export class Origins {
     this.#arrivals.get(to)!.push(reason)
   }
 
-  /** Why a holder does not get today's product again. Each arrival from another product explains one missing unit. */
+  /**
+   * Returns the reason why a holder does not get its current product again, or undefined if that product has a unit for
+   * it. If the product is exhausted by holders that moved in from other products, the reason of one of them is
+   * returned, and is used only once.
+   */
   take(asked: Asked, held: Pool): Reason | undefined {
     const { id: product, name } = held.spec
     const pool = this.#catalog.pools.get(held.id)

@@ -9,31 +9,32 @@ import { Timeline } from './timeline.ts'
 import { effectsOf } from './trial.ts'
 import type { Effect, LicenseChange, Note, Preview, Steps } from './types.ts'
 
-// The preview has no rules of its own. It applies the change to a scratch ledger, and signs today's holders in there: now,
-// and at each later moment at which keys or units begin or end.
+// The preview shows whom a change of license keys, rules or site shares would affect. It has no license logic of its
+// own: it applies the change to a temporary ledger, and repeats the check-outs of the current holders there. It does so
+// for the current time, and for each later moment at which keys or units begin or end.
 
 const MOMENTS_MAX = 32
 const LISTED_MAX = 20
 const NAMES_MAX = 50
 
 export interface PreviewOptions {
-  /** Now. */
+  /** The current wall-clock time. */
   readonly wallMs: number
-  /** Holders that an effect names. */
+  /** The limit on the license holders that the preview lists by name for each effect. */
   readonly namesMax?: number
 }
 
 export interface PreviewRun {
   readonly ok: true
-  /** What the command would answer if nobody held a unit. */
+  /** The response that the previewed command would give if no license unit were in use. */
   readonly answer: Value
-  /** The work. The ledger may apply entries between two steps. */
+  /** The generator that computes the preview in small steps. The real ledger may apply entries between two steps. */
   readonly steps: Steps
-  /** What the steps have found so far. */
+  /** Returns the part of the preview that the steps have computed so far. */
   result(): Preview
 }
 
-/** Begins a preview, or returns the refusal that the command would get. */
+/** Begins the preview of a license change, or returns the refusal that the real command would get. */
 export function beginPreview(
   state: State,
   change: LicenseChange,
@@ -63,7 +64,9 @@ export function beginPreview(
       const trial = { terms, holders, change, timeMs, namesMax }
       const found = yield* effectsOf(trial)
       if (at === 0) ended = found.ended
-      // A key that leaves a gap is to blame for it, although the old key would end without it too.
+      // Simulate the same moment without the change too, to flag effects that exist already. Skip that if a new license
+      // key leaves a period without a valid key: the period is attributed to the new key, although the old key would
+      // also have ended.
       const compares = found.groups.size > 0 && !isOld && !(isClosed && change.op === 'key.installed')
       const unchanged = compares ? yield* effectsOf({ ...trial, change: undefined }) : undefined
       yield* effects.add(calendarMs, compared(found, isOld ? found : unchanged), isOld)
@@ -84,7 +87,10 @@ export function beginPreview(
   return { ok: true, answer: answer.value, steps: work(), result }
 }
 
-/** Every key ends. The end of the last one is news only if the change brings it forward. */
+/**
+ * Returns the moments that the preview simulates. Every license key ends at some time, so the end of the last key is
+ * included only if the change makes it earlier.
+ */
 function momentsToTry(moments: readonly Moment[], before: readonly Moment[]): readonly Moment[] {
   if (moments.length === 1 || !moments.at(-1)!.isClosed) return moments
   return endOf(moments) < endOf(before) ? moments : moments.slice(0, -1)

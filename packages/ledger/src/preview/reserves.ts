@@ -4,21 +4,27 @@ import { type Bound, type Subject, unfilledOf } from '../license/rules.ts'
 
 interface Reserved {
   readonly units: number
-  /** The part that today's holders of the product may leave empty. */
+  /** The number of units kept by `reserve` rules that the product's current holders may leave unused. */
   readonly unfilled: number
 }
 
-/** Finds the holders for whom a `reserve` rule keeps a unit in every order of sign-ins. */
+/** Finds the license holders for whom a `reserve` rule guarantees a unit, in whatever order the users sign in. */
 export class Reserves {
   readonly #contested = new Set<Bound>()
   readonly #totals = new Map<Pool, Reserved>()
 
-  /** Records somebody who may ask for a unit of this pool, other than one that they keep. */
+  /**
+   * Records that a user may request a unit of this pool that it does not hold already. The `reserve` rules that match
+   * this user then guarantee a unit to no particular holder.
+   */
   contest(pool: Pool, subject: Subject): void {
     for (const bound of pool.rules?.match(subject) ?? []) this.#contested.add(bound)
   }
 
-  /** Call it after all sign-ins. */
+  /**
+   * Returns true if a `reserve` rule guarantees the holder of this grant a unit in every order of sign-ins. Call this
+   * method after all sign-ins were simulated.
+   */
   protects(real: Grant, { pool, subject }: Grant): boolean {
     const own = pool.rules?.match(subject).filter(isReserve) ?? []
     const bound = own.find((each) => each.used <= each.rule.amount! && !this.#contested.has(each))

@@ -8,10 +8,16 @@ import { signInOfGrant } from './holders.ts'
 import type { Reserves } from './reserves.ts'
 import type { Steps } from './types.ts'
 
-/** What was used up: a whole pool, a `max` rule in it, or the limit of the host with this name. */
+/**
+ * The limit that a refused check-out has reached: the total of a pool, a `max` rule in that pool, or the per-host limit
+ * of the host with this name.
+ */
 type Limit = Pool | LicenseRule | string
 
-/** Finds those who were served, and would be refused in another order of sign-ins. */
+/**
+ * Finds the license holders that got a unit in the preview's simulation, but would be refused with another order of
+ * sign-ins.
+ */
 export class Rivals {
   readonly #reached = new Map<Pool, Map<Limit, Set<Affected>>>()
   readonly #served: (readonly [real: Grant, scratch: Grant])[] = []
@@ -25,7 +31,11 @@ export class Rivals {
     this.#served.push([real, scratch])
   }
 
-  /** @returns whether this is news */
+  /**
+   * Records that a group of license holders was refused at a limit of a pool.
+   *
+   * @returns true if this was not recorded before
+   */
   refusedAt(pool: Pool, limit: Limit, group: Affected): boolean {
     const limits = this.#reached.get(pool) ?? new Map<Limit, Set<Affected>>()
     const groups = limits.get(limit) ?? new Set<Affected>()
@@ -34,7 +44,11 @@ export class Rivals {
     return true
   }
 
-  /** Adds them to the refused. A rival that came later would try its other products, so a shortage can spread to those. */
+  /**
+   * Lists the holders that got a unit as possibly refused, if they compete with refused holders for the same limit. A
+   * holder that signs in later would try the other products of its feature, so the shortage can spread to those
+   * products.
+   */
   *name(catalog: Catalog): Steps {
     for (let hasSpread = this.#reached.size > 0; hasSpread; ) {
       hasSpread = false
@@ -56,7 +70,9 @@ export class Rivals {
     }
   }
 
-  /** Those who met a limit towards which this grant counts. */
+  /**
+   * Returns the groups of holders that were refused at a limit (pool, host or rule) towards which this grant counts.
+   */
   #refusedBecauseOf(real: Grant, grant: Grant): Affected[] {
     const { pool, subject } = grant
     const reached = this.#reached.get(pool)

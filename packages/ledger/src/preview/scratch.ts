@@ -16,11 +16,17 @@ import { State } from '../state.ts'
 import { tables } from '../tables.ts'
 import type { LicenseChange, Steps } from './types.ts'
 
-/** The tables that say what may be given out. Their size does not depend on the number of holders. */
+/**
+ * The prefixes of the ledger tables that a preview copies: those that define which license units may be granted. Their
+ * size does not depend on the number of holders.
+ */
 const TERMS: readonly Prefix[] = ['x', 'I', 'i', 'v', 'p', 'S']
 const NEVER_MS = Number.MAX_SAFE_INTEGER
 
-/** Asks for those who have no session: the administrator, sites, borrowers and named users. */
+/**
+ * The placeholder session for simulated requests of parties that have no session: the administrator, sites, borrowers
+ * and named users.
+ */
 export const NO_SESSION: SessionFields = {
   id: 0,
   key: '',
@@ -33,7 +39,7 @@ export const NO_SESSION: SessionFields = {
   openedMs: 0,
 }
 
-/** Keys, rules and sites of a ledger at one moment. */
+/** A copy of a ledger's license keys, rules and sites at one moment, without any holders. */
 export interface Terms {
   readonly rows: readonly RowEntry[]
   readonly rules: readonly LicenseRule[]
@@ -42,7 +48,12 @@ export interface Terms {
   readonly wallMs: number
 }
 
-/** @param wallMs now: the ledger's clock stands still between entries, of which there is one at least each hour */
+/**
+ * Copies the license keys, rules and sites of the real ledger for a preview.
+ *
+ * @param wallMs the current time. The ledger's clock advances only with log entries, so it may be up to one hour
+ *   behind.
+ */
 export function termsOf(state: State, wallMs: number): Terms {
   const { core, licenses } = state
   const rows: RowEntry[] = TERMS.flatMap((prefix) =>
@@ -50,7 +61,8 @@ export function termsOf(state: State, wallMs: number): Terms {
   )
   const { delegated } = licenses
   if (delegated.exists) {
-    // A site renews the units of its center, so their end is no event.
+    // Treat the license units that this site has borrowed from its central cluster as never ending, because the site
+    // renews them.
     const units = delegated
       .list()
       .filter((unit) => delegated.leftMs(unit) > 0)
@@ -61,7 +73,10 @@ export function termsOf(state: State, wallMs: number): Terms {
   return { rows, rules: licenses.book.rules, limits: { ...core.limits, usageDays: 0 }, timeMs, wallMs }
 }
 
-/** A ledger with the terms of the real one, in which nobody holds anything yet. */
+/**
+ * A temporary ledger for a preview. It has the license keys, rules and sites of the real ledger, but initially no
+ * holders.
+ */
 export class Scratch {
   readonly state: State
   #rules: readonly LicenseRule[]
@@ -74,7 +89,10 @@ export class Scratch {
     this.state.core.wallMs = wallMs
   }
 
-  /** New rules only count after {@link applyRules}. */
+  /**
+   * Applies a license change to the temporary ledger, and returns the command's result. New rules take effect only
+   * after {@link applyRules}.
+   */
   apply(change: LicenseChange): Result {
     const { state } = this
     if (change.op === 'license.rules') {
@@ -86,7 +104,8 @@ export class Scratch {
       const found = siteDelegate.look(state, session, change)
       return found.ok ? siteDelegate.take(state, session, change, found, 0) : found
     }
-    // The answer to an activation gives the cluster its id together with the key.
+    // In an activation, the vendor's response gives the cluster its installation id together with the license key. So
+    // if the key is for a pending activation, complete that activation first.
     const begun = state.activation.identity?.begun
     const read = begun && readAcceptedBody(change.body)
     if (begun && read?.ok && read.body.installationId === begun.installationId)
@@ -94,7 +113,10 @@ export class Scratch {
     return keyInstalled(state, change)
   }
 
-  /** Lets cluster time pass, and the calendar with it. */
+  /**
+   * Advances the temporary ledger's cluster time and wall clock to the cluster time `timeMs`, and fires the timers that
+   * become due.
+   */
   advance(timeMs: number): void {
     const { core, hardlocks } = this.state
     const moveTo = (ms: number): void => {
@@ -107,11 +129,15 @@ export class Scratch {
       deadline.fire()
     }
     moveTo(timeMs)
-    // Only the members know whether they have the hardlock of a key.
+    // Assume that the hardlock (USB or TPM key) is present. Only the members can check whether they have the hardlock
+    // that a license key requires.
     hardlocks.excusedMs = NEVER_MS
   }
 
-  /** One pool in each step, because thousands of rules may apply to each. */
+  /**
+   * Applies the license rules to all pools. It yields after each pool, because thousands of rules may apply to one
+   * pool.
+   */
   *applyRules(): Steps {
     const { licenses } = this.state
     licenses.book.rules = this.#rules
@@ -122,7 +148,10 @@ export class Scratch {
   }
 }
 
-/** The terms at a cluster time, after a change that the ledger is known to accept. */
+/**
+ * Builds a temporary ledger with the license change applied, advanced to the cluster time `timeMs`. The caller must
+ * have checked that the change is accepted.
+ */
 export function* scratchAt(terms: Terms, change: LicenseChange | undefined, timeMs: number): Steps<State> {
   const scratch = new Scratch(terms)
   yield

@@ -18,20 +18,32 @@ import { Reserves } from './reserves.ts'
 import { Rivals } from './rivals.ts'
 import type { Steps } from './types.ts'
 
-/** In the order of sign-ins, one rule counts more than any number of products. */
+/**
+ * The weight of one matching rule when holders are sorted for the simulated sign-ins. It outweighs any number of
+ * products that a holder can choose from.
+ */
 const RULE_WEIGHT = 100_000
 
-/** One way in which today's holders may come again. */
+/** The options for one simulated order in which the current license holders sign in again. */
 export interface Order {
-  /** Holders keep the product that they have today, if it admits them. */
+  /** If true, each holder keeps its current product, provided that the product has a free unit for it. */
   readonly staysPut?: boolean
-  /** When those come whom `reserve` and `max` rules name. Absent: the rules do not decide that. */
+  /**
+   * The position, first or last, of the holders that a `reserve` or `max` rule matches, in the simulated order of
+   * sign-ins. If absent, the rules do not affect the order.
+   */
   readonly ruled?: 'first' | 'last'
-  /** Each holder keeps its unit until its own turn, also one that the change would refuse. */
+  /**
+   * If true, each holder keeps its unit until its own turn to sign in again, even a holder that the change would
+   * refuse.
+   */
   readonly isOneByOne?: boolean
 }
 
-/** Signs everybody in at a scratch ledger with the real commands, and records who is refused. */
+/**
+ * Repeats the check-outs of all license holders in the preview's temporary ledger, with the real commands, and records
+ * which ones are refused.
+ */
 export class SignIns {
   readonly #state: State
   readonly #effects: Effects
@@ -47,8 +59,11 @@ export class SignIns {
   }
 
   /**
-   * @param occupy gives the holders their present units. What it returns is called before each holder's turn
-   * @returns whether a holder got another product than today
+   * Simulates that all license holders and waiting requests sign in again, in one order.
+   *
+   * @param occupy gives the holders their current units. It returns a callback that signs one holder out, and that is
+   *   called before each holder's turn.
+   * @returns true if some holder got another product than it has now
    */
   *run(
     { grants, named, waiters }: Holders,
@@ -61,7 +76,8 @@ export class SignIns {
       yield
     }
     let hasMoved = false
-    // In a full pool, nobody would seem to have a choice.
+    // Compute the order of the simulated sign-ins before the holders' current units are marked as used. With full
+    // pools, no holder would seem to have a choice of products.
     const batches = yield* this.#inWorstOrder(grants, ruled)
     const signOut = yield* occupy()
     for (const batch of batches) {
@@ -69,7 +85,8 @@ export class SignIns {
         signOut(real)
         const grant = this.#signIn(signInOfGrant(real), staysPut ? real.pool : undefined)
         hasMoved ||= grant !== undefined && grant.pool.id !== real.pool.id
-        // Nobody competes for the unit of a named user.
+        // Record the holder as one that another order of sign-ins could refuse, unless its unit is assigned to it as a
+        // named user. No other user competes for an assigned unit.
         if (grant?.seat && !(grant.seat.assigned && grant.seat.id <= keptOrder))
           this.#rivals.served(real, grant)
         yield
@@ -83,7 +100,7 @@ export class SignIns {
     return hasMoved
   }
 
-  /** Records the refusal that a check-out would get now. It takes nothing. */
+  /** Records the refusal that this holder's check-out would get now, if any. No license unit is taken. */
   tryFirst(holder: SignIn): void {
     const { request } = holder
     if (request.op !== 'license.checkout') return
@@ -92,8 +109,9 @@ export class SignIns {
   }
 
   /**
-   * Those with a choice of products come first, because they may take the only product of another. Queries take nothing
-   * and come before them. Leases take what is left.
+   * Sorts the license grants into the order of sign-ins that causes the most refusals. Queries come first, because they
+   * take no unit. Holders with a choice of products come next, because they may take the only product of another
+   * holder. Leases come last, and take the remaining units.
    */
   *#inWorstOrder(grants: readonly Grant[], ruled: Order['ruled']): Steps<Grant[][]> {
     const { catalog } = this.#state.licenses
@@ -133,7 +151,8 @@ export class SignIns {
       this.#refused('refused', holder, answer, request.max)
       return undefined
     }
-    // A lease that is too small is not refused. A request for the rest gets the cause.
+    // A lease that gets fewer units than it asked for is not refused. To find the reason for the shortage, check a
+    // second request, which is refused.
     const missing = request.max - answer.value.units
     const rest = missing > 0 ? licenseLease.look(state, session, request) : undefined
     if (rest?.ok === false) this.#refused('reduced', holder, rest, missing)
@@ -153,7 +172,8 @@ export class SignIns {
     const group = this.#effects.add(waits ? 'waits' : outcome, reasonOf(refusal), holder, units)
     if (!isShort) return
     const asked = this.#askedBy(holder)
-    // The new key may put a holder into another group.
+    // Use the user and group as the temporary ledger resolves them, because a new license key may put the holder into
+    // another group.
     const { subject } = asked ?? holder
     const origin = asked && holder.held && this.#origins.take(asked, holder.held)
     group.addOrigin(origin ?? reasonOf(refusal))
@@ -190,13 +210,16 @@ export class SignIns {
   }
 }
 
-/** A product that the rules close to a holder is no choice for it. */
+/**
+ * Returns true if the holder of a grant could choose this pool: no rule excludes the holder, and the pool has a unit
+ * for it.
+ */
 function admits(pool: Pool, grant: Grant): boolean {
   const { rules } = pool
   return rules?.exclusion(rules.match(grant.subject)) === undefined && roomFor(pool, grant) > 0
 }
 
-/** How many `reserve` and `max` rules of these pools name the holder. */
+/** Returns the number of `reserve` and `max` rules in these pools that match the holder of the grant. */
 function limitsOn(pools: readonly (Pool | undefined)[], { subject }: Grant): number {
   let count = 0
   for (const pool of pools)

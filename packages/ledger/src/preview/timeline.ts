@@ -2,7 +2,10 @@ import type { Steps } from './types.ts'
 
 type Dated<T> = T & { readonly fromMs: number; untilMs?: number }
 
-/** Findings of successive moments. One that lasts through several moments is listed once, with its period. */
+/**
+ * The findings of a license preview over successive points in time. A finding that lasts through several of them is
+ * listed once, with its start and end.
+ */
 export class Timeline<T extends object> {
   readonly all: Dated<T>[] = []
   readonly #keyOf: (finding: T) => string
@@ -12,7 +15,11 @@ export class Timeline<T extends object> {
     this.#keyOf = keyOf
   }
 
-  /** @param isGap no key is valid, which hides the other findings and does not end them */
+  /**
+   * Adds the findings of the next point in time, and sets the end of earlier findings that no longer occur.
+   *
+   * @param isGap true if no license key is valid at this time. That hides the earlier findings, but does not end them.
+   */
   *add(fromMs: number, findings: Iterable<T>, isGap: boolean): Steps {
     const open = new Map<string, Dated<T>>(isGap ? this.#open : [])
     for (const finding of findings) {

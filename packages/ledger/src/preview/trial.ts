@@ -12,13 +12,16 @@ import type { LicenseChange, Steps } from './types.ts'
 export interface Trial {
   readonly terms: Terms
   readonly holders: Holders
-  /** Undefined: everything stays as it is. */
+  /** The license change to simulate, or undefined to simulate the current keys, rules and sites. */
   readonly change: LicenseChange | undefined
   readonly timeMs: number
   readonly namesMax: number
 }
 
-/** Under limits, the order of sign-ins decides who gets which product, and whose reservation is filled. */
+/**
+ * The further orders of sign-ins to simulate if `reserve` rules, `max` rules or per-host limits exist. The order then
+ * decides which holder gets which product, and which reserved units are used.
+ */
 const ORDERS_UNDER_LIMITS: readonly Order[] = [
   { ruled: 'last', isOneByOne: true },
   { ruled: 'first', isOneByOne: true },
@@ -26,7 +29,10 @@ const ORDERS_UNDER_LIMITS: readonly Order[] = [
   { ruled: 'first' },
 ]
 
-/** What happens to today's holders if all sign in anew, in the orders that are worst for them. */
+/**
+ * Returns the effects on the current license holders if all of them sign in again, in the orders that are worst for
+ * them.
+ */
 export function* effectsOf(trial: Trial): Steps<Effects> {
   const { effects, hasMoved, hasLimits } = yield* play(trial, {})
   const orders = [...(hasMoved ? [{ staysPut: true }] : []), ...(hasLimits ? ORDERS_UNDER_LIMITS : [])]
@@ -35,7 +41,10 @@ export function* effectsOf(trial: Trial): Steps<Effects> {
   return effects
 }
 
-/** Any holder may be the first to sign out and in again, while all others keep their units. */
+/**
+ * Records the license holders that would be refused if they were the first to sign out and in again, while all others
+ * keep their units.
+ */
 function* addFirstComers({ terms, holders, change, timeMs }: Trial, effects: Effects): Steps {
   const state = yield* scratchAt(terms, change, timeMs)
   const { licenses } = state
@@ -77,7 +86,10 @@ function* play(
   return { effects, hasMoved, hasLimits }
 }
 
-/** The units that count while their users are signed out: those of loans, of named users and of sites. */
+/**
+ * Copies into the preview's temporary ledger the license units that stay in use while their users are signed out: those
+ * of loans, of named users and of sites.
+ */
 function* keepSeats(
   state: State,
   holders: Holders,
@@ -96,7 +108,10 @@ function* keepSeats(
   if (change?.op === 'site.delegate') yield* fillShare(state, change, effects)
 }
 
-/** Counts the units of all grants that the change does not end, whatever its limits say. Returns the new seats by the real ones. */
+/**
+ * Occupies, in the preview's temporary ledger, the units of all grants that the change does not end, even beyond the
+ * new limits. Returns a map from each real seat (the units of one consumer) to its copy.
+ */
 function* occupy(licenses: Licenses, { grants, kept }: Holders, effects: Effects): Steps<Map<Seat, Seat>> {
   const occupied = new Map<Seat, Seat>()
   const ended = new Set(effects.ended)
@@ -113,7 +128,10 @@ function* occupy(licenses: Licenses, { grants, kept }: Holders, effects: Effects
   return occupied
 }
 
-/** Only rules take a unit from its holder: new ones that exclude it, and an idle time. */
+/**
+ * Records whether a holder would lose the license unit that it has. Only rules take a unit away: a new rule that
+ * excludes the holder, or an `idle` rule.
+ */
 function checkLoss(
   { catalog, grants }: Licenses,
   grant: Grant,

@@ -1,7 +1,7 @@
 import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 
-// user.remove: the person cannot sign in any more.
+// The command `user.remove`, which deletes a user of the web pages. That person can then no longer sign in.
 
 export const userRemove: SessionCommand<'user.remove'> = {
   look: () => READY,

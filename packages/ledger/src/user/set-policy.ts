@@ -1,8 +1,9 @@
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 
-// policy.set: like the rules of licenses, it names the version that it replaces, so nobody overwrites what another
-// administrator has just written.
+// The command `policy.set`, which sets what the web pages show to users who were refused a license. As with license
+// rules, the request must have the next version number, so it cannot overwrite a change that another administrator has
+// just made.
 
 export const policySet: SessionCommand<'policy.set'> = {
   look({ users }, _session, { version }) {

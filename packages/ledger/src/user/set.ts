@@ -4,8 +4,8 @@ import { USERS_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY } from '../result.ts'
 
-// user.set: the ledger keeps the hash and never judges a password. That takes tens of milliseconds by design, and no
-// member may spend them on an entry.
+// The command `user.set`, which adds or changes a user of the web pages. The ledger stores the password hash, and never
+// verifies a password. A verification takes tens of milliseconds by design, which is too long for applying a log entry.
 
 export const userSet: SessionCommand<'user.set'> = {
   look({ users }, _session, { name, password, replaces }) {
@@ -21,7 +21,8 @@ export const userSet: SessionCommand<'user.set'> = {
 
   take({ core, users, history }, session, { name, role, password, replaces }) {
     if (replaces !== undefined) {
-      // People who change their own password must not undo what an administrator has just changed.
+      // Keep the stored role when users change their own password, so that the request cannot undo a role change that
+      // an administrator has just made.
       users.set(name, users.table.get(name)!.role, password)
       history.write('user.passwordChanged', { name, by: session.who })
       return { ok: true, value: { added: false } }

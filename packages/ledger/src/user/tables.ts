@@ -14,7 +14,9 @@ export const userTable: Table<'U', UserRow> = {
   },
 }
 
-/** One row. */
+/**
+ * The table with the single row `P/policy`, which stores what the web pages show to users who were refused a license.
+ */
 export const policyTable: Table<'P', PolicyRow> = {
   shape: rowOf({
     version: count,

@@ -10,7 +10,7 @@ export type PolicyRow = Omit<RequestOf<'policy.set'>, 'op'>
 export class User implements Row {
   readonly name: string
   role: UserRole
-  /** Hash of the password, as the client made it. */
+  /** The hash of the user's password, as the client computed it. */
   password: string
   passwordMs: number
   dirtyAt = -1
@@ -34,7 +34,7 @@ export class User implements Row {
   }
 }
 
-/** What the web pages show to people who were refused. Row `P/policy`. */
+/** The settings for what the web pages show to users who were refused a license. Stored as row `P/policy`. */
 class Policy implements Row {
   value: PolicyRow = { version: 0, holders: 'names', helpDesk: '', telephone: '', publicUrl: '' }
   dirtyAt = -1
@@ -50,7 +50,10 @@ class Policy implements Row {
   }
 }
 
-/** The people of the web pages, and the policy that an administrator has set for them. */
+/**
+ * The users who may sign in to the web pages, and the administrator's settings for the page that explains a refused
+ * license.
+ */
 export class Users {
   readonly core: Core
   readonly table = new Map<string, User>()
@@ -60,7 +63,11 @@ export class Users {
     this.core = core
   }
 
-  /** @param password empty: it stays */
+  /**
+   * Adds a user of the web pages, or changes the user's role and password.
+   *
+   * @param password the hash of the new password, or empty to keep the current one
+   */
   set(name: string, role: UserRole, password: string): void {
     const { wallMs, rows } = this.core
     const user = this.table.get(name) ?? new User(name, { role, password, passwordMs: wallMs })
