@@ -4,7 +4,9 @@ import type { Raft } from './raft.ts'
 import { broadcastAppend } from './replication.ts'
 import { type Message, NONE, type VoteResponse } from './types.ts'
 
-/** Handles a message of the candidate's or pre-candidate's own term: section 5.2. */
+/**
+ * Handles a message of the current term while this node is a candidate or a pre-candidate (Raft paper, section 5.2).
+ */
 export function stepCandidate(raft: Raft, m: Message): void {
   switch (m.type) {
     case 'append':
@@ -35,7 +37,8 @@ function countVote(raft: Raft, m: VoteResponse): void {
   const result = raft.tracker.voteResult()
   if (result === 'pending') return
   if (result === 'lost' || !raft.config.mayCampaign()) {
-    // (The veto may have come during the pre-vote.)
+    // Give up the election: this node has lost the vote, or the application has vetoed the candidacy (`mayCampaign`).
+    // The veto is checked again because it may have begun during the pre-vote.
     raft.becomeFollower(raft.term, NONE)
   } else if (raft.role === 'candidate') {
     becomeLeader(raft)

@@ -4,74 +4,124 @@ import { limits, NO_LIMIT } from './limits.ts'
 import type { Storage } from './storage.ts'
 import type { Index, NodeId } from './types.ts'
 
-/** How linearizable reads are confirmed: by a round of heartbeats, or by the leader's lease on time. */
+/**
+ * The way in which a leader confirms a linearizable read: 'safe' uses a round of heartbeats, and 'lease' relies on the
+ * leader's time-based lease.
+ */
 export type ReadOnlyOption = 'safe' | 'lease'
 
-/** The configuration of a node. Sizes are in bytes as `size.ts` counts them; no limit if omitted. */
+/**
+ * The settings of a Raft node. Sizes are in bytes, as `size.ts` counts them. An omitted size limit means no limit,
+ * unless the field states another default.
+ */
 export interface Config {
-  /** This member's id: positive, and never reused for another member. */
+  /** The id of this member. The id must be positive, and must never be reused for another member. */
   readonly id: NodeId
-  /** Ticks without a leader before an election; the real time-out is a random value from n to 2n-1 each time. */
+  /**
+   * The minimum number of ticks without a leader before this node starts an election. The actual timeout is drawn at
+   * random each time, from `electionTick` to `2 * electionTick - 1`.
+   */
   readonly electionTick: number
-  /** Ticks between heartbeats: less than `electionTick`; a tenth of it is a good start. */
+  /**
+   * The number of ticks between two heartbeats. It must be less than `electionTick`; a tenth of `electionTick` is a
+   * good start.
+   */
   readonly heartbeatTick: number
   readonly storage: Storage
-  /** The last entry that the application has applied, for a restart. */
+  /** The index of the last entry that the application has already applied. Set it when the node restarts. */
   readonly applied?: Index
-  /** Ready speaks to storage through `storageAppend` / `storageApply` messages; `advance` is not called. */
+  /**
+   * If true, the node does not wait for the disk. Each `Ready` then contains `storageAppend` and `storageApply`
+   * messages, which ask the caller to write and to apply entries. The caller does not call `advance`.
+   */
   readonly asyncStorageWrites?: boolean
   /**
-   * With `asyncStorageWrites`: an entry that a quorum has stored may be applied before this node's own disk has it
-   * (thesis, 10.2.1). So a leader with a slow disk answers as soon as two others have the entry. The application must
-   * then make its state durable only up to the durable end of the log.
+   * If true, together with `asyncStorageWrites`, an entry that a quorum has stored may be applied before this node's
+   * own disk has the entry (Raft dissertation, section 10.2.1). So a leader with a slow disk can answer as soon as a
+   * quorum of other members has the entry. The application must then make its state durable only up to the last durable
+   * entry of the log.
    */
   readonly applyUnstable?: boolean
-  /** Entries of one append message. At least one entry is always sent. */
+  /**
+   * The limit on the bytes of entries in one append message. At least one entry is always sent, even if it is larger.
+   */
   readonly maxSizePerMsg?: number
-  /** Committed entries that are being applied at the same time; `maxSizePerMsg` if omitted. */
+  /**
+   * The limit on the bytes of committed entries that the application is applying at one time. The default is
+   * `maxSizePerMsg`.
+   */
   readonly maxCommittedSizePerReady?: number
-  /** Proposals that are not committed yet; further ones are refused. A single one is always accepted. */
+  /**
+   * The limit on the bytes of proposals that are not committed yet. The leader refuses a proposal that would exceed the
+   * limit, unless no other proposal is pending.
+   */
   readonly maxUncommittedEntriesSize?: number
-  /** Append messages in flight to one follower; 256 if omitted. */
+  /** The limit on the number of unacknowledged append messages to one follower. The default is 256. */
   readonly maxInflightMsgs?: number
-  /** Their payload in bytes; at least `maxSizePerMsg`. */
+  /**
+   * The limit on the payload bytes of the unacknowledged append messages to one follower. It must be at least
+   * `maxSizePerMsg`.
+   */
   readonly maxInflightBytes?: number
-  /** A leader that hears from no quorum for an election time-out steps down; also protects its lease. */
+  /**
+   * If true, a leader steps down when no quorum has responded for one election timeout. Members also ignore vote
+   * requests while their leader is active, which protects the leader's lease.
+   */
   readonly checkQuorum?: boolean
-  /** Runs a pre-vote before an election, so that a node that was cut off does not disturb the others. */
+  /**
+   * If true, the node runs a pre-vote before each election, so that a node that was cut off from the network does not
+   * disturb the other members.
+   */
   readonly preVote?: boolean
-  /** 'lease' depends on the speed of the clocks and needs `checkQuorum`. 'safe' if omitted. */
+  /**
+   * The way in which linearizable reads are confirmed. The default is 'safe'. 'lease' depends on the speed of the
+   * members' clocks, and needs `checkQuorum`.
+   */
   readonly readOnly?: ReadOnlyOption
-  /** Followers refuse proposals instead of forwarding them to the leader. */
+  /** If true, a follower refuses proposals instead of forwarding them to the leader. */
   readonly disableProposalForwarding?: boolean
-  /** A leader that has removed or demoted itself becomes a follower at once. */
+  /** If true, a leader becomes a follower as soon as it applies its own removal or its demotion to learner. */
   readonly stepDownOnRemoval?: boolean
   /**
-   * A new commit index is not sent in a separate message. It travels with the next append or heartbeat, or when
-   * `tellCommit` is called. This halves the messages for an entry; followers apply later.
+   * If true, the leader sends no separate message for a new commit index. The index is sent with the next append or
+   * heartbeat, or when `tellCommit` is called. This halves the number of messages per entry, but followers apply
+   * entries later.
    */
   readonly lazyCommit?: boolean
   /**
-   * Candidates and voters tell each other what they know to be committed (etcd does not). Otherwise a cluster may be without
-   * a leader for ever: if only one member knows that a change of members is committed, and another one has the longest log.
+   * If true, candidates and voters send each other their commit index during an election (etcd does not). Without this
+   * option, a cluster can stay without a leader forever when only one member has learned that a membership change is
+   * committed, and another member has the longest log.
    */
   readonly commitInVotes?: boolean
-  /** The application checks configuration changes itself, before they are proposed. */
+  /**
+   * If true, the leader does not validate proposed configuration changes. The application must then check each change
+   * before proposing it.
+   */
   readonly disableConfChangeValidation?: boolean
-  /** Returns an integer from 0 to n-1. This is the only source of randomness, so runs can be repeated. */
+  /**
+   * Returns a random integer from 0 to n-1. This function is the node's only source of randomness, so that runs can be
+   * repeated.
+   */
   readonly random: (n: number) => number
   /**
-   * A veto of this node against its own candidacy and leadership. It is asked each time. The node still votes and
-   * follows.
+   * Returns false to forbid this node to become a candidate or the leader. The function is called before each election,
+   * and again when the node has won the vote. A forbidden node still votes and follows a leader.
    */
   readonly mayCampaign?: () => boolean
-  /** The proof that a candidate must show to each voter; none if omitted. */
+  /**
+   * The callbacks that create and check the proof that a candidate must show to each voter. If omitted, no proof is
+   * needed.
+   */
   readonly eligibility?: Eligibility
 }
 
 export type ResolvedConfig = Required<Config>
 
-/** Checks every field and fills in the defaults. @throws ConfigError */
+/**
+ * Validates the fields of `config` and fills in the defaults.
+ * @throws ConfigError
+ */
 export function resolveConfig(config: Config): ResolvedConfig {
   const { id, electionTick, heartbeatTick, storage, random } = config
   count('id', id, 1)

@@ -3,17 +3,17 @@ import type { Raft } from './raft.ts'
 import { type Append, type ConfState, type Message, NONE } from './types.ts'
 
 /**
- * Explains why no member that follows the protocol can have sent a message; undefined if it can be valid. `step` trusts
- * its messages. So a caller that receives messages over a network must ask here first, and drop a message that
- * contradicts itself or a fact that this node knows. Changes nothing.
+ * Returns the reason why no member that follows the protocol can have sent the message, or undefined if the message can
+ * be valid. `step` does not validate messages. So a caller must pass each message from the network to this function
+ * first, and drop a message that contradicts itself or this node's state. The function changes no state.
  */
 export function contradiction(raft: Raft, m: Message): string | undefined {
-  // For the core, term 0 marks a message of this node to itself. Only a member that never saw a term may use it, in a
-  // refusal.
+  // The Raft core skips its term checks for a message of term 0, as for a node's message to itself. From another
+  // member, term 0 is valid only in a refused pre-vote, sent by a member that has never seen a term.
   if (m.term === 0) return m.type === 'preVoteResponse' && m.reject ? undefined : 'a message without a term'
   if ('committed' in m && m.committed && m.committed.term > m.term)
     return `an entry of term ${m.committed.term} is committed in term ${m.term}`
-  // Everything else in messages from earlier terms is ignored.
+  // A message from an earlier term needs no further checks, because `step` ignores the rest of its content.
   if (m.term < raft.term) return undefined
   switch (m.type) {
     case 'append':
@@ -43,13 +43,19 @@ export function contradiction(raft: Raft, m: Message): string | undefined {
   }
 }
 
-/** A term has one leader. */
+/**
+ * Returns an error text if the sender acts as the leader of a term for which this node has recorded another leader.
+ * Returns undefined otherwise.
+ */
 function leaderOf(raft: Raft, { from, term }: Message): string | undefined {
   if (term > raft.term || raft.leader === NONE || raft.leader === from) return undefined
   return `${from} leads in term ${term}, but ${raft.leader} does`
 }
 
-/** Terms in a log only grow, and none is later than its leader's. */
+/**
+ * Returns an error text if the terms of the entries in an append message decrease, or exceed the term of the sending
+ * leader. Returns undefined otherwise.
+ */
 function ofEntries({ entries, logTerm, term }: Append): string | undefined {
   let before = logTerm
   for (const entry of entries) {

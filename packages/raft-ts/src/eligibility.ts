@@ -1,20 +1,25 @@
 import type { NodeId, Term, VoteRequest } from './types.ts'
 
 /**
- * A condition for leadership that Raft itself does not know. A candidate shows a proof to each voter, and each voter
- * checks it. The core forwards the bytes and never reads them. None of these functions may throw or wait.
+ * The callbacks with which an application adds its own condition for leadership to Raft. A candidate sends a proof to
+ * each voter, and each voter checks the proof. The Raft core forwards the bytes and never reads them. No callback may
+ * throw or wait.
  */
 export interface Eligibility {
-  /** The proof that this node shows to `voter` as a candidate in `term`; undefined: none. */
+  /**
+   * Returns the proof that this node, as a candidate in `term`, sends to `voter`. Returns undefined to send no proof.
+   */
   readonly prove: (voter: NodeId, term: Term) => Uint8Array | undefined
   /**
-   * Undefined: the candidate may lead. Otherwise this node refuses its vote, and the bytes tell the candidate which
-   * proof would be accepted.
+   * Checks the proof in a vote request. Returns undefined if the candidate may lead. Otherwise returns bytes that
+   * describe an acceptable proof; this node then refuses its vote and sends these bytes to the candidate.
    */
   readonly judge: (request: VoteRequest) => Uint8Array | undefined
-  /** A voter has refused this candidate, and has said which proof it would accept. */
+  /**
+   * Called on a candidate when `voter` has refused its proof. `demand` describes the proof that the voter would accept.
+   */
   readonly refused: (voter: NodeId, demand: Uint8Array) => void
-  /** Whether this leader may hand leadership over to that member. */
+  /** Returns true if this node, as the leader, may transfer leadership to `member`. */
   readonly mayTakeOver: (member: NodeId) => boolean
 }
 

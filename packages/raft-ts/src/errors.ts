@@ -1,4 +1,4 @@
-/** Base of all errors that the library throws. `code` is stable; messages may change. */
+/** The base class of all errors that the Raft library throws. `code` is stable; the message text may change. */
 export class RaftError extends Error {
   readonly code: string
 
@@ -9,14 +9,14 @@ export class RaftError extends Error {
   }
 }
 
-/** A fact that must always be true is not: the member must stop, because its state cannot be trusted. */
+/** The error for a broken internal invariant. The member must stop, because its state cannot be trusted. */
 export class InvariantError extends RaftError {
   constructor(message: string) {
     super('RAFT_INVARIANT', message)
   }
 }
 
-/** A configuration value that cannot be used; names the field, the value and the expected form. */
+/** The error for an invalid configuration value. The message names the field, the value and the expected form. */
 export class ConfigError extends RaftError {
   readonly field: string
 
@@ -26,21 +26,24 @@ export class ConfigError extends RaftError {
   }
 }
 
-/** The caller broke the order of calls (for example `ready()` twice without `advance()`). */
+/** The error for a wrong use of the API, for example calling `ready()` twice without `advance()`. */
 export class UsageError extends RaftError {
   constructor(message: string) {
     super('RAFT_USAGE', message)
   }
 }
 
-/** A configuration change that cannot be decoded, or cannot be applied to the current configuration. */
+/** The error for a configuration change that cannot be decoded, or cannot be applied to the current configuration. */
 export class ConfChangeError extends RaftError {
   constructor(message: string, options?: ErrorOptions) {
     super('RAFT_CONF_CHANGE', message, options)
   }
 }
 
-/** Stops the member because of a broken invariant. Call it inside an `if`, so that the message costs nothing. */
+/**
+ * Throws an `InvariantError`, which must stop the member. Call this function inside an `if`, so that the message string
+ * is built only when the invariant is broken.
+ */
 export function fail(message: string): never {
   throw new InvariantError(message)
 }

@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from './types.ts'
 
-/** Handles a message of the follower's own term. */
+/** Handles a message of the current term while this node is a follower. */
 export function stepFollower(raft: Raft, m: Message): void {
   switch (m.type) {
     case 'append':
@@ -31,7 +31,8 @@ export function stepFollower(raft: Raft, m: Message): void {
       forwardTransfer(raft, m.transferee)
       return
     case 'timeoutNow':
-      // The leader knows that this log is complete, so no pre-vote is needed and no lease forbids the election.
+      // Start the election that the leader has requested for a leadership transfer. The leader has checked that this
+      // node's log is complete, so no pre-vote is needed, and voters ignore the leader's lease.
       hup(raft, 'transfer')
       return
     case 'readIndexResponse':
@@ -46,7 +47,7 @@ function heard(raft: Raft, leader: NodeId): void {
   raft.leader = leader
 }
 
-/** Asks the leader for a transfer; without a leader, the request is dropped. */
+/** Asks the leader to transfer leadership to `transferee`. The request is dropped if no leader is known. */
 export function forwardTransfer(raft: Raft, transferee: NodeId): void {
   if (raft.leader === NONE) return
   raft.messages.push({
@@ -58,11 +59,12 @@ export function forwardTransfer(raft: Raft, transferee: NodeId): void {
   })
 }
 
-/** The receiver's side of AppendEntries: section 5.3 and figure 2. */
+/** Handles an AppendEntries request on the follower, and queues the response (Raft paper, section 5.3 and figure 2). */
 export function handleAppend(raft: Raft, m: Append): void {
   const { log } = raft
   if (m.index < log.committed) {
-    // An old message. The committed part is correct, so report how far it goes.
+    // The append message is outdated: it starts before this node's commit index. Committed entries always match the
+    // leader's log, so acknowledge the log up to the commit index.
     respond(raft, m.from, log.committed)
     return
   }
@@ -71,7 +73,8 @@ export function handleAppend(raft: Raft, m: Append): void {
     respond(raft, m.from, last)
     return
   }
-  // Of this log, everything above the hint has a term that the leader's log cannot have there.
+  // Find the last index at which this log may still match the leader's log, as a hint for the leader. The entries after
+  // the hint have terms too high to be in the leader's log at those indexes.
   const hint = log.findConflictByTerm(Math.min(m.index, log.lastIndex()), m.logTerm)
   raft.messagesAfterAppend.push({
     type: 'appendResponse',
@@ -100,7 +103,10 @@ export function handleSnapshot(raft: Raft, m: InstallSnapshot): void {
   respond(raft, m.from, restore(raft, m.snapshot) ? raft.log.lastIndex() : raft.log.committed)
 }
 
-/** Accepts an append or snapshot: durable up to `index` as soon as this message may leave. */
+/**
+ * Queues the response that acknowledges an append or a snapshot up to `index`. The response is sent only after the log
+ * is durable up to `index`.
+ */
 export function respond(raft: Raft, to: NodeId, index: Index): void {
   raft.messagesAfterAppend.push({
     type: 'appendResponse',
@@ -114,22 +120,28 @@ export function respond(raft: Raft, to: NodeId, index: Index): void {
   })
 }
 
-/** Replaces log and configuration by the snapshot's. False when it is stale or not meant for this node. */
+/**
+ * Replaces this node's log and configuration with those of the snapshot. Returns false, and replaces nothing, if the
+ * snapshot is outdated, is already covered by the log, or does not list this node as a member.
+ */
 function restore(raft: Raft, snapshot: Snapshot): boolean {
   const { log } = raft
   const { index, term, confState } = snapshot
   if (index <= log.committed) return false
   if (raft.role !== 'follower') {
-    // This cannot happen: only followers get here. If it did, a leader would lose its log, so step down instead.
+    // This branch should be unreachable, because only a follower restores a snapshot. A leader would lose its log by
+    // restoring, so step down instead.
     raft.becomeFollower(raft.term + 1, NONE)
     return false
   }
   const { voters, votersOutgoing, learners } = confState
-  // (learnersNext are outgoing voters as well.)
+  // Ignore a snapshot that does not list this node as a member. `learnersNext` needs no check, because its members are
+  // also in `votersOutgoing`.
   if (!voters.includes(raft.id) && !learners.includes(raft.id) && !votersOutgoing.includes(raft.id))
     return false
   if (log.matches(index, term)) {
-    // The log already has all of it. Nothing is replaced, but the entries are certainly committed.
+    // The log already has all entries that the snapshot covers. Keep the log and only advance the commit index, because
+    // a snapshot covers only committed entries.
     log.commitTo(index)
     return false
   }

@@ -1,9 +1,10 @@
 import type { Raft } from './raft.ts'
 
 /**
- * Everything inside a member that can influence its next step, as plain data. Entries and messages are shared, not
- * copied. The content of storage and the constant `Config` are left out. Two members with equal pictures and equal
- * storages behave in the same way: an explorer of states needs this. The form may change with any version.
+ * Returns, as plain data, all internal state that can influence a member's next step. Entries and messages are shared,
+ * not copied. The content of storage and the constant `Config` are left out. Two members with equal results and equal
+ * storages behave in the same way; the test tool that explores all states relies on this. The format may change with
+ * any version.
  */
 export function inspect(raft: Raft): object {
   const { log, tracker, reads } = raft

@@ -3,7 +3,7 @@ import { fail } from './errors.ts'
 import type { Raft } from './raft.ts'
 import type { Index, Term } from './types.ts'
 
-/** The results of the previous check: terms, commits and applied indexes never go back. */
+/** The term, commit index and applied index at the previous invariant check. None of the three may ever decrease. */
 export interface HighWater {
   term: Term
   commit: Index
@@ -11,8 +11,9 @@ export interface HighWater {
 }
 
 /**
- * Checks everything that must be true between two calls, compared with the previous check. It visits all members, so
- * use it after every step in tests and simulations. The code itself asserts the cheap parts.
+ * Checks all invariants that must hold between two calls to the node. `seen` holds the values of the previous check,
+ * and is updated. The check loops over all members, so it is meant for tests and simulations, after every step. The
+ * normal code asserts only the cheap invariants.
  * @throws InvariantError
  */
 export function checkInvariants(raft: Raft, seen: HighWater): void {
@@ -59,7 +60,7 @@ function checkRole(raft: Raft): void {
     if (state !== 'snapshot' && pendingSnapshot !== 0) fail(`progress of ${member}: pending in ${state}`)
     if (inflights.count > inflights.countMax) fail(`progress of ${member}: ${inflights.count} in flight`)
   }
-  // Whatever a quorum holds of this term is committed at once.
+  // Check that the leader has committed every entry of its own term that a quorum has stored.
   const durable = tracker.committed()
   if (Number.isFinite(durable) && durable > log.committed && log.matches(durable, raft.term)) {
     const self = tracker.get(id)

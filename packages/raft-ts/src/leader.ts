@@ -19,7 +19,7 @@ import {
   type NodeId,
 } from './types.ts'
 
-/** Handles a message of the leader's own term. Messages for other roles are ignored. */
+/** Handles a message of the current term while this node is the leader. Messages for other roles are ignored. */
 export function stepLeader(raft: Raft, m: Message): void {
   switch (m.type) {
     case 'appendResponse': {
@@ -46,8 +46,9 @@ function handleAppendResponse(raft: Raft, m: AppendResponse, progress: Progress)
 }
 
 /**
- * The end of section 5.3, made faster. The follower has reported the last position at which the logs may agree (found
- * by term on its side). The leader now searches in the same way, so that a probe is needed per term, not per entry.
+ * Handles a rejected append: lowers the follower's next index and sends a new append. The follower has reported the
+ * last position at which the two logs may match, found by comparing terms. The leader searches its own log in the same
+ * way, so one probe is needed per term, not per entry (an optimization of the end of section 5.3 of the Raft paper).
  */
 function backtrack(raft: Raft, m: AppendResponse, progress: Progress): void {
   const hint = m.logTerm > 0 ? raft.log.findConflictByTerm(m.rejectHint, m.logTerm).index : m.rejectHint
@@ -57,7 +58,8 @@ function backtrack(raft: Raft, m: AppendResponse, progress: Progress): void {
 }
 
 function acknowledge(raft: Raft, m: AppendResponse, progress: Progress): void {
-  // An old answer still helps a probe: the follower is alive and agrees at the expected position.
+  // An acknowledgment that does not raise `match` is ignored, except one that equals `match` while the follower is
+  // probed. That response shows that the follower is alive and that its log matches at the expected index.
   const news = progress.maybeUpdate(m.index)
   if (!news && !(progress.match === m.index && progress.state === 'probe')) return
 
@@ -66,7 +68,8 @@ function acknowledge(raft: Raft, m: AppendResponse, progress: Progress): void {
   } else if (progress.state === 'replicate') {
     progress.inflights.freeUpTo(m.index)
   } else if (progress.match + 1 >= raft.log.firstIndex()) {
-    // Whatever happened to the snapshot, the follower's log reaches far enough to continue from here.
+    // A snapshot was being sent, but the follower's log already reaches the start of the leader's log. So resume normal
+    // replication, whatever happened to the snapshot.
     progress.becomeProbe()
     progress.becomeReplicate()
   }
@@ -79,14 +82,14 @@ function acknowledge(raft: Raft, m: AppendResponse, progress: Progress): void {
     sendAppend(raft, m.from)
   }
   if (m.from === raft.id) return
-  // The window has room again: fill it with messages.
+  // The acknowledgment may have freed space in the follower's in-flight window, so send as many appends as fit.
   while (maybeSendAppend(raft, m.from, false)) {}
   if (m.from === raft.transferee && progress.match === raft.log.lastIndex()) sendTimeoutNow(raft, m.from)
 }
 
 /**
- * Whether a new commit index is sent at once. This is necessary for a change of members, because a removed member
- * receives nothing later.
+ * Returns true if the leader must send a new commit index to the followers at once. With `lazyCommit`, this is true
+ * only when a membership change has just been committed, because a removed member receives no later message.
  */
 function tellsCommit(raft: Raft, before: Index): boolean {
   if (!raft.config.lazyCommit) return true
@@ -96,12 +99,16 @@ function tellsCommit(raft: Raft, before: Index): boolean {
 function handleHeartbeatResponse(raft: Raft, m: HeartbeatResponse, progress: Progress): void {
   progress.recentActive = true
   progress.flowPaused = false
-  // This also happens with a full window: an empty append shows whether the messages in flight were lost.
+  // Send an append to a follower that is behind or being probed. If the in-flight window is full, the append is empty,
+  // and its response shows whether the messages in flight were lost.
   if (progress.match < raft.log.lastIndex() || progress.state === 'probe') sendAppend(raft, m.from)
   confirmReads(raft, m)
 }
 
-/** Section 3.10 of the dissertation: bring the successor up to date, then let it start an election at once. */
+/**
+ * Starts a leadership transfer: brings the log of `transferee` up to date, and then asks `transferee` to start an
+ * election at once (Raft dissertation, section 3.10).
+ */
 export function transferLeader(raft: Raft, transferee: NodeId): void {
   const progress = raft.tracker.get(transferee)
   if (progress === undefined || progress.isLearner) return
@@ -111,14 +118,18 @@ export function transferLeader(raft: Raft, transferee: NodeId): void {
     abortTransfer(raft)
   }
   if (transferee === raft.id) return
-  // It has one election time-out. After that, this leader continues as before.
+  // Restart the election timer, so that the leadership transfer has one full election timeout. After that time, the
+  // leader aborts the transfer and continues to lead.
   raft.electionElapsed = 0
   raft.transferee = transferee
   if (progress.match === raft.log.lastIndex()) sendTimeoutNow(raft, transferee)
   else sendAppend(raft, transferee)
 }
 
-/** A tick of the leader: quorum check, end of a failed transfer, heartbeats. */
+/**
+ * Handles one clock tick on the leader. Checks the quorum, aborts a leadership transfer that has timed out, and sends
+ * heartbeats, each when its timer has expired.
+ */
 export function tickLeader(raft: Raft): void {
   raft.heartbeatElapsed++
   raft.electionElapsed++
@@ -134,7 +145,10 @@ export function tickLeader(raft: Raft): void {
   }
 }
 
-/** A leader without answers from a quorum may already have been replaced: section 6.2 of the dissertation. */
+/**
+ * Makes the leader step down if no quorum has responded since the last check, because another leader may already exist
+ * (Raft dissertation, section 6.2). Then resets the members' activity flags for the next check.
+ */
 function checkQuorum(raft: Raft): void {
   if (!raft.tracker.quorumActive()) raft.becomeFollower(raft.term, NONE)
   for (const id of raft.tracker.ids) {
@@ -144,7 +158,10 @@ function checkQuorum(raft: Raft): void {
   }
 }
 
-/** The network could not deliver to `id`: what was in flight is probably lost. */
+/**
+ * Handles the report that a message to member `id` could not be delivered. The leader goes back to probing the member,
+ * because the messages in flight are probably lost.
+ */
 export function unreachable(raft: Raft, id: NodeId): void {
   if (raft.role !== 'leader') return
   const progress = raft.tracker.get(id)
@@ -152,8 +169,8 @@ export function unreachable(raft: Raft, id: NodeId): void {
 }
 
 /**
- * The snapshot to `id` was delivered, or it failed. In both cases the next message waits for an answer, or for that of
- * a heartbeat.
+ * Handles the report that the snapshot for member `id` was delivered or has failed. In both cases, the leader sends the
+ * next append only after the member has responded to the snapshot or to a heartbeat.
  */
 export function snapshotReported(raft: Raft, id: NodeId, delivered: boolean): void {
   if (raft.role !== 'leader') return

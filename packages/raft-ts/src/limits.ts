@@ -1,10 +1,16 @@
-/** "Unlimited", for sizes in bytes. */
+/** The value that turns off a size limit in bytes. */
 export const NO_LIMIT = Number.POSITIVE_INFINITY
 
-/** Bounds with their defaults. Sizes are protobuf sizes in bytes, see `size.ts`. */
+/** The default limits of the Raft library. */
 export const limits = Object.freeze({
-  /** Append messages in flight to one follower before it is paused. */
+  /**
+   * The default limit on unacknowledged append messages to one follower. At the limit, the leader pauses sending to
+   * that follower.
+   */
   inflightMsgsMax: 256,
-  /** Reads that wait for a quorum, or for the first commit of a term. */
+  /**
+   * The limit on reads that wait at the leader, either for confirmation by a quorum or for the first commit of the
+   * term.
+   */
   readsPendingMax: 65_536,
 })

@@ -6,8 +6,9 @@ import { abortTransfer, broadcastAppend, maybeCommit, maybeSendAppend } from './
 import { type ConfState, NONE } from './types.ts'
 
 /**
- * Activates a committed configuration change; called when its entry is applied (section 6).
- * @throws ConfChangeError if it does not fit the configuration: the nodes' logs have diverged.
+ * Activates a committed configuration change. Call it when the change's entry is applied (Raft paper, section 6).
+ * @throws ConfChangeError if the change does not fit the current configuration, which means that the members' logs have
+ *   diverged.
  */
 export function applyConfChange(raft: Raft, change: ConfChange): ConfState {
   const { tracker } = raft
@@ -18,23 +19,28 @@ export function applyConfChange(raft: Raft, change: ConfChange): ConfState {
   return tracker.confState()
 }
 
-/** Applies the effects of a new configuration to this node. */
+/**
+ * Updates this node after a configuration change. A leader may have to step down, commit entries, probe new members or
+ * abort a leadership transfer.
+ */
 function followUp(raft: Raft): void {
   const self = raft.tracker.get(raft.id)
   raft.isLearner = self?.isLearner ?? false
   if (raft.role !== 'leader') return
   if (self === undefined || self.isLearner) {
-    // A leader without a vote may continue until its removal is known, or step down at once.
+    // This leader was removed or demoted to learner. With `stepDownOnRemoval` it steps down at once; without the option
+    // it continues to lead while the other members learn of the change.
     if (raft.config.stepDownOnRemoval) raft.becomeFollower(raft.term, NONE)
     return
   }
   if (raft.tracker.config.voters.incoming.size === 0) return
 
   if (maybeCommit(raft)) {
-    // A smaller quorum may already have entries that the larger one did not have.
+    // The new configuration has let the leader commit more entries, for example because the quorum is smaller. Send the
+    // new commit index to the followers.
     broadcastAppend(raft)
   } else {
-    // New members should not wait for a heartbeat to be probed.
+    // Probe newly added members at once, instead of waiting for the next heartbeat.
     for (const id of raft.tracker.ids) if (id !== raft.id) maybeSendAppend(raft, id, false)
   }
   if (raft.transferee !== NONE && !raft.tracker.config.voters.has(raft.transferee)) abortTransfer(raft)

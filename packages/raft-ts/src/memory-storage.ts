@@ -13,9 +13,10 @@ const NO_MEMBERS: ConfState = {
 }
 
 /**
- * A log in memory: for tests and simulation, and as the model for durable storages.
+ * A `Storage` that keeps the Raft log in memory. It serves tests and simulation, and is the reference for durable
+ * implementations.
  *
- * Invariants: entries are contiguous from #compactedIndex + 1.
+ * Invariant: the entries have consecutive indexes, starting at `#compactedIndex + 1`.
  */
 export class MemoryStorage implements Storage {
   #hardState: HardState = { term: 0, vote: 0, commit: 0 }
@@ -58,7 +59,10 @@ export class MemoryStorage implements Storage {
     this.#hardState = hardState
   }
 
-  /** Replaces everything with `snapshot`; returns 'outOfDate' if it is older than the present one. */
+  /**
+   * Replaces the whole log with `snapshot`. Returns 'outOfDate', and changes nothing, if `snapshot` is not newer than
+   * the stored snapshot.
+   */
   applySnapshot(snapshot: Snapshot): 'ok' | 'outOfDate' {
     if (this.#snapshot.index >= snapshot.index) return 'outOfDate'
     this.#snapshot = snapshot
@@ -68,7 +72,7 @@ export class MemoryStorage implements Storage {
     return 'ok'
   }
 
-  /** Stores an image of the state machine at `index`, without cutting the log. */
+  /** Stores `data` as the snapshot of the state machine at `index`, without removing log entries. */
   createSnapshot(index: Index, confState: ConfState, data: Uint8Array): Snapshot | 'outOfDate' {
     if (index <= this.#snapshot.index) return 'outOfDate'
     const term = this.term(index)
@@ -77,7 +81,7 @@ export class MemoryStorage implements Storage {
     return this.#snapshot
   }
 
-  /** Removes the entries up to and including `index`; returns 'compacted' if they are already gone. */
+  /** Removes the entries up to and including `index`. Returns 'compacted' if they were already removed. */
   compact(index: Index): 'ok' | Compacted {
     if (index <= this.#compactedIndex) return 'compacted'
     const term = this.term(index)
@@ -88,7 +92,7 @@ export class MemoryStorage implements Storage {
     return 'ok'
   }
 
-  /** Appends entries; replaces existing ones from `entries[0].index` on. */
+  /** Appends `entries`, and drops any existing entries from index `entries[0].index` on. */
   append(entries: readonly Entry[]): void {
     if (entries.length === 0) return
     const first = entries[0]!.index

@@ -16,13 +16,19 @@ import {
   refuse,
 } from './types.ts'
 
-/** Accepts entries that were proposed at this node: all of them or none. From now on they belong to the log. */
+/**
+ * Handles entries that were proposed at this node: a leader appends them, and a follower forwards them to the leader.
+ * Either all are accepted or none. The log takes ownership of the `drafts` objects.
+ */
 export function propose(raft: Raft, drafts: readonly EntryDraft[]): Result {
   if (drafts.length === 0) fail('an empty proposal')
   return raft.role === 'leader' ? proposeAsLeader(raft, drafts) : forward(raft, raft.id, drafts)
 }
 
-/** Accepts entries from a message. Others may also hold them, so they are copied before they get their place. */
+/**
+ * Handles proposed entries that arrived in a message. A leader copies the entries before it sets their index and term,
+ * because other code may hold the same objects.
+ */
 export function proposeForwarded(raft: Raft, from: NodeId, entries: readonly Entry[]): Result {
   if (entries.length === 0) fail('an empty proposal')
   if (raft.role !== 'leader') return forward(raft, from, entries)
@@ -32,7 +38,10 @@ export function proposeForwarded(raft: Raft, from: NodeId, entries: readonly Ent
   )
 }
 
-/** `from` is the member that made the proposal; it does not change when the proposal is forwarded. */
+/**
+ * Forwards a proposal from this follower to the leader, or returns a refusal. `from` is the member that first made the
+ * proposal, and stays the same when the proposal is forwarded.
+ */
 function forward(raft: Raft, from: NodeId, entries: readonly Entry[]): Result {
   if (raft.role !== 'follower' || raft.leader === NONE) return refuse('noLeader')
   if (raft.config.disableProposalForwarding) return refuse('notLeader')
@@ -41,7 +50,8 @@ function forward(raft: Raft, from: NodeId, entries: readonly Entry[]): Result {
 }
 
 function proposeAsLeader(raft: Raft, drafts: readonly EntryDraft[]): Result {
-  // A removed member may still lead until all members have applied its removal, but it must not add to the log.
+  // A removed member may still be the leader until all members have applied its removal, but it must not append
+  // entries.
   if (raft.tracker.get(raft.id) === undefined) return refuse('notMember')
   if (raft.transferee !== NONE) return refuse('transferring')
 
@@ -54,7 +64,8 @@ function proposeAsLeader(raft: Raft, drafts: readonly EntryDraft[]): Result {
     if (mayChange(raft, draft)) {
       raft.pendingConfIndex = draft.index
     } else {
-      // It keeps its place in the log, so that the proposer sees it pass without an effect.
+      // Turn the refused configuration change into an empty normal entry. The entry keeps its index, so that the
+      // proposer sees it commit without an effect.
       draft.type = 'normal'
       draft.data = EMPTY_DATA
     }
@@ -65,8 +76,9 @@ function proposeAsLeader(raft: Raft, drafts: readonly EntryDraft[]): Result {
 }
 
 /**
- * At most one configuration change may be in progress, a joint configuration can only be left, and nothing may be
- * committed that no member could apply, such as the removal of the last voter.
+ * Returns true if the leader may append this configuration change. At most one change may be in progress. In a joint
+ * configuration, the only allowed change is to leave it. A change that no member could apply, such as the removal of
+ * the last voter, is refused.
  */
 function mayChange(raft: Raft, draft: EntryDraft): boolean {
   const change = asV2(decodeConfChange(draft))

@@ -18,9 +18,9 @@ import {
 } from './types.ts'
 
 /**
- * The state of one member. The logic is in the files beside this one: `election`, `replication`, `leader`, `candidate`,
- * `follower`, `membership`, and `step`, which receives every message. Only `becomeLeader` and the `become` methods here
- * change the role.
+ * The Raft state of one member. The logic is in the neighboring files `election`, `replication`, `leader`, `candidate`,
+ * `follower`, `membership` and `step`; `step` receives every message. Only the function `becomeLeader` and the
+ * `become...` methods of this class change the role.
  */
 export class Raft {
   readonly id: NodeId
@@ -28,35 +28,47 @@ export class Raft {
   readonly log: RaftLog
   tracker: Tracker
 
-  /** Never gets smaller. */
+  /** The current Raft term of this node. The term never decreases. */
   term: Term = 0
-  /** The member that got this node's vote in `term`; NONE if it has not voted. */
+  /** The member that this node has voted for in the current term, or `NONE` if this node has not voted. */
   vote: NodeId = NONE
   role: Role = 'follower'
-  /** The leader of `term`, as far as known. */
+  /** The leader of the current term, or `NONE` if no leader is known. */
   leader: NodeId = NONE
   isLearner = false
 
-  /** Messages that may be sent at once. */
+  /** The outgoing messages that may be sent at once, without waiting for a disk write. */
   messages: Message[] = []
   /**
-   * Messages that depend on what this node has stored (votes, acknowledgments), including those to itself. They must
-   * wait until everything that was handed out so far is written.
+   * The outgoing messages that depend on this node's stored state (votes and acknowledgments), including messages to
+   * itself. They may be sent only after all writes requested so far are durable.
    */
   messagesAfterAppend: Message[] = []
   readStates: ReadState[] = []
 
   reads = new ReadQueue()
-  /** Reads that arrived before this leader had committed an entry of its term: section 6.4, step 1. */
+  /**
+   * The reads that wait because this leader has not yet committed an entry of its own term (Raft dissertation, section
+   * 6.4, step 1).
+   */
   readsBeforeCommit: ReadIndex[] = []
-  /** The target of a leadership transfer. While it is set, nothing is proposed. */
+  /** The member to which leadership is being transferred, or `NONE`. The leader refuses proposals during a transfer. */
   transferee: NodeId = NONE
-  /** No configuration change is accepted before this index is applied, so at most one is in progress. */
+  /**
+   * The index of the last entry that may be a configuration change. The leader accepts no further change until this
+   * index is applied, so at most one change is in progress.
+   */
   pendingConfIndex: Index = 0
-  /** Bytes of proposals that are not applied yet; an estimate that may only be too low. */
+  /**
+   * The payload bytes of this leader's proposals that are not applied yet. The value is an estimate: it can be too low,
+   * but never too high.
+   */
   uncommittedSize = 0
 
-  /** Ticks since the last message of the leader or, for a leader, since its last quorum check. */
+  /**
+   * The number of ticks since the last message from the leader. On the leader, the number of ticks since its last
+   * quorum check.
+   */
   electionElapsed = 0
   heartbeatElapsed = 0
   randomizedElectionTimeout = 0
@@ -71,7 +83,8 @@ export class Raft {
     this.isLearner = this.tracker.get(this.id)?.isLearner ?? false
     this.#load(hardState)
     if (config.applied > 0) {
-      // An applied entry was committed, even if the commit index was not written (see `Ready.mustSync`).
+      // Raise the commit index to the applied index. An applied entry is committed, even if the stored commit index is
+      // lower because it was not synced (see `Ready.mustSync`).
       this.log.commitTo(config.applied)
       this.log.appliedTo(config.applied, 0)
     }
@@ -90,7 +103,7 @@ export class Raft {
     return { leader: this.leader, role: this.role }
   }
 
-  /** A member that may be elected: it has a vote, and no snapshot is waiting to be written. */
+  /** True if this node may be elected: it is a voter, and it has no snapshot waiting to be written. */
   get promotable(): boolean {
     const self = this.tracker.get(this.id)
     return self !== undefined && !self.isLearner && !this.log.hasSnapshotPending
@@ -109,7 +122,9 @@ export class Raft {
     this.vote = this.id
   }
 
-  /** Neither the term nor a vote changes: a pre-vote has no cost. */
+  /**
+   * Makes this node a pre-candidate. The term and the vote stay unchanged, so a failed pre-vote has no lasting effect.
+   */
   becomePreCandidate(): void {
     if (this.role === 'leader') fail('a leader cannot become pre-candidate')
     this.role = 'preCandidate'
@@ -117,7 +132,7 @@ export class Raft {
     this.tracker.resetVotes()
   }
 
-  /** Resets everything that belongs to one leadership or election. */
+  /** Enters `term`, and resets all state that belongs to one election or one period of leadership. */
   reset(term: Term): void {
     if (term !== this.term) {
       if (term < this.term) fail(`term ${this.term} cannot go back to ${term}`)

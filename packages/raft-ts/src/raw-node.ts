@@ -48,8 +48,9 @@ import {
 } from './types.ts'
 
 /**
- * One member of a Raft cluster as a value. It takes messages, ticks and proposals, and returns entries to store,
- * messages to send and entries to apply. It does nothing else: no I/O, no clock, no randomness. Not re-entrant.
+ * One member of a Raft cluster, as a pure state machine. It takes messages, ticks and proposals, and returns entries to
+ * store, messages to send and entries to apply. It does no I/O, and has no clock or randomness of its own. It is not
+ * re-entrant.
  *
  * @example
  * const node = new RawNode({ id: 1, electionTick: 10, heartbeatTick: 1, storage, random })
@@ -66,17 +67,23 @@ import {
 export class RawNode {
   readonly #raft: Raft
   readonly #async: boolean
-  /** Entries may be applied before they are durable here. */
+  /** True if committed entries may be given to the application before they are durable on this node. */
   readonly #appliesUnstable: boolean
   #previousHardState: HardState
   #previousSoftState: SoftState
-  /** The reports that `advance` gives to the core on behalf of storage, in synchronous mode. */
+  /**
+   * The messages that the next `advance` call delivers to this node itself: its own votes and acknowledgments, and the
+   * report that the write is done. Used only without `asyncStorageWrites`.
+   */
   #onAdvance: Message[] = []
   #applyOnAdvance: readonly Entry[] = []
   #accepted = false
   readonly #highWater: HighWater = { term: 0, commit: 0, applied: 0 }
 
-  /** @throws ConfigError that names the field; InvariantError if storage contradicts itself. */
+  /**
+   * Creates the node from `config` and the state in `config.storage`.
+   * @throws ConfigError that names the invalid field; InvariantError if the stored state contradicts itself.
+   */
   constructor(config: Config) {
     const resolved = resolveConfig(config)
     this.#raft = new Raft(resolved)
@@ -98,19 +105,23 @@ export class RawNode {
     return this.#raft.term
   }
 
-  /** The leader of this term as far as known, or 0. */
+  /** The id of the leader of the current term, or 0 if no leader is known. */
   get leader(): NodeId {
     return this.#raft.leader
   }
 
-  /** Of a follower that has a leader: the ticks since that leader's last message. */
+  /**
+   * The number of ticks since the last message from the leader. The value has this meaning only on a follower that has
+   * a leader.
+   */
   get silentTicks(): number {
     return this.#raft.electionElapsed
   }
 
   /**
-   * Which of the next ticks is the first that matters, from 1: a leader's heartbeat or check of its quorum, or the one in which
-   * a follower misses a heartbeat. The earlier ones may run late, but before the next `step`.
+   * The number of ticks (at least 1) until the next tick that must run on time. On a leader, that tick sends a
+   * heartbeat or checks the quorum; on a follower, it is the tick at which a heartbeat is overdue. The caller may delay
+   * the ticks before that one, but must run them before the next `step` call.
    */
   get ticksUntilDue(): number {
     const { config, electionElapsed, heartbeatElapsed, leader, role } = this.#raft
@@ -135,42 +146,56 @@ export class RawNode {
     return this.#raft.log.lastTerm()
   }
 
-  /** Index of the snapshot that replaces the log and is not yet known to be stored, or 0. */
+  /**
+   * The index of the received snapshot that replaces the log but is not yet known to be stored, or 0 if there is none.
+   */
   get pendingSnapshot(): Index {
     return this.#raft.log.unstable.snapshot?.index ?? 0
   }
 
-  /** A member has refused its vote in the current election, which may be lost though most have not answered. */
+  /**
+   * True if at least one member has refused its vote in the current election. The election may then be lost even though
+   * most members have not responded.
+   */
   get isRefused(): boolean {
     return [...this.#raft.tracker.votes.values()].includes(false)
   }
 
-  /** A change of members is on its way, here at the leader: another one would pass without an effect. */
+  /**
+   * True on the leader while its log may contain a membership change that is not applied yet. Another change proposed
+   * during this time would become an empty entry without an effect.
+   */
   get isChanging(): boolean {
     return this.#raft.pendingConfIndex > this.#raft.log.applied
   }
 
-  /** The target of the leadership transfer, or 0. */
+  /** The id of the member to which leadership is being transferred, or 0 if there is no transfer. */
   get transferee(): NodeId {
     return this.#raft.transferee
   }
 
-  /** One tick of time; call it at regular intervals. */
+  /** Advances the node's logical clock by one tick. Call this method at regular intervals. */
   tick(): void {
     tick(this.#raft)
   }
 
-  /** Starts an election now (with a pre-vote, if configured), unless something forbids it. */
+  /**
+   * Starts an election at once, with a pre-vote if `preVote` is set. Does nothing if this node already leads or may not
+   * be elected.
+   */
   campaign(): void {
     stand(this.#raft)
   }
 
-  /** Proposes one entry. `ok` means accepted, not committed: the entry may still be lost together with its leader. */
+  /**
+   * Proposes one entry. A result with `ok` means accepted, not committed: the entry can still be lost if the leader
+   * fails.
+   */
   propose(data: Uint8Array): Result {
     return propose(this.#raft, [draftEntry('normal', data)])
   }
 
-  /** Proposes several entries together: all are accepted or none. An empty list is allowed. */
+  /** Proposes several entries together. Either all are accepted or none. An empty list is allowed. */
   proposeMany(datas: readonly Uint8Array[]): Result {
     if (datas.length === 0) return OK
     const drafts: EntryDraft[] = new Array(datas.length)
@@ -179,28 +204,32 @@ export class RawNode {
   }
 
   /**
-   * Proposes a change of members. If another change is in progress, the leader puts an empty entry in its place. When
-   * the entry is committed, decode it with `decodeConfChange` and call `applyConfChange`.
+   * Proposes a membership change. If another change is in progress, the leader appends an empty entry instead. When the
+   * entry is committed, decode it with `decodeConfChange` and call `applyConfChange`.
    */
   proposeConfChange(change: ConfChange): Result {
     const { type, data } = encodeConfChange(change)
     return propose(this.#raft, [draftEntry(type, data)])
   }
 
-  /** Activates a committed change; returns the configuration that must be stored with the next snapshot. */
+  /**
+   * Activates a committed membership change. Returns the new configuration, which must be stored with the next
+   * snapshot.
+   */
   applyConfChange(change: ConfChange): ConfState {
     return applyConfChange(this.#raft, change)
   }
 
   /**
-   * Explains why no member that follows the protocol can send this message now; undefined if it can be valid. `step`
-   * trusts its messages: check every message from a network here first, and drop it if it contradicts.
+   * Returns the reason why no member that follows the protocol can send `message` at this moment, or undefined if the
+   * message can be valid. `step` does not validate messages. So pass each message from the network to this method
+   * first, and drop the message if a reason is returned.
    */
   contradiction(message: Message): string | undefined {
     return contradiction(this.#raft, message)
   }
 
-  /** A message has arrived, from another member or from this node's own storage threads. */
+  /** Processes a message from another member, or from this node's own storage threads. */
   step(message: Message): Result {
     switch (message.type) {
       case 'storageAppend':
@@ -223,8 +252,9 @@ export class RawNode {
   }
 
   /**
-   * Requests a linearizable read named `context` (unique among the waiting reads, not empty). The answer is an item in
-   * the `readStates` of a Ready. If leadership changes meanwhile, there is no answer: ask again after some time.
+   * Requests a linearizable read. `context` identifies the read; it must be non-empty, and unique among the waiting
+   * reads. The response is an item in the `readStates` of a later `Ready`. If the leader changes meanwhile, no response
+   * arrives, so retry after a timeout.
    */
   readIndex(context: string): Result {
     if (context === '') throw new UsageError('readIndex: the context is empty')
@@ -232,7 +262,8 @@ export class RawNode {
   }
 
   /**
-   * Requests a transfer of leadership to `id`, here or, by a message, at the leader. Watch the role to see the result.
+   * Requests a transfer of leadership to member `id`. A leader starts the transfer itself, and a follower forwards the
+   * request to its leader. Watch `role` to see the result.
    */
   transferLeader(id: NodeId): void {
     if (this.#raft.role === 'leader') transferLeader(this.#raft, id)
@@ -240,8 +271,9 @@ export class RawNode {
   }
 
   /**
-   * Tells a follower that its leader is gone. It may then vote at once, and starts an election as soon as it is asked
-   * to. This does not affect the other members. It is ignored with lease reads, because it would break their promise.
+   * Makes a follower forget its leader; call it when the leader is known to be down. The follower can then vote at
+   * once, and starts an election as soon as it is asked to. The other members are not affected. The call is ignored
+   * with lease-based reads, because it would break the lease.
    */
   forgetLeader(): void {
     const raft = this.#raft
@@ -249,49 +281,60 @@ export class RawNode {
   }
 
   /**
-   * For a new leader that has proposed an entry: sends it also to the members whose first answer is still due. Otherwise
-   * they get it a round trip later.
+   * Sends an append at once to the members that have not yet answered the leader's probe. Call it when a new leader has
+   * proposed an entry; without the call, these members receive the entry one round trip later.
    */
   probeAgain(): void {
     if (this.#raft.role === 'leader') probeAgain(this.#raft)
   }
 
-  /** Entries that this candidate lacks, for its `takeTail`; undefined: this log does not continue the candidate's. */
+  /**
+   * Returns an append message with the entries that the candidate of `request` lacks, for the candidate's `takeTail`.
+   * Returns undefined if this node's log does not extend the candidate's log.
+   */
   tailFor(request: VoteRequest): Append | undefined {
     return tailFor(this.#raft, request)
   }
 
-  /** Appends what a voter's `tailFor` gave. True: the log has grown, and this node should `campaign` again. */
+  /**
+   * Appends the missing entries that a voter has sent to this pre-candidate (the result of the voter's `tailFor`).
+   * Returns true if the log has grown; the caller should then call `campaign` again.
+   */
   takeTail(tail: Append): boolean {
     return takeTail(this.#raft, tail)
   }
 
   /**
-   * For a leader with `lazyCommit`: tells the members that do not know it yet that entries up to `index` are committed.
+   * Sends the commit index to the members that were not yet informed that the entries up to `index` are committed. The
+   * method is meant for a leader with `lazyCommit`.
    */
   tellCommit(index: Index): void {
     if (this.#raft.role === 'leader') tellCommit(this.#raft, index)
   }
 
-  /** The last message to `id` could not be delivered. */
+  /** Reports to Raft that the last message to member `id` could not be delivered. */
   reportUnreachable(id: NodeId): void {
     unreachable(this.#raft, id)
   }
 
-  /** A snapshot to `id` has arrived or has failed. Without this report the leader continues to wait. */
+  /**
+   * Reports to Raft whether the snapshot for member `id` was delivered or has failed. Until this report, the leader
+   * keeps replication to the member paused.
+   */
   reportSnapshot(id: NodeId, delivered: boolean): void {
     snapshotReported(this.#raft, id, delivered)
   }
 
   /**
-   * Only for a leader: forgets how far the log of `id` had got, and probes it again. Use it for a member that returned
-   * with less than it had acknowledged (an old disk). Otherwise the leader would wait for it in vain.
+   * Makes the leader forget how much of the log member `id` has acknowledged, and probe the member again. Does nothing
+   * on other roles. Use it for a member that has restarted with fewer entries than it had acknowledged (for example
+   * from an old disk). Without the call, replication to that member would never resume.
    *
-   * Lowering `match` is safe: it is a lower limit of what a member has, and it is only used to commit more. Committed
-   * entries stay committed. But the member's lost promises stay lost: an entry may now be on fewer disks than a quorum,
-   * and its vote may be forgotten. So let the member rejoin without a vote (as a learner) until it has caught up. Also
-   * make sure that no acknowledgment from before its loss can still arrive (for example, use a new connection), because
-   * it would be accepted.
+   * Lowering `match` is safe: `match` is a lower bound of the member's log, and is only used to commit more entries.
+   * Committed entries stay committed. But the member's lost data stays lost: an entry may be on fewer disks than a
+   * quorum, and the member may have forgotten its vote. So let the member rejoin as a learner until it has caught up.
+   * Also make sure that no acknowledgment from before the loss can still arrive (for example, use a new connection),
+   * because the leader would accept it.
    */
   resetProgress(id: NodeId): void {
     const raft = this.#raft
@@ -301,7 +344,7 @@ export class RawNode {
     sendAppend(raft, id)
   }
 
-  /** Whether there is work for the caller. */
+  /** Returns true if `ready()` has work for the caller, such as messages to send or entries to store or apply. */
   hasReady(): boolean {
     const raft = this.#raft
     const { log } = raft
@@ -317,7 +360,10 @@ export class RawNode {
     )
   }
 
-  /** Takes the pending work out of the node. In synchronous mode, `advance` must follow. */
+  /**
+   * Returns the pending work and removes it from the node. Without `asyncStorageWrites`, the caller must call `advance`
+   * after doing the work.
+   */
   ready(): Ready {
     if (this.#accepted) throw new UsageError('ready: the last Ready was not advanced')
     const raft = this.#raft
@@ -347,7 +393,9 @@ export class RawNode {
     return ready
   }
 
-  /** For synchronous mode: everything that the last Ready requested is done. */
+  /**
+   * Reports that the caller has done all work of the last `Ready`. Call this method only without `asyncStorageWrites`.
+   */
   advance(): void {
     if (this.#async) throw new UsageError('advance: with asyncStorageWrites, step the responses instead')
     if (!this.#accepted) throw new UsageError('advance: there is no Ready to advance')
@@ -361,7 +409,10 @@ export class RawNode {
     entriesApplied(raft, applied)
   }
 
-  /** The full status, with every member's progress; allocates. */
+  /**
+   * Returns the full status of this node, with the replication progress of every member. Each call allocates new
+   * objects.
+   */
   status(): Status {
     return statusOf(this.#raft)
   }
@@ -374,19 +425,28 @@ export class RawNode {
     return this.#raft.tracker.confState()
   }
 
-  /** For tests and simulation: sets the current election time-out, until the next change of role or term. */
+  /**
+   * Overrides the current random election timeout, until the next change of role or term. The method is meant for tests
+   * and simulation.
+   */
   setRandomizedElectionTimeout(ticks: number): void {
     this.#raft.randomizedElectionTimeout = ticks
   }
 
-  /** For explorers: everything that can influence the next step, as plain data. See `inspect.ts`. */
+  /**
+   * Returns, as plain data, all state that can influence the node's next step. The method is meant for test tools that
+   * explore all states; see `inspect.ts`.
+   */
   inspect(): object {
     const { term, vote, commit } = this.#previousHardState
     const { leader, role } = this.#previousSoftState
     return { ...inspect(this.#raft), previous: [term, vote, commit, leader, role], accepted: this.#accepted }
   }
 
-  /** Checks everything that must be true between two calls. @throws InvariantError */
+  /**
+   * Checks all Raft invariants that must hold between two calls to this node.
+   * @throws InvariantError
+   */
   checkInvariants(): void {
     checkInvariants(this.#raft, this.#highWater)
   }

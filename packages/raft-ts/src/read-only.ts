@@ -1,19 +1,22 @@
 import { fail } from './errors.ts'
 import type { Index, NodeId } from './types.ts'
 
-/** A read that waits for the leader's confirmation. `from` is 0 or the leader's own id if it was requested here. */
+/**
+ * A linearizable read that waits until a quorum confirms the leader. `from` is the requesting member; it is 0 or the
+ * leader's own id if the read was requested at the leader.
+ */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: string
-  /** The commit index when the read arrived: the read must see at least this state. */
+  /** The commit index at the time when the read arrived. The read must see the state of at least this index. */
   readonly index: Index
-  /** Members that have confirmed the leader since then, including the leader. */
+  /** The members that have confirmed the leader since the read arrived, including the leader itself. */
   readonly acks: Map<NodeId, boolean>
 }
 
 /**
- * A leader's reads that wait until a quorum confirms that it still leads: section 6.4 of the Raft dissertation. They
- * are in order of arrival, and a confirmation of one confirms all earlier ones.
+ * The queue of reads that wait until a quorum confirms that this node is still the leader (Raft dissertation, section
+ * 6.4). The reads are in order of arrival, and the confirmation of one read also confirms all earlier reads.
  */
 export class ReadQueue {
   readonly #reads = new Map<string, PendingRead>()
@@ -23,12 +26,14 @@ export class ReadQueue {
     return this.#order.length
   }
 
-  /** In order of arrival. */
+  /** The reads that wait for confirmation by a quorum, in order of arrival. */
   get pending(): readonly PendingRead[] {
     return this.#order
   }
 
-  /** A context that already waits is the same read, requested again. */
+  /**
+   * Adds a read to the queue. If a read with the same `context` is already waiting, the call is a retry and is ignored.
+   */
   add(from: NodeId, context: string, index: Index): void {
     if (this.#reads.has(context)) return
     const read: PendingRead = { from, context, index, acks: new Map() }
@@ -36,14 +41,17 @@ export class ReadQueue {
     this.#order.push(read)
   }
 
-  /** Counts a member's confirmation; undefined if no such read is waiting. */
+  /**
+   * Records that member `from` has confirmed the leader for the read `context`. Returns that read, or undefined if no
+   * such read is waiting.
+   */
   acknowledge(from: NodeId, context: string): PendingRead | undefined {
     const read = this.#reads.get(context)
     read?.acks.set(from, true)
     return read
   }
 
-  /** Removes `confirmed` and all earlier reads. */
+  /** Removes the read `confirmed` and all earlier reads from the queue, and returns them. */
   takeThrough(confirmed: PendingRead): readonly PendingRead[] {
     const at = this.#order.indexOf(confirmed)
     if (at < 0) fail(`reads: ${confirmed.context} is confirmed, but not in the queue`)
@@ -53,7 +61,10 @@ export class ReadQueue {
     return taken
   }
 
-  /** The newest read. Its confirmation also confirms all others, so heartbeats carry it. */
+  /**
+   * The context (identifier) of the newest waiting read, or '' if there is none. Heartbeats carry this context, because
+   * confirming the newest read also confirms all earlier reads.
+   */
   get lastContext(): string {
     return this.#order.at(-1)?.context ?? ''
   }

@@ -12,7 +12,10 @@ import {
   refuse,
 } from './types.ts'
 
-/** A read by ReadIndex (dissertation, section 6.4), requested here (`from` is NONE) or forwarded. */
+/**
+ * Handles a ReadIndex request (Raft dissertation, section 6.4): a leader processes it, and a follower forwards it to
+ * the leader. `m.from` is `NONE` if the read was requested at this node.
+ */
 export function handleReadIndex(raft: Raft, m: ReadIndex): Result {
   switch (raft.role) {
     case 'leader':
@@ -37,14 +40,17 @@ export function handleReadIndex(raft: Raft, m: ReadIndex): Result {
 
 function readAsLeader(raft: Raft, m: ReadIndex): Result {
   if (raft.reads.size + raft.readsBeforeCommit.length >= limits.readsPendingMax) return refuse('tooManyReads')
-  // The only voter needs no confirmation.
+  // If the cluster has only one voter, answer the read at once, because no other member has to confirm the leader.
   if (raft.tracker.isSingleton) answer(raft, m.from, m.context, raft.log.committed)
   else if (!hasCommittedInTerm(raft)) raft.readsBeforeCommit.push(m)
   else confirm(raft, m)
   return OK
 }
 
-/** Called when the commit index has moved in this term; from now on it can be trusted. */
+/**
+ * Starts to confirm the reads that waited for the leader's first commit in its term. Called when the commit index has
+ * advanced; only after that first commit is the leader's commit index known to be current.
+ */
 export function releaseReads(raft: Raft): void {
   if (raft.readsBeforeCommit.length === 0 || !hasCommittedInTerm(raft)) return
   const waiting = raft.readsBeforeCommit
@@ -62,7 +68,10 @@ function confirm(raft: Raft, m: ReadIndex): void {
   broadcastHeartbeatFor(raft, m.context)
 }
 
-/** The answer to a heartbeat shows that its sender still accepted this node as the leader. */
+/**
+ * Counts a heartbeat response as proof that its sender still accepts this node as the leader, and answers the waiting
+ * reads that a quorum has confirmed.
+ */
 export function confirmReads(raft: Raft, m: HeartbeatResponse): void {
   if (raft.config.readOnly !== 'safe' || m.context === '') return
   const read = raft.reads.acknowledge(m.from, m.context)

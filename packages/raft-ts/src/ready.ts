@@ -16,37 +16,43 @@ import {
 } from './types.ts'
 
 /**
- * Everything that must be done now. In synchronous mode, use this order: send `messages`; write `hardState`, `entries`
- * and `snapshot` (durably if `mustSync`); send `messagesAfterAppend`; apply `snapshot`, then `committedEntries`; call
- * `advance`.
+ * The work that the caller of a Raft node must do next. Without `asyncStorageWrites`, use this order: send `messages`;
+ * write `hardState`, `entries` and `snapshot` (durably if `mustSync`); send `messagesAfterAppend`; apply `snapshot`,
+ * then `committedEntries`; call `advance`.
  *
- * With `asyncStorageWrites`, `messages` contains everything, including the messages to the storage threads. The other
- * fields repeat it and need no handling, except `softState` and `readStates`.
+ * With `asyncStorageWrites`, `messages` contains all the work, including the messages to the storage threads. The other
+ * fields repeat that work and need no handling, except `softState` and `readStates`.
  */
 export interface Ready {
-  /** Changed leader or role; undefined when unchanged. */
+  /** The node's leader and role, if either has changed since the last `Ready`; otherwise undefined. */
   readonly softState: SoftState | undefined
-  /** Changed hard state; undefined when unchanged. */
+  /** The term, vote and commit index to store, if any has changed since the last `Ready`; otherwise undefined. */
   readonly hardState: HardState | undefined
-  /** Reads that may be served once their index is applied. */
+  /** The confirmed linearizable reads. The caller may serve each read once its `index` is applied. */
   readonly readStates: readonly ReadState[]
-  /** These must be written before `messagesAfterAppend` may leave. */
+  /** The entries to write to the log. They must be written before `messagesAfterAppend` are sent. */
   readonly entries: readonly Entry[]
   readonly snapshot: Snapshot | undefined
-  /** These must be applied, in order. */
+  /** The committed entries that the caller must apply to the state machine, in order. */
   readonly committedEntries: readonly Entry[]
-  /** These may be sent at once, during the write. */
+  /** The messages that the caller may send at once, while the disk write is still in progress. */
   readonly messages: readonly Message[]
-  /** These must not be sent before the write is durable. Empty with `asyncStorageWrites`. */
+  /**
+   * The messages that the caller may send only after the disk write is durable. The list is empty with
+   * `asyncStorageWrites`.
+   */
   readonly messagesAfterAppend: readonly Message[]
   /**
-   * True: the hard state and the entries must be durable. False: they may wait for the next durable write, because only
-   * the commit index has moved. This does not cover `snapshot`, which must always be durable.
+   * True if the hard state and the entries must be synced to disk. False if at most the commit index has changed, which
+   * may wait for the next synced write. The flag does not apply to `snapshot`, which must always be durable.
    */
   readonly mustSync: boolean
 }
 
-/** A write is necessary: there is something to store, or messages wait for an earlier write. */
+/**
+ * Returns true if the append thread needs a `storageAppend` message: there is something to store, or some messages must
+ * wait for an earlier write to finish.
+ */
 export function needsStorageAppend(raft: Raft, ready: Ready): boolean {
   return (
     ready.entries.length > 0 ||
@@ -57,8 +63,9 @@ export function needsStorageAppend(raft: Raft, ready: Ready): boolean {
 }
 
 /**
- * The end of this write must be reported, even for entries of an earlier Ready. If the term has changed since then, the
- * earlier report will be dropped as stale (ABA), and this one replaces it.
+ * Returns true if storage must acknowledge this write to the node: the write has a snapshot, or some entries are not
+ * yet known to be durable. Entries of an earlier `Ready` count too. If the term has changed since then, their own
+ * acknowledgment is dropped as stale (the ABA problem), and the new acknowledgment replaces it.
  */
 export function needsStorageAppendResponse(raft: Raft, ready: Ready): boolean {
   return raft.log.unstable.entries.length > 0 || ready.snapshot !== undefined
@@ -66,7 +73,8 @@ export function needsStorageAppendResponse(raft: Raft, ready: Ready): boolean {
 
 export function storageAppend(raft: Raft, ready: Ready): StorageAppend {
   const responses: Message[] = raft.messagesAfterAppend
-  // After the acknowledgments to itself: entries that those commit are then still in memory to be applied.
+  // Put the storage acknowledgment last, after the node's append responses to itself. The entries that those responses
+  // commit are then still in memory when they are applied.
   if (needsStorageAppendResponse(raft, ready)) responses.push(storageAppendResponse(raft, ready))
   return {
     type: 'storageAppend',

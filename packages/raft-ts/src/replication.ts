@@ -4,12 +4,18 @@ import { payloadSize } from './size.ts'
 import type { Progress } from './tracker/progress.ts'
 import { type Entry, type Index, NONE, type NodeId } from './types.ts'
 
-/** Sends the next entries that `to` needs, or an empty append, which carries the commit index. */
+/**
+ * Sends member `to` the next entries that it needs. If it needs none, sends an empty append, which carries the commit
+ * index.
+ */
 export function sendAppend(raft: Raft, to: NodeId): void {
   maybeSendAppend(raft, to, true)
 }
 
-/** One message: entries, an empty append if `evenEmpty`, or a snapshot. Returns false if nothing was sent. */
+/**
+ * Sends at most one message to member `to`: the next entries, a snapshot if those entries are compacted, or an empty
+ * append if `evenEmpty` is set. Returns false if nothing was sent.
+ */
 export function maybeSendAppend(raft: Raft, to: NodeId, evenEmpty: boolean): boolean {
   const progress = raft.tracker.get(to) ?? fail(`append to ${to}, who is no member`)
   if (progress.isPaused) return false
@@ -18,7 +24,8 @@ export function maybeSendAppend(raft: Raft, to: NodeId, evenEmpty: boolean): boo
   const logTerm = log.term(index)
   if (typeof logTerm !== 'number') return maybeSendSnapshot(raft, to, progress)
 
-  // With a full window, only empty appends are sent: they carry the commit index, and restart a lost exchange.
+  // While the follower's in-flight window is full, only empty appends are sent. They carry the commit index, and their
+  // responses restart replication if messages were lost.
   const throttled = progress.state === 'replicate' && progress.inflights.full
   const entries = throttled ? [] : log.entriesFrom(progress.next, raft.config.maxSizePerMsg)
   if (typeof entries === 'string') return maybeSendSnapshot(raft, to, progress)
@@ -32,7 +39,8 @@ export function maybeSendAppend(raft: Raft, to: NodeId, evenEmpty: boolean): boo
 }
 
 function maybeSendSnapshot(raft: Raft, to: NodeId, progress: Progress): boolean {
-  // A member that is away would not receive it, and snapshots are expensive.
+  // Send no snapshot to a member that has not responded recently. The member would probably not receive it, and
+  // snapshots are expensive.
   if (!progress.recentActive) return false
   const snapshot = raft.log.snapshot()
   if (snapshot === 'temporarilyUnavailable') return false
@@ -58,14 +66,20 @@ export function probeAgain(raft: Raft): void {
   }
 }
 
-/** Sends empty appends to the members that do not know of a commit up to `index`. */
+/**
+ * Sends an append, usually empty, to each member that was not yet informed that the entries up to `index` are
+ * committed.
+ */
 export function tellCommit(raft: Raft, index: Index): void {
   for (const id of raft.tracker.ids) {
     if (id !== raft.id && raft.tracker.get(id)!.canBumpCommit(index)) sendAppend(raft, id)
   }
 }
 
-/** Sends heartbeats with the newest waiting read, so that a lost confirmation is requested again. */
+/**
+ * Sends a heartbeat to all other members. The heartbeat names the newest waiting read, so that a lost confirmation of
+ * that read is requested again.
+ */
 export function broadcastHeartbeat(raft: Raft): void {
   broadcastHeartbeatFor(raft, raft.reads.lastContext)
 }
@@ -79,25 +93,33 @@ export function broadcastHeartbeatFor(raft: Raft, context: string): void {
 
 function sendHeartbeat(raft: Raft, to: NodeId, context: string): void {
   const progress = raft.tracker.get(to)!
-  // Limited to `match`: after it the follower's log may differ, and it must not commit entries that it does not have.
+  // Limit the commit index in the heartbeat to the follower's `match`. After `match`, the follower's log may differ
+  // from the leader's, and the follower must not commit entries that it does not have.
   const commit = Math.min(progress.match, raft.log.committed)
   raft.messages.push({ type: 'heartbeat', from: raft.id, to, term: raft.term, commit, context })
   progress.sentCommit = commit
 }
 
-/** Commits the entries of this term that a quorum has. */
+/**
+ * Advances the commit index to the last entry that a quorum has stored, if that entry is of the current term. Returns
+ * true if the commit index moved.
+ */
 export function maybeCommit(raft: Raft): boolean {
   return raft.log.maybeCommit(raft.tracker.committed(), raft.term)
 }
 
-/** Section 6.4: before that, a new leader does not know which entries are committed. */
+/**
+ * Returns true if an entry of the current term is committed. Until then, a new leader's commit index may be out of date
+ * (Raft dissertation, section 6.4).
+ */
 export function hasCommittedInTerm(raft: Raft): boolean {
   return raft.log.term(raft.log.committed) === raft.term
 }
 
 /**
- * Appends a leader's own entries, whose index and term are correct. The leader acknowledges them to itself like any
- * member, after they are durable. Returns false if too much already waits to be committed.
+ * Appends entries to the leader's log; their index and term must already be set. Like any other member, the leader
+ * acknowledges the entries to itself only after they are durable. Returns false if the entries would exceed
+ * `maxUncommittedEntriesSize`.
  */
 export function appendAsLeader(raft: Raft, entries: readonly Entry[]): boolean {
   if (!growUncommitted(raft, entries)) return false
@@ -115,7 +137,11 @@ export function appendAsLeader(raft: Raft, entries: readonly Entry[]): boolean {
   return true
 }
 
-/** One batch always passes, however large; otherwise it never could. Empty entries are free. */
+/**
+ * Adds the payload of `entries` to the uncommitted size, or returns false if that would exceed
+ * `maxUncommittedEntriesSize`. A batch of any size is accepted while nothing is uncommitted, so that a large batch is
+ * not refused forever. Entries without data are always accepted.
+ */
 function growUncommitted(raft: Raft, entries: readonly Entry[]): boolean {
   const size = payloadSize(entries)
   const { uncommittedSize } = raft
@@ -126,7 +152,8 @@ function growUncommitted(raft: Raft, entries: readonly Entry[]): boolean {
 }
 
 export function shrinkUncommitted(raft: Raft, entries: readonly Entry[]): void {
-  // The entries of earlier leaders were never counted here, so stop at 0.
+  // Do not let the uncommitted size fall below 0. The applied entries may come from earlier leaders, and those were
+  // never added to the size.
   raft.uncommittedSize = Math.max(0, raft.uncommittedSize - payloadSize(entries))
 }
 

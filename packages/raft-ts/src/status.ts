@@ -2,7 +2,7 @@ import type { Raft } from './raft.ts'
 import type { ProgressState } from './tracker/progress.ts'
 import type { ConfState, HardState, Index, NodeId, Role } from './types.ts'
 
-/** A leader's view of one member, copied. */
+/** A copy of the replication state that the leader keeps for one member. */
 export interface ProgressStatus {
   readonly id: NodeId
   readonly state: ProgressState
@@ -10,9 +10,15 @@ export interface ProgressStatus {
   readonly next: Index
   readonly isLearner: boolean
   readonly isPaused: boolean
-  /** Since the last quorum check. Each check makes it false for all others, until their next answer. */
+  /**
+   * True if the member has responded since the leader's last quorum check. Each check resets the flag for all members
+   * except the leader.
+   */
   readonly recentActive: boolean
-  /** It has answered since the quorum check before the last one. Use this to ask whether a member is there. */
+  /**
+   * True if the member has responded in the current or the previous interval between quorum checks. Use this flag, not
+   * `recentActive`, to see whether a member is reachable.
+   */
   readonly isActive: boolean
   readonly pendingSnapshot: Index
   readonly inflightCount: number
@@ -31,7 +37,7 @@ export interface BasicStatus {
 
 export interface Status extends BasicStatus {
   readonly confState: ConfState
-  /** In the order of ids; empty unless this node is the leader. */
+  /** The replication progress of each member, sorted by id. The list is empty unless this node is the leader. */
   readonly progress: readonly ProgressStatus[]
 }
 

@@ -8,7 +8,10 @@ import type { Raft } from './raft.ts'
 import { handleReadIndex } from './reads.ts'
 import { type Message, NONE, OK, type Result } from './types.ts'
 
-/** Receives every message. The terms are handled here, in one place (section 5.1); the rest depends on the role. */
+/**
+ * Processes one incoming Raft message. First compares the message's term with this node's term (Raft paper, section
+ * 5.1), and then dispatches by message type and role.
+ */
 export function step(raft: Raft, m: Message): Result {
   if (m.type === 'voteResponse' || m.type === 'preVoteResponse') learnCommit(raft, m)
   if (m.term > raft.term) {
@@ -58,7 +61,10 @@ function stepByRole(raft: Raft, m: Message): void {
   }
 }
 
-/** Returns false if the message must be ignored. */
+/**
+ * Handles a message whose term is higher than this node's term; in most cases the node becomes a follower in that term.
+ * Returns false if the message must be ignored.
+ */
 function meetHigherTerm(raft: Raft, m: Message): boolean {
   switch (m.type) {
     case 'vote':
@@ -66,10 +72,12 @@ function meetHigherTerm(raft: Raft, m: Message): boolean {
       raft.becomeFollower(m.term, NONE)
       return true
     case 'preVote':
-      // The request is about a future term: there is no reason to enter it.
+      // A pre-vote request names a future term that has not started, so this node keeps its own term.
       return (m.transfer || !inLease(raft)) && isEligible(raft, m)
     case 'preVoteResponse':
-      // A promise for the term that this node would start. The node enters that term only with a quorum of promises.
+      // A granted pre-vote carries the term that this node would start, and the node enters that term only with a
+      // quorum of pre-votes. A refusal carries the voter's real, higher term, so the node becomes a follower in that
+      // term.
       if (m.reject) raft.becomeFollower(m.term, NONE)
       return true
     case 'append':
@@ -87,12 +95,14 @@ function meetLowerTerm(raft: Raft, m: Message): void {
   switch (m.type) {
     case 'append':
     case 'heartbeat':
-      // Without these options the other's own elections bring it up to date. With them it might never
-      // learn of this term: its votes are ignored, or its pre-votes refused. So tell it.
+      // Respond to a leader of an earlier term, so that it learns the current term and steps down. Without
+      // `checkQuorum` and `preVote`, this node's vote requests would have that effect. With these options, the old
+      // leader might never learn the term, because it ignores the vote requests or refuses the pre-votes.
       if (raft.config.checkQuorum || raft.config.preVote) respond(raft, m.from, 0)
       return
     case 'preVote':
-      // Otherwise a candidate that is behind would wait for an answer that never comes.
+      // Refuse a pre-vote request of an earlier term explicitly, so that the outdated candidate does not wait for a
+      // response that never arrives.
       raft.messagesAfterAppend.push({
         type: 'preVoteResponse',
         from: raft.id,
@@ -102,15 +112,19 @@ function meetLowerTerm(raft: Raft, m: Message): void {
       })
       return
     case 'storageAppendResponse':
-      // The entries may have been replaced since, and even replaced back, by writes that are not durable:
-      // believe nothing of an earlier term (ABA). A snapshot that was applied stays applied.
+      // Ignore the entries in a storage acknowledgment of an earlier term. Since then, they may have been replaced, and
+      // even restored, by writes that are not durable yet (the ABA problem). The acknowledgment of a snapshot stays
+      // valid.
       if (m.snapshot !== undefined) snapshotApplied(raft, m.snapshot)
       return
     default:
   }
 }
 
-/** One tick of the caller's clock. */
+/**
+ * Handles one tick of the caller's clock: runs the leader's timers, or starts an election when the election timeout has
+ * passed.
+ */
 export function tick(raft: Raft): void {
   if (raft.role === 'leader') {
     tickLeader(raft)
@@ -120,12 +134,13 @@ export function tick(raft: Raft): void {
   if (raft.promotable && raft.electionElapsed >= raft.randomizedElectionTimeout) {
     raft.electionElapsed = 0
     stand(raft)
-    // Who may not stand must not wait for the silent leader once more: others need its vote.
+    // If this node was not allowed to start an election, it still forgets its unresponsive leader. Other candidates
+    // need its vote, and must not have to wait for another election timeout.
     if (raft.role === 'follower') raft.leader = NONE
   }
 }
 
-/** Stands for election in the configured way. */
+/** Starts an election, with a pre-vote first if `preVote` is configured. */
 export function stand(raft: Raft): void {
   hup(raft, raft.config.preVote ? 'preElection' : 'election')
 }

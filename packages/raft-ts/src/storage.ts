@@ -1,28 +1,40 @@
 import type { ConfState, Entry, HardState, Index, Snapshot, Term } from './types.ts'
 
-/** The index is before the first stored entry. */
+/** The result of a log lookup whose index is before the first stored entry. */
 export type Compacted = 'compacted'
-/** The index is after the last stored entry. */
+/** The result of a log lookup whose index is after the last stored entry. */
 export type Unavailable = 'unavailable'
 
 /**
- * The stored part of the log, as the core reads it. It is synchronous, so it must be a view in memory. The caller
- * writes what `Ready` (or a `storageAppend` message) contains; the core only reads. The core itself keeps entries that
- * were handed out for writing but are not acknowledged yet, so this view may be behind.
+ * The interface through which the Raft core reads the stored part of the log. The methods are synchronous, so they must
+ * read from memory. The core never writes: the caller stores the content of each `Ready` or `storageAppend` message.
+ * The storage may lag behind, because the core keeps its own copy of entries until their write is acknowledged.
  *
  * Entry `firstIndex() - 1` is compacted, but its term must still be available.
  */
 export interface Storage {
-  /** The state when the node stopped; a new node returns zeros and the first configuration. */
+  /**
+   * Returns the hard state and the configuration that were stored when the node stopped. A new node returns a hard
+   * state of zeros and the initial configuration.
+   */
   initialState(): { readonly hardState: HardState; readonly confState: ConfState }
-  /** Entries lo..hi-1, cut so that their protobuf size stays within `sizeMax`, but at least one. */
+  /**
+   * Returns the entries from index `lo` to `hi - 1`, limited to a protobuf size of `sizeMax` bytes. The first entry is
+   * returned even if it is larger.
+   */
   entries(lo: Index, hi: Index, sizeMax: number): readonly Entry[] | Compacted | Unavailable
-  /** For firstIndex() - 1 up to lastIndex(). */
+  /**
+   * Returns the term of the entry at `index`. The term must be available for all indexes from `firstIndex() - 1` to
+   * `lastIndex()`.
+   */
   term(index: Index): Term | Compacted | Unavailable
-  /** The first entry that is kept; lastIndex() + 1 when there is none. */
+  /** Returns the index of the first entry that is still stored, or `lastIndex() + 1` if there is none. */
   firstIndex(): Index
-  /** 0 for an empty log that was never compacted. */
+  /** Returns the index of the last entry, or 0 for an empty log that was never compacted. */
   lastIndex(): Index
-  /** The newest snapshot; 'temporarilyUnavailable' while one is being made: the core asks again later. */
+  /**
+   * Returns the newest snapshot, or 'temporarilyUnavailable' while a snapshot is being created. In that case the Raft
+   * core asks again later.
+   */
   snapshot(): Snapshot | 'temporarilyUnavailable'
 }

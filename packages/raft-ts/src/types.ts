@@ -1,24 +1,33 @@
 /** A member's id: a positive safe integer. 0 ({@link NONE}) means "no member". */
 export type NodeId = number
-/** A term of Raft, from 1. 0 means "before the first term", and marks messages without a term. */
+/**
+ * A Raft term, starting at 1. The value 0 means "before the first term", and is also used in messages that have no
+ * term.
+ */
 export type Term = number
-/** A position in the log, from 1. */
+/** A position in the Raft log, starting at 1. */
 export type Index = number
 
 export const NONE: NodeId = 0
-/** Address of the local thread that makes entries, hard state and snapshots durable (async storage writes). */
+/**
+ * The message address of the local thread that makes entries, hard state and snapshots durable. Used with
+ * `asyncStorageWrites`.
+ */
 export const APPEND_THREAD: NodeId = -1
-/** Address of the local thread that applies committed entries (async storage writes). */
+/** The message address of the local thread that applies committed entries. Used with `asyncStorageWrites`. */
 export const APPLY_THREAD: NodeId = -2
 
-/** True for the addresses of this node's own storage threads, false for members. */
+/** Returns true if `id` is the address of one of this node's own storage threads, and false for a member's id. */
 export function isLocalThread(id: NodeId): boolean {
   return id === APPEND_THREAD || id === APPLY_THREAD
 }
 
 export type EntryType = 'normal' | 'confChange' | 'confChangeV2'
 
-/** One log entry. Immutable once it is in a log; `data` is never copied, so do not write into it. */
+/**
+ * One entry of the Raft log. An entry is immutable once it is in a log. `data` is never copied, so do not modify its
+ * bytes.
+ */
 export interface Entry {
   readonly index: Index
   readonly term: Term
@@ -26,7 +35,7 @@ export interface Entry {
   readonly data: Uint8Array
 }
 
-/** An entry that only the leader holds yet, so the leader may set its index and term in place. */
+/** A proposed entry that is not in a log yet and is not shared, so the leader may set its index and term in place. */
 export type EntryDraft = { -readonly [K in keyof Entry]: Entry[K] }
 
 export function draftEntry(type: EntryType, data: Uint8Array): EntryDraft {
@@ -36,8 +45,8 @@ export function draftEntry(type: EntryType, data: Uint8Array): EntryDraft {
 export const EMPTY_DATA: Uint8Array = new Uint8Array(0)
 
 /**
- * The state that a member must never forget. It is written before any message that depends on it is sent (Raft figure
- * 2).
+ * The Raft state that a member must keep on disk. It is written before any message that depends on it is sent (Raft
+ * paper, figure 2).
  */
 export interface HardState {
   readonly term: Term
@@ -47,27 +56,32 @@ export interface HardState {
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader'
 
-/** State that may be forgotten; useful for logs, redirects and metrics. */
+/**
+ * The Raft state that need not be stored: the known leader and this node's role. It is useful for logging, redirects
+ * and metrics.
+ */
 export interface SoftState {
   readonly leader: NodeId
   readonly role: Role
 }
 
 /**
- * The members at one log index. Outside a joint configuration, `votersOutgoing` and `learnersNext` are empty. All lists
- * are sorted.
+ * The members of the cluster at one log index. Outside a joint configuration, `votersOutgoing` and `learnersNext` are
+ * empty. All lists are sorted.
  */
 export interface ConfState {
   readonly voters: readonly NodeId[]
   readonly votersOutgoing: readonly NodeId[]
   readonly learners: readonly NodeId[]
-  /** Voters of the outgoing half that become learners when the joint configuration is left. */
+  /** The voters of the outgoing (old) set that become learners when the joint configuration is left. */
   readonly learnersNext: readonly NodeId[]
-  /** The leader leaves the joint configuration automatically after it has been applied. */
+  /**
+   * True if the leader proposes to leave the joint configuration automatically, once it has applied that configuration.
+   */
   readonly autoLeave: boolean
 }
 
-/** An image of the state machine that replaces the log up to `index`. `data` belongs to the application. */
+/** A copy of the state machine that replaces the log up to `index`. Only the application interprets `data`. */
 export interface Snapshot {
   readonly index: Index
   readonly term: Term
@@ -75,7 +89,10 @@ export interface Snapshot {
   readonly data: Uint8Array
 }
 
-/** An answer to a read: once `index` is applied, the state machine may serve the read named `context`. */
+/**
+ * The response to a linearizable read request. Once `index` is applied, the state machine may serve the read that
+ * `context` identifies.
+ */
 export interface ReadState {
   readonly index: Index
   readonly context: string
@@ -84,25 +101,36 @@ export interface ReadState {
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /** The sender's term; 0 if a term has no meaning (`propose`, `readIndex`, `storageApply`). */
+  /**
+   * The sender's term. It is 0 in messages for which a term has no meaning (`propose`, `readIndex`, `storageApply`).
+   */
   readonly term: Term
 }
 
-/** Requests a vote: section 5.2 of the Raft paper. `index` and `logTerm` are those of the last entry. */
+/**
+ * A candidate's request for a vote (Raft paper, section 5.2). `index` and `logTerm` identify the candidate's last log
+ * entry.
+ */
 export interface VoteRequest extends Envelope {
   /**
-   * `preVote` only asks whether the vote would be given: it changes no term and no vote (dissertation, section 9.6).
+   * The kind of request. `preVote` only asks whether the vote would be granted, and changes no term and no vote (Raft
+   * dissertation, section 9.6).
    */
   readonly type: 'vote' | 'preVote'
   readonly index: Index
   readonly logTerm: Term
-  /** The leader itself requested this election, so a leader's lease does not forbid it. */
+  /**
+   * True if the leader itself requested this election, to transfer leadership. Voters then ignore the leader's lease.
+   */
   readonly transfer: boolean
-  /** The application's proof: see `Eligibility`. */
+  /** The proof that the candidate may lead. The application creates and checks it; see `Eligibility`. */
   readonly proof?: Uint8Array
 }
 
-/** Two entries of the same index and term are the same, and so are all before them. */
+/**
+ * The identity of a log entry. If two logs have an entry with the same index and term, the logs are equal up to that
+ * entry.
+ */
 export interface EntryId {
   readonly index: Index
   readonly term: Term
@@ -112,15 +140,21 @@ export interface VoteResponse extends Envelope {
   readonly type: 'voteResponse' | 'preVoteResponse'
   readonly reject: boolean
   /**
-   * The last entry that the sender knows to be committed. It may be a change of members, after which a candidate needs
-   * other votes, or fewer, or somebody else can be a candidate.
+   * The index and term of the sender's last committed entry. The committed entries may include a membership change,
+   * which alters the votes that a candidate needs, or which members can be candidates.
    */
   readonly committed?: EntryId
-  /** Refused because of a missing proof: describes the proof that the voter's application would accept. */
+  /**
+   * A description of the proof of eligibility that the voter's application would accept. Set only if the vote was
+   * refused for lack of such a proof.
+   */
   readonly demand?: Uint8Array
 }
 
-/** The entries after (`index`, `logTerm`), with the leader's commit index. The list may be empty. */
+/**
+ * The AppendEntries request. It carries the entries that follow the entry (`index`, `logTerm`), and the leader's commit
+ * index. `entries` may be empty.
+ */
 export interface Append extends Envelope {
   readonly type: 'append'
   readonly index: Index
@@ -130,8 +164,9 @@ export interface Append extends Envelope {
 }
 
 /**
- * Accepted: the log agrees with the leader's up to `index`. Rejected: entry `index` does not fit;
- * (`rejectHint`, `logTerm`) is the highest position at which the logs may still agree.
+ * The response to an append or a snapshot. If `reject` is false, the sender's log matches the leader's log up to
+ * `index`. If `reject` is true, the entry at `index` does not match, and (`rejectHint`, `logTerm`) is the highest
+ * position at which the logs may still match.
  */
 export interface AppendResponse extends Envelope {
   readonly type: 'appendResponse'
@@ -144,7 +179,10 @@ export interface AppendResponse extends Envelope {
 export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat'
   readonly commit: Index
-  /** The newest pending read that this heartbeat confirms the leader for, or ''. */
+  /**
+   * The identifier of the newest read that waits for a quorum to confirm the leader, or '' if there is none. The
+   * follower returns it in its heartbeat response.
+   */
   readonly context: string
 }
 
@@ -158,7 +196,10 @@ export interface InstallSnapshot extends Envelope {
   readonly snapshot: Snapshot
 }
 
-/** Proposals on their way to the leader. Index and term of the entries are 0 until the leader appends them. */
+/**
+ * The message with which a follower forwards proposed entries to the leader. The index and term of the entries are 0
+ * until the leader appends them.
+ */
 export interface Propose extends Envelope {
   readonly type: 'propose'
   readonly entries: readonly Entry[]
@@ -175,20 +216,21 @@ export interface ReadIndexResponse extends Envelope {
   readonly context: string
 }
 
-/** A request made at a follower: the leader should hand leadership over to `transferee`. */
+/** The message with which a follower asks the leader to transfer leadership to `transferee`. */
 export interface TransferLeader extends Envelope {
   readonly type: 'transferLeader'
   readonly transferee: NodeId
 }
 
-/** The leader tells its chosen successor to start an election at once. */
+/** The message with which the leader asks its chosen successor to start an election at once. */
 export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow'
 }
 
 /**
- * To the append thread: write everything durably, in order of arrival, then deliver `responses` (those to other members
- * over the network, those to this node through `RawNode.step`).
+ * A write request to the local append thread. The thread handles requests in order of arrival. It writes the hard
+ * state, entries and snapshot durably, and then delivers `responses`: to other members over the network, and to this
+ * node through `RawNode.step`.
  */
 export interface StorageAppend extends Envelope {
   readonly type: 'storageAppend'
@@ -199,9 +241,9 @@ export interface StorageAppend extends Envelope {
 }
 
 /**
- * The log is durable up to (`index`, `logTerm`); `index` 0 means that no entries are acknowledged. It has the term in
- * which the write was requested. So a stale acknowledgment is recognized even if its entries were replaced meanwhile,
- * and then replaced back.
+ * The append thread's acknowledgment that the log is durable up to the entry (`index`, `logTerm`). `index` 0 means that
+ * no entries are acknowledged. `term` is the term in which the write was requested. So the node detects a stale
+ * acknowledgment even if the entries were replaced and then restored in the meantime.
  */
 export interface StorageAppendResponse extends Envelope {
   readonly type: 'storageAppendResponse'
@@ -210,7 +252,10 @@ export interface StorageAppendResponse extends Envelope {
   readonly snapshot: Snapshot | undefined
 }
 
-/** To the apply thread: apply `entries` in order, then deliver `responses` through `RawNode.step`. */
+/**
+ * A request to the local apply thread. The thread applies `entries` in order, and then delivers `responses` through
+ * `RawNode.step`.
+ */
 export interface StorageApply extends Envelope {
   readonly type: 'storageApply'
   readonly entries: readonly Entry[]
@@ -244,25 +289,25 @@ export type Message =
 export type MessageType = Message['type']
 
 /**
- * Why a request was refused. All of them may succeed later or at another member. `tooLarge` may succeed when earlier
- * proposals commit.
+ * The reason why a Raft node has refused a request. A refused request may succeed later or at another member. For
+ * example, after `tooLarge` it may succeed once earlier proposals are committed.
  */
 export type Refusal =
-  /** This node knows no leader, or an election is in progress. */
+  /** Refused because this node has no known leader, for example during an election. */
   | 'noLeader'
-  /** This node is a follower and may not forward (`disableProposalForwarding`). */
+  /** Refused because this node is a follower and may not forward proposals (`disableProposalForwarding`). */
   | 'notLeader'
-  /** This leader is no longer a member. */
+  /** Refused because this node is still the leader but has been removed from the cluster. */
   | 'notMember'
-  /** Leadership is being transferred. */
+  /** Refused because the leader is transferring leadership to another member. */
   | 'transferring'
-  /** Proposals that are not committed yet have used up `maxUncommittedEntriesSize`. */
+  /** Refused because the uncommitted proposals would exceed `maxUncommittedEntriesSize`. */
   | 'tooLarge'
-  /** A response from a node that is not in this node's configuration. */
+  /** Refused because the message is a response from a node that is not in this node's configuration. */
   | 'peerNotFound'
-  /** A message that only this node's own storage threads may send. */
+  /** Refused because the message type is only for the exchange between this node and its own storage threads. */
   | 'localMessage'
-  /** More reads are waiting than `limits.readsPendingMax` allows. */
+  /** Refused because `limits.readsPendingMax` reads are already waiting. */
   | 'tooManyReads'
 
 export type Result = { readonly ok: true } | { readonly ok: false; readonly reason: Refusal }
@@ -271,7 +316,10 @@ export const OK: Result = Object.freeze({ ok: true })
 
 const refusals = new Map<Refusal, Result>()
 
-/** The single shared value for a refusal, so that a refusal under load costs nothing. */
+/**
+ * Returns the refusal result for `reason`. One frozen object per reason is reused, so that refusing under load
+ * allocates nothing.
+ */
 export function refuse(reason: Refusal): Result {
   let result = refusals.get(reason)
   if (result === undefined) {

@@ -2,20 +2,24 @@ import type { NodeId } from '../types.ts'
 
 export type ChangeType = 'addNode' | 'removeNode' | 'updateNode' | 'addLearner'
 
-/** One step of a configuration change. `nodeId` 0 is ignored: the application has vetoed the change. */
+/**
+ * One step of a configuration change, which concerns one member. A step with `nodeId` 0 is ignored; the application
+ * uses 0 to cancel a step.
+ */
 export interface SingleChange {
   readonly type: ChangeType
   readonly nodeId: NodeId
 }
 
 /**
- * - `auto`: simple if only one change is requested, otherwise joint and left automatically;
- * - `implicit`: joint, and left automatically;
- * - `explicit`: joint until a further, empty change leaves it.
+ * The way in which a configuration change uses joint consensus:
+ * - `auto`: a change of one member uses no joint configuration; a change of several members works like `implicit`.
+ * - `implicit`: the cluster enters a joint configuration, and the leader leaves it automatically.
+ * - `explicit`: the cluster stays in the joint configuration until the application proposes an empty change.
  */
 export type Transition = 'auto' | 'implicit' | 'explicit'
 
-/** One member at a time: section 4.1 of the Raft dissertation. */
+/** A configuration change that concerns a single member (Raft dissertation, section 4.1). */
 export interface ConfChangeV1 {
   readonly version: 1
   readonly id: number
@@ -24,7 +28,10 @@ export interface ConfChangeV1 {
   readonly context?: Uint8Array | undefined
 }
 
-/** Any number of members at once, by joint consensus where needed: section 6 of the Raft paper. */
+/**
+ * A configuration change of any number of members at once. It uses joint consensus where needed (Raft paper, section
+ * 6).
+ */
 export interface ConfChangeV2 {
   readonly version: 2
   readonly transition: Transition
@@ -43,7 +50,7 @@ export function asV2(change: ConfChange): ConfChangeV2 {
   return { version: 2, transition: 'auto', changes: [{ type, nodeId }], context }
 }
 
-/** The effect of applying the change. */
+/** The effect of applying a configuration change: a simple change, entering a joint configuration, or leaving one. */
 export type ChangePlan =
   | { readonly kind: 'simple' }
   | { readonly kind: 'enterJoint'; readonly autoLeave: boolean }

@@ -19,8 +19,8 @@ export type ChangeResult =
   | { readonly ok: false; readonly reason: ChangeRefusal }
 
 /**
- * Computes the configuration that follows `tracker`'s, without changing it. New members start with `lastIndex` as the
- * next entry to send: the first probe then shows how far back to go.
+ * Computes the configuration that results from `change`, without modifying `tracker`. For a new member, `lastIndex` is
+ * the first entry that the leader sends; the response to that probe shows how far back the leader must go.
  */
 export function changeConfig(tracker: Tracker, lastIndex: Index, change: ConfChangeV2): ChangeResult {
   const plan = planOf(change)
@@ -36,7 +36,10 @@ export function changeConfig(tracker: Tracker, lastIndex: Index, change: ConfCha
   }
 }
 
-/** Changes that alter at most one voter: any two such neighbors have overlapping majorities. */
+/**
+ * Computes the result of a change without joint consensus. At most one voter may be added or removed, so that every
+ * majority of the old voters overlaps every majority of the new voters.
+ */
 export function simple(tracker: Tracker, lastIndex: Index, changes: readonly SingleChange[]): ChangeResult {
   if (tracker.config.voters.isJoint) return refused('simpleWhileJoint')
   const draft = new Draft(tracker, lastIndex)
@@ -46,7 +49,10 @@ export function simple(tracker: Tracker, lastIndex: Index, changes: readonly Sin
   return draft.finish()
 }
 
-/** The current voters become the outgoing half; the changes create the incoming half. */
+/**
+ * Computes a joint configuration. The current voters become the outgoing (old) set, and applying `changes` to them
+ * gives the incoming (new) set.
+ */
 export function enterJoint(
   tracker: Tracker,
   lastIndex: Index,
@@ -64,7 +70,10 @@ export function enterJoint(
   return draft.finish()
 }
 
-/** Removes the outgoing half, and demotes the members that waited for this. */
+/**
+ * Computes the configuration that follows a joint configuration: drops the outgoing (old) set of voters, and turns the
+ * members in `learnersNext` into learners.
+ */
 export function leaveJoint(tracker: Tracker): ChangeResult {
   if (!tracker.config.voters.isJoint) return refused('notJoint')
   const draft = new Draft(tracker, 0)
@@ -82,7 +91,10 @@ export function leaveJoint(tracker: Tracker): ChangeResult {
   return draft.finish()
 }
 
-/** A configuration that is being changed. Progress is copied, so that a refusal changes nothing. */
+/**
+ * A working copy of the Raft configuration, to which changes are applied. Each member's `Progress` is copied too, so
+ * that a refused change leaves the active configuration untouched.
+ */
 class Draft {
   incoming: MajorityConfig
   outgoing: MajorityConfig
@@ -157,7 +169,8 @@ class Draft {
     if (progress.isLearner) return
     this.#remove(id)
     this.progress.set(id, progress)
-    // It cannot be a learner while it still votes in the outgoing half: that must wait.
+    // A member that still votes in the outgoing set of a joint configuration cannot be a learner yet. The member
+    // becomes a learner when the joint configuration is left.
     if (this.outgoing.has(id)) {
       this.learnersNext.add(id)
     } else {
@@ -171,18 +184,20 @@ class Draft {
     this.incoming = this.incoming.without(id)
     this.learners.delete(id)
     this.learnersNext.delete(id)
-    // A voter of the outgoing half is still replicated to.
+    // Keep the progress of a removed member that still votes in the outgoing set, because the leader still replicates
+    // to it.
     if (!this.outgoing.has(id)) this.progress.delete(id)
   }
 
   #enroll(id: NodeId, isLearner: boolean): void {
-    // It counts as active from the start, because the next quorum check may come before its first message.
+    // The next lines create the new member's progress with `recentActive` set to true, because the leader's next quorum
+    // check may happen before the member's first message arrives.
     const next = Math.max(this.#lastIndex, 1)
     this.progress.set(id, new Progress(next, isLearner, true, this.#tracker.newInflights()))
   }
 }
 
-/** The rules for every configuration, joint or not. */
+/** Checks the invariants that every Raft configuration must satisfy, joint or not, and throws if one is broken. */
 export function checkConfig(config: MemberConfig, progress: ProgressMap): void {
   const { voters, learners, learnersNext, autoLeave } = config
   for (const id of [...voters.voters, ...learners, ...learnersNext]) {

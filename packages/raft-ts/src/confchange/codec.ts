@@ -21,7 +21,7 @@ import type {
 const changeTypes = ['addNode', 'removeNode', 'updateNode', 'addLearner'] as const satisfies ChangeType[]
 const transitions = ['auto', 'implicit', 'explicit'] as const satisfies Transition[]
 
-/** Type and data of the entry that proposes `change`. */
+/** Encodes `change` as the type and the data of a log entry. */
 export function encodeConfChange(change: ConfChange): {
   readonly type: EntryType
   readonly data: Uint8Array
@@ -46,7 +46,8 @@ export function encodeConfChange(change: ConfChange): {
 }
 
 /**
- * Reads the change out of a committed entry. An empty `confChangeV2` leaves a joint configuration.
+ * Decodes the configuration change in a committed entry. A `confChangeV2` entry without data means "leave the joint
+ * configuration".
  * @throws ConfChangeError when the entry is of another type or its bytes are damaged.
  */
 export function decodeConfChange(entry: Pick<Entry, 'type' | 'data'>): ConfChange {
@@ -135,7 +136,9 @@ class Writer {
   }
 }
 
-/** Walks fields; `next` loads one, `number` and `bytes` give its value. */
+/**
+ * Reads the fields of a protobuf message one by one. `next` loads a field, and `number` or `bytes` returns its value.
+ */
 class Reader {
   readonly #data: Uint8Array
   #at = 0

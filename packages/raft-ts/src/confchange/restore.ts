@@ -6,7 +6,8 @@ import type { ConfState, Index, NodeId } from '../types.ts'
 import { checkConfig } from './changer.ts'
 
 /**
- * Activates the configuration of a snapshot, or of a node's start. All members begin as unknown.
+ * Activates the configuration `state`, which comes from a snapshot, or from storage when the node starts. The
+ * replication progress of every member starts as unknown.
  * @throws InvariantError when `state` contradicts itself.
  */
 export function restoreConfig(tracker: Tracker, lastIndex: Index, state: ConfState): void {

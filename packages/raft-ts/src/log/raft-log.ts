@@ -5,23 +5,27 @@ import type { Entry, Index, Snapshot, Term } from '../types.ts'
 import { Unstable } from './unstable.ts'
 
 /**
- * The whole log: the stored part, and the unstable tail after it.
+ * The whole Raft log of a node: the entries in storage, followed by the unstable entries (those not yet known to be
+ * durable).
  *
  * Invariants: applied <= applying <= committed <= lastIndex().
  */
 export class RaftLog {
   readonly storage: Storage
   readonly unstable: Unstable
-  /** The highest entry that is known to be durable on a quorum. */
+  /** The commit index: the highest index that is known to be durable on a quorum. */
   committed: Index
-  /** The highest entry that was handed out for applying. */
+  /** The index of the last entry that was given to the application to apply. */
   applying: Index
-  /** The highest entry that the application has applied. */
+  /** The index of the last entry that the application has applied. */
   applied: Index
-  /** Bounds the entries between `applied` and `applying`, in bytes. */
+  /** The limit on the bytes of entries that were given to the application but are not applied yet. */
   readonly applyingSizeMax: number
   #applyingSize = 0
-  /** More entries could be handed out, but those that are being applied come first. */
+  /**
+   * True while the size limit `applyingSizeMax` holds back further committed entries, until the application reports
+   * progress on the entries that it already has.
+   */
   #applyingPaused = false
 
   constructor(storage: Storage, applyingSizeMax: number) {
@@ -51,7 +55,8 @@ export class RaftLog {
   term(index: Index): Term | Compacted | Unavailable {
     const term = this.unstable.term(index)
     if (term !== undefined) return term
-    // The entry before the first is compacted, but its term is needed to match appends.
+    // Only indexes before `firstIndex() - 1` are reported as compacted. Entry `firstIndex() - 1` is compacted too, but
+    // its term is kept, because appends are matched against it.
     if (index + 1 < this.firstIndex()) return 'compacted'
     if (index > this.lastIndex()) return 'unavailable'
     return this.storage.term(index)
@@ -61,13 +66,19 @@ export class RaftLog {
     return this.term(index) === term
   }
 
-  /** Section 5.4.1: the later last term wins, then the longer log. */
+  /**
+   * Returns true if a log that ends with (`index`, `term`) is at least as up to date as this log. The higher last term
+   * wins; with equal terms, the longer log wins (Raft paper, section 5.4.1).
+   */
   isUpToDate(index: Index, term: Term): boolean {
     const ours = this.lastTerm()
     return term > ours || (term === ours && index >= this.lastIndex())
   }
 
-  /** The leader's own append. */
+  /**
+   * Appends `entries` without checking that the previous entry matches, as a leader does with its own entries. Returns
+   * the new last index.
+   */
   append(entries: readonly Entry[]): Index {
     if (entries.length === 0) return this.lastIndex()
     const after = entries[0]!.index - 1
@@ -77,9 +88,10 @@ export class RaftLog {
   }
 
   /**
-   * A follower's append (section 5.3): adds the entries after (`prevIndex`, `prevTerm`), if that entry matches. It cuts
-   * nothing unless an entry really conflicts, because a late message must not remove later entries. Returns the index
-   * up to which the log now agrees with the leader's.
+   * Appends the leader's `entries` on a follower, if this log contains the entry (`prevIndex`, `prevTerm`); see section
+   * 5.3 of the Raft paper. The log is truncated only at an entry that has a different term, because a delayed message
+   * must not remove later entries. Returns the index up to which this log matches the leader's log, or undefined if the
+   * previous entry does not match.
    */
   maybeAppend(prevIndex: Index, prevTerm: Term, entries: readonly Entry[], commit: Index): Index | undefined {
     if (!this.matches(prevIndex, prevTerm)) return undefined
@@ -90,12 +102,16 @@ export class RaftLog {
         fail(`log: entry ${conflict} conflicts, but ${this.committed} is committed`)
       this.append(conflict === prevIndex + 1 ? entries : entries.slice(conflict - prevIndex - 1))
     }
-    // After lastNew, this log may contain any entries, and the leader's commit does not cover them.
+    // Commit at most up to `lastNew`. This log's entries after `lastNew` may differ from the leader's, so the leader's
+    // commit index does not apply to them.
     this.commitTo(Math.min(commit, lastNew))
     return lastNew
   }
 
-  /** The first of `entries` that is not in the log. */
+  /**
+   * Returns the index of the first of `entries` that this log lacks or has with another term. Returns undefined if all
+   * match.
+   */
   #findConflict(entries: readonly Entry[]): Index | undefined {
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i]!
@@ -105,8 +121,9 @@ export class RaftLog {
   }
 
   /**
-   * The last position at or before `index` whose term is at most `term`. The two logs may still agree there if the
-   * other log has `term` at `index`. This skips a whole term per round trip. Returns term 0 if it is unknown.
+   * Returns the last position at or before `index` whose term is at most `term`. If another member's log has `term` at
+   * `index`, this is the last position at which the two logs may still match. The search lets a leader skip a whole
+   * term per round trip. The returned term is 0 if the term of that position is unknown.
    */
   findConflictByTerm(index: Index, term: Term): { readonly index: Index; readonly term: Term } {
     for (let at = index; at > 0; at--) {
@@ -125,7 +142,8 @@ export class RaftLog {
   }
 
   /**
-   * Commits `index` if its entry is of `term`. Section 5.4.2: a leader counts copies only for entries of its own term.
+   * Advances the commit index to `index` if the entry at `index` has `term`, and returns true if the commit index
+   * moved. A leader may commit by counting replicas only for entries of its own term (Raft paper, section 5.4.2).
    */
   maybeCommit(index: Index, term: Term): boolean {
     if (index <= this.committed || term === 0 || !this.matches(index, term)) return false
@@ -133,7 +151,7 @@ export class RaftLog {
     return true
   }
 
-  /** Bytes handed out for applying and not yet applied. */
+  /** The bytes of the entries that were given to the application but are not applied yet. */
   get applyingSize(): number {
     return this.#applyingSize
   }
@@ -146,7 +164,7 @@ export class RaftLog {
     return this.unstable.snapshot !== undefined
   }
 
-  /** Entries that are committed but not handed out yet, within the size limit. */
+  /** Returns the committed entries that were not given to the application yet, as many as `applyingSizeMax` allows. */
   nextCommitted(allowUnstable: boolean): readonly Entry[] {
     if (!this.hasNextCommitted(allowUnstable)) return []
     const room = this.applyingSizeMax - this.#applyingSize
@@ -156,12 +174,16 @@ export class RaftLog {
   }
 
   hasNextCommitted(allowUnstable: boolean): boolean {
-    // A waiting snapshot comes first: the entries are applied after it.
+    // No committed entries are offered while applying is paused, or while a snapshot is pending. The snapshot must be
+    // applied before the entries.
     if (this.#applyingPaused || this.hasSnapshotPending) return false
     return this.applying < this.#appliableTo(allowUnstable)
   }
 
-  /** Without `allowUnstable`, an entry is applied only when this node's own copy of it is durable. */
+  /**
+   * Returns the highest index that may be applied. Without `allowUnstable`, a committed entry may be applied only when
+   * this node's own copy of the entry is durable.
+   */
   #appliableTo(allowUnstable: boolean): Index {
     return allowUnstable ? this.committed : Math.min(this.committed, this.unstable.offset - 1)
   }
@@ -170,7 +192,8 @@ export class RaftLog {
     if (index > this.committed) fail(`log: applying ${index} beyond committed ${this.committed}`)
     this.applying = index
     this.#applyingSize += size
-    // Paused at the bound, and also when the next entry alone did not fit.
+    // Pause giving out committed entries if the size limit is reached, or if the next committed entry was left out
+    // because it did not fit.
     this.#applyingPaused =
       this.#applyingSize >= this.applyingSizeMax || index < this.#appliableTo(allowUnstable)
   }
@@ -193,13 +216,16 @@ export class RaftLog {
     this.unstable.restore(snapshot)
   }
 
-  /** Entries from `lo` to the end, within `sizeMax`. */
+  /** Returns the entries from index `lo` to the end of the log, limited to `sizeMax` bytes. */
   entriesFrom(lo: Index, sizeMax: number): readonly Entry[] | Compacted | Unavailable {
     const last = this.lastIndex()
     return lo > last ? [] : this.slice(lo, last + 1, sizeMax)
   }
 
-  /** Entries lo..hi-1, at least one, within `sizeMax`. */
+  /**
+   * Returns the entries from index `lo` to `hi - 1`, limited to `sizeMax` bytes. The first entry is returned even if it
+   * is larger.
+   */
   slice(lo: Index, hi: Index, sizeMax: number): readonly Entry[] | Compacted | Unavailable {
     if (lo > hi || hi > this.lastIndex() + 1) fail(`log: ${lo}..${hi} wanted, last is ${this.lastIndex()}`)
     if (lo < this.firstIndex()) return 'compacted'
@@ -213,7 +239,8 @@ export class RaftLog {
     const size = entriesSize(stored)
     if (size >= sizeMax) return stored
     const tail = limitSize(this.unstable.slice(offset, hi), sizeMax - size)
-    // limitSize always returns at least one entry, but here an empty result is valid.
+    // `limitSize` returns one entry even if that entry exceeds the size limit. Leave out such an entry, because the
+    // entries read from storage (`stored`) already give a non-empty result.
     if (tail.length === 1 && size + entriesSize(tail) > sizeMax) return stored
     return stored.concat(tail)
   }

@@ -2,16 +2,16 @@ import { fail } from '../errors.ts'
 import type { Entry, Index, Snapshot, Term } from '../types.ts'
 
 /**
- * The tail of the log that is not known to be durable: the entries from `offset` on, and perhaps a snapshot before
- * them.
+ * The end of the Raft log that is not yet known to be durable: the entries from index `offset` on, and possibly a
+ * snapshot before them.
  *
- * Invariants: entries[i].index === offset + i; offset <= offsetInProgress <= offset + entries.length;
- * with a snapshot, offset > snapshot.index.
+ * Invariants: entries[i].index === offset + i; offset <= offsetInProgress <= offset + entries.length; with a snapshot,
+ * offset > snapshot.index.
  */
 export class Unstable {
   entries: Entry[] = []
   offset: Index
-  /** Entries before this one have been handed out for writing. */
+  /** The index of the first entry that was not yet given to the caller for writing to disk. */
   offsetInProgress: Index
   snapshot: Snapshot | undefined = undefined
   snapshotInProgress = false
@@ -21,18 +21,27 @@ export class Unstable {
     this.offsetInProgress = offset
   }
 
-  /** undefined when storage must be asked. */
+  /**
+   * Returns the first index after the pending snapshot. Returns undefined if there is no such snapshot; the caller must
+   * then ask storage.
+   */
   firstIndex(): Index | undefined {
     return this.snapshot === undefined ? undefined : this.snapshot.index + 1
   }
 
-  /** undefined when storage must be asked. */
+  /**
+   * Returns the index of the last unstable (not yet durable) entry, or else of the pending snapshot. Returns undefined
+   * if there is neither; the caller must then ask storage.
+   */
   lastIndex(): Index | undefined {
     if (this.entries.length > 0) return this.offset + this.entries.length - 1
     return this.snapshot?.index
   }
 
-  /** undefined when storage must be asked. */
+  /**
+   * Returns the term of the unstable (not yet durable) entry or snapshot at `index`. Returns undefined if there is
+   * none; the caller must then ask storage.
+   */
   term(index: Index): Term | undefined {
     if (index >= this.offset) return this.entries[index - this.offset]?.term
     return this.snapshot?.index === index ? this.snapshot.term : undefined
@@ -48,7 +57,7 @@ export class Unstable {
     return this.offsetInProgress < this.offset + this.entries.length
   }
 
-  /** Entries that have not been handed out yet. */
+  /** Returns the entries that were not yet given to the caller for writing to disk. */
   nextEntries(): Entry[] {
     return this.entries.slice(this.offsetInProgress - this.offset)
   }
@@ -57,16 +66,20 @@ export class Unstable {
     return this.snapshotInProgress ? undefined : this.snapshot
   }
 
-  /** Everything in here has been handed out for writing. */
+  /**
+   * Records that all unstable (not yet durable) entries and the pending snapshot were given to the caller for writing
+   * to disk.
+   */
   acceptInProgress(): void {
     this.offsetInProgress = this.offset + this.entries.length
     if (this.snapshot !== undefined) this.snapshotInProgress = true
   }
 
   /**
-   * The log is durable up to (`index`, `term`). This is accepted only if exactly that entry is still here; an entry
-   * that was replaced has another term. This check alone is not enough (ABA: the entry may be replaced, and then
-   * replaced back by a write that is not durable yet). So `step` first drops acknowledgments of earlier terms.
+   * Records that the log is durable up to the entry (`index`, `term`), and drops the unstable entries up to that entry.
+   * The call is ignored if the entry was replaced by one of another term. That check misses the ABA case, in which the
+   * entry is replaced and then restored by a write that is not durable yet. So `step` first drops storage
+   * acknowledgments of earlier terms.
    */
   stableTo(index: Index, term: Term): void {
     if (index < this.offset || this.term(index) !== term) return
@@ -90,7 +103,7 @@ export class Unstable {
     this.snapshotInProgress = false
   }
 
-  /** Appends `entries`, replacing what is held from `entries[0].index` on. */
+  /** Appends `entries`, and drops any existing entries from index `entries[0].index` on. */
   truncateAndAppend(entries: readonly Entry[]): void {
     const first = entries[0]!.index
     const end = this.offset + this.entries.length
@@ -99,7 +112,8 @@ export class Unstable {
       return
     }
     if (first <= this.offset) {
-      // This also replaces durable entries, which must be written again from here on.
+      // The new entries replace all unstable entries, and possibly durable ones too. So the log must be written again
+      // from index `first` on.
       this.entries = entries.slice()
       this.offset = first
       this.offsetInProgress = first

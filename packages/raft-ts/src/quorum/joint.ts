@@ -2,13 +2,13 @@ import type { Index, NodeId } from '../types.ts'
 import { type AckedIndexer, MajorityConfig, type VoteLookup, type VoteResult } from './majority.ts'
 
 /**
- * Two configurations at once: section 6 of the Raft paper. Decisions need a majority of both halves. When
- * `outgoing` is empty this is a plain majority of `incoming`.
+ * The voters of a joint configuration (Raft paper, section 6): the new set `incoming` and the old set `outgoing`. A
+ * decision needs a majority of each set. When `outgoing` is empty, a majority of `incoming` decides.
  */
 export class JointConfig {
   readonly incoming: MajorityConfig
   readonly outgoing: MajorityConfig
-  /** All voters of both halves, sorted, each once. */
+  /** All voters of the incoming and the outgoing set, sorted and without duplicates. */
   readonly voters: readonly NodeId[]
 
   constructor(incoming: MajorityConfig, outgoing: MajorityConfig = new MajorityConfig()) {

@@ -1,25 +1,33 @@
 import type { Index, NodeId } from '../types.ts'
 
-/** The answer of a vote that is still being counted. */
+/** The result of counting votes. 'pending' means that the missing votes can still decide either way. */
 export type VoteResult = 'pending' | 'lost' | 'won'
 
-/** Finds the index that a voter has acknowledged; undefined if the voter has not reported one. */
+/**
+ * A lookup of the highest log index that a voter has acknowledged. It returns undefined if the voter has reported none.
+ */
 export interface AckedIndexer {
   ackedIndex(id: NodeId): Index | undefined
 }
 
-/** Finds a voter's vote; undefined while it has not voted. A `Map` is one. */
+/** A lookup of a voter's vote. It returns undefined while the voter has not voted. A `Map` satisfies this interface. */
 export interface VoteLookup {
   get(id: NodeId): boolean | undefined
 }
 
-/** The commit index of an empty configuration: no limit, so that the other half of a joint one decides alone. */
+/**
+ * The commit index that an empty set of voters reports. It is infinite, so that the other set of a joint configuration
+ * decides alone.
+ */
 export const COMMITS_ALL: Index = Number.POSITIVE_INFINITY
 
-/** A set of voters that decides by simple majority. Immutable; `voters` is sorted. */
+/** An immutable set of voters that decides by simple majority. `voters` is sorted. */
 export class MajorityConfig {
   readonly voters: readonly NodeId[]
-  /** A buffer in which `committedIndex` sorts, so that an acknowledgment allocates nothing. */
+  /**
+   * The buffer in which `committedIndex` sorts the acknowledged indexes. It is reused, so that handling an
+   * acknowledgment allocates no memory.
+   */
   readonly #scratch: Float64Array
 
   constructor(voters: Iterable<NodeId> = []) {
@@ -43,12 +51,12 @@ export class MajorityConfig {
     return this.has(id) ? new MajorityConfig(this.voters.filter((voter) => voter !== id)) : this
   }
 
-  /** The largest index that a majority has acknowledged: section 5.3 of the Raft paper. */
+  /** Returns the highest index that a majority of the voters has acknowledged (Raft paper, section 5.3). */
   committedIndex(acked: AckedIndexer): Index {
     const voters = this.voters
     const count = voters.length
     if (count === 0) return COMMITS_ALL
-    // Insertion sort: configurations have only a few members, usually almost sorted.
+    // Sort the acknowledged indexes by insertion sort, because there are only a few and they are usually almost sorted.
     const sorted = this.#scratch
     for (let i = 0; i < count; i++) {
       const index = acked.ackedIndex(voters[i]!) ?? 0
@@ -62,7 +70,10 @@ export class MajorityConfig {
     return sorted[count - (Math.floor(count / 2) + 1)]!
   }
 
-  /** An empty configuration wins every vote; joint configurations need this. */
+  /**
+   * Returns whether `votes` reach a majority of these voters. An empty set of voters always gives 'won', so that the
+   * other set of a joint configuration decides alone.
+   */
   voteResult(votes: VoteLookup): VoteResult {
     const count = this.voters.length
     if (count === 0) return 'won'

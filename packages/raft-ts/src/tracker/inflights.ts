@@ -4,10 +4,12 @@ import type { Index } from '../types.ts'
 const CAPACITY_FIRST = 8
 
 /**
- * The append messages in flight to one follower: a ring of (last index, bytes), oldest first. It is limited by count
- * and by bytes. It grows on demand, because most followers never use the whole window.
+ * The window of unacknowledged append messages to one follower: a ring buffer of (last index, bytes) for each message,
+ * oldest first. The window is limited by count and by bytes. The buffer grows on demand, because most followers never
+ * use the whole window.
  *
- * Invariants: 0 <= count <= countMax; indexes ascend from the oldest to the newest; `bytes` is the sum.
+ * Invariants: 0 <= count <= countMax; the indexes ascend from the oldest to the newest message; `bytes` is the sum of
+ * the sizes.
  */
 export class Inflights {
   readonly countMax: number
@@ -31,7 +33,9 @@ export class Inflights {
     return this.#bytes
   }
 
-  /** (Last index, bytes) of each message in flight, oldest first; allocates. */
+  /**
+   * The last entry index and the bytes of each unacknowledged message, oldest first. Each access allocates a new array.
+   */
   get messages(): readonly (readonly [Index, number])[] {
     return Array.from({ length: this.#count }, (_, i) => {
       const at = (this.#start + i) % this.#indexes.length
@@ -39,7 +43,10 @@ export class Inflights {
     })
   }
 
-  /** No further message may be sent. The last one may exceed the bytes, because a single message is always allowed. */
+  /**
+   * True if the in-flight window allows no further message. The last message added may exceed the byte limit, because a
+   * message of any size is allowed while the window is not full.
+   */
   get full(): boolean {
     return this.#count >= this.countMax || this.#bytes >= this.bytesMax
   }
@@ -54,7 +61,10 @@ export class Inflights {
     this.#bytes += bytes
   }
 
-  /** Frees all messages that end at or before `index`: acknowledgments are cumulative. */
+  /**
+   * Removes from the window all messages whose last entry is at or before `index`, because acknowledgments are
+   * cumulative.
+   */
   freeUpTo(index: Index): void {
     const capacity = this.#indexes.length
     while (this.#count > 0 && this.#indexes[this.#start]! <= index) {

@@ -3,33 +3,45 @@ import type { Index } from '../types.ts'
 import type { Inflights } from './inflights.ts'
 
 /**
- * - `probe`: the follower's log is unknown; one append at a time, until one is accepted.
- * - `replicate`: appends are pipelined, bounded by the in-flight window.
- * - `snapshot`: a snapshot is being sent; nothing is appended.
+ * The mode in which the leader replicates to one follower:
+ * - `probe`: the end of the follower's log is unknown; the leader sends one append at a time, until one is accepted.
+ * - `replicate`: appends are pipelined, limited by the in-flight window.
+ * - `snapshot`: a snapshot is being sent; the leader sends no appends.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 
 /**
- * A leader's view of one member.
+ * The replication state that the leader keeps for one member.
  *
- * Invariants: match < next; in `probe` and `snapshot` nothing is in flight; pendingSnapshot is 0 outside of
- * `snapshot`.
+ * Invariants: match < next; in the states `probe` and `snapshot`, the in-flight window is empty; `pendingSnapshot` is 0
+ * outside of the state `snapshot`.
  */
 export class Progress {
-  /** The log is known to agree with the leader's, durably, up to here. This is only a lower limit. */
+  /**
+   * The highest index up to which the member's durable log is known to match the leader's log. The value is a lower
+   * bound.
+   */
   match: Index
-  /** The next index to send. In `replicate` it is ahead of the acknowledged index. */
+  /**
+   * The index of the next entry to send to the member. In the state `replicate`, it runs ahead of the acknowledged
+   * index.
+   */
   next: Index
   state: ProgressState = 'probe'
-  /** The highest commit index that was sent; avoids repeated commit updates. */
+  /**
+   * The highest commit index that the leader has sent to the member. It prevents sending the same commit index again.
+   */
   sentCommit: Index = 0
-  /** In `snapshot`: the index of the snapshot that is being sent. */
+  /** The index of the snapshot that is being sent to the member, or 0 outside of the state `snapshot`. */
   pendingSnapshot: Index = 0
-  /** A message has arrived since the last quorum check. */
+  /** True if the member has responded since the leader's last quorum check. */
   recentActive: boolean
-  /** What `recentActive` was at the last quorum check. */
+  /** The value that `recentActive` had at the leader's last quorum check. */
   wasActive = false
-  /** No append until a message arrives: a probe is in flight, or the window is full. */
+  /**
+   * True while the leader sends no append until the member responds, because a probe is in flight or the in-flight
+   * window is full.
+   */
   flowPaused = false
   isLearner: boolean
   readonly inflights: Inflights
@@ -42,7 +54,10 @@ export class Progress {
     this.inflights = inflights
   }
 
-  /** A copy for trying a configuration change. Both share the window, and only one of them continues to be used. */
+  /**
+   * Returns a copy of this progress, for trying a configuration change. The copy shares the in-flight window with the
+   * original, so only one of the two may be used afterward.
+   */
   copy(): Progress {
     const copy = new Progress(this.next, this.isLearner, this.recentActive, this.inflights)
     copy.wasActive = this.wasActive
@@ -55,7 +70,8 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a successful snapshot, its index is the best guess; otherwise use the acknowledged index.
+    // After a delivered snapshot, probe from the entry after the snapshot. In all other cases, probe from the entry
+    // after the acknowledged index.
     const next = this.state === 'snapshot' ? Math.max(this.match, this.pendingSnapshot) + 1 : this.match + 1
     this.#enter('probe')
     this.next = next
@@ -74,7 +90,10 @@ export class Progress {
     this.sentCommit = index
   }
 
-  /** Forgets the acknowledged index, for a member that returned with less than it had acknowledged. */
+  /**
+   * Resets the acknowledged index to 0 and probes from `next`. Used for a member that has restarted with fewer entries
+   * than it had acknowledged.
+   */
   restart(next: Index): void {
     this.#enter('probe')
     this.match = 0
@@ -82,7 +101,7 @@ export class Progress {
     this.sentCommit = 0
   }
 
-  /** Accounts for an append message of `count` entries and `bytes` of payload. */
+  /** Records that the leader has sent the member an append message with `count` entries and `bytes` of payload. */
   sentEntries(count: number, bytes: number): void {
     switch (this.state) {
       case 'replicate':
@@ -90,7 +109,8 @@ export class Progress {
           this.next += count
           this.inflights.add(this.next - 1, bytes)
         }
-        // A full window allows one more, empty, message for each answer to a heartbeat.
+        // Pause sending if the in-flight window is full. Each heartbeat response ends the pause for one more append,
+        // which is empty.
         this.flowPaused = this.inflights.full
         return
       case 'probe':
@@ -101,13 +121,17 @@ export class Progress {
     }
   }
 
-  /** True if an append with `commit` would tell the follower about a new commit. */
+  /** Returns true if sending an append with the commit index `commit` could advance the follower's commit index. */
   canBumpCommit(commit: Index): boolean {
-    // The follower cannot commit anything after next-1, so a larger value is useless.
+    // The follower cannot commit beyond `next - 1`, the last entry sent to it. Once that commit index was sent, a
+    // higher one is useless.
     return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** The log agrees up to `index`. Returns false if this was already known. */
+  /**
+   * Records that the member's log matches the leader's log up to `index`. Returns false if `match` was already that
+   * high.
+   */
   maybeUpdate(index: Index): boolean {
     if (index <= this.match) return false
     this.match = index
@@ -117,8 +141,9 @@ export class Progress {
   }
 
   /**
-   * The append after `rejected` was refused; `hint` is the position at which the logs may agree. Returns false if the
-   * refusal belongs to an older message and is useless.
+   * Lowers `next` because the member has rejected the append that follows index `rejected`. `hint` is the last index at
+   * which the two logs may match. Returns false, and changes nothing, if the rejection is stale or would not change
+   * `next`.
    */
   maybeDecrease(rejected: Index, hint: Index): boolean {
     if (this.state === 'replicate') {
@@ -127,11 +152,12 @@ export class Progress {
       this.#capSentCommit()
       return true
     }
-    // A probe is one message at a time, so only the answer to the last one counts.
+    // While probing, the leader sends one append at a time, so ignore a rejection that does not belong to the latest
+    // append.
     if (this.next - 1 !== rejected) return false
     const next = Math.max(Math.min(rejected, hint + 1), this.match + 1)
-    // The member refused an entry that it had acknowledged, so it has lost it. Sending the same entry at once would
-    // never end; the next heartbeat is early enough.
+    // If `next` stays the same, the member has rejected an entry that it had acknowledged, so it has lost that entry.
+    // Resending at once would loop forever, so wait for the next heartbeat.
     if (next === this.next) return false
     this.next = next
     this.#capSentCommit()
@@ -150,7 +176,10 @@ export class Progress {
     this.inflights.reset()
   }
 
-  /** After a step back in the log, the commits that were sent along may be lost: they count as not sent. */
+  /**
+   * Lowers `sentCommit` to `next - 1` after `next` was moved back. A higher commit index counts as not sent, because
+   * the appends that carried it may be lost.
+   */
   #capSentCommit(): void {
     if (this.sentCommit > this.next - 1) this.sentCommit = this.next - 1
   }

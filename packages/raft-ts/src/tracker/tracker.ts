@@ -4,7 +4,10 @@ import type { ConfState, Index, NodeId } from '../types.ts'
 import { Inflights } from './inflights.ts'
 import { Progress } from './progress.ts'
 
-/** The active configuration. Learner lists are sorted; `learnersNext` is empty unless joint. */
+/**
+ * The active Raft configuration: the voters and the learners. The learner lists are sorted. `learnersNext` is empty
+ * outside of a joint configuration.
+ */
 export interface MemberConfig {
   readonly voters: JointConfig
   readonly learners: readonly NodeId[]
@@ -21,13 +24,13 @@ const EMPTY_CONFIG: MemberConfig = Object.freeze({
   autoLeave: false,
 })
 
-/** The members with their progress, and the votes of the current election. */
+/** Tracks the active configuration, the replication progress of each member, and the votes of the current election. */
 export class Tracker {
   readonly inflightMsgsMax: number
   readonly inflightBytesMax: number
   #config: MemberConfig = EMPTY_CONFIG
   #progress: ProgressMap = new Map()
-  /** All members in the order of their ids: the order in which peers are visited. */
+  /** The ids of all members, in ascending order. Loops over the members use this order. */
   #ids: readonly NodeId[] = []
   #votes = new Map<NodeId, boolean>()
   readonly #activity: VoteLookup = { get: (id) => this.#progress.get(id)?.recentActive }
@@ -53,7 +56,7 @@ export class Tracker {
     return this.#progress.get(id)
   }
 
-  /** Activates a configuration. Progress and configuration always change together. */
+  /** Activates a configuration together with the progress of its members. The two must always change together. */
   replace(config: MemberConfig, progress: ProgressMap): void {
     this.#config = config
     this.#progress = progress
@@ -64,7 +67,10 @@ export class Tracker {
     return new Inflights(this.inflightMsgsMax, this.inflightBytesMax)
   }
 
-  /** Resets all members for a new term: only the node's own log is known. */
+  /**
+   * Resets the replication progress of all members for a new term or role. Only this node (`self`) is recorded as
+   * having the log up to `last`.
+   */
   restart(self: NodeId, last: Index): void {
     const progress = new Map<NodeId, Progress>()
     for (const id of this.#ids) {
@@ -75,7 +81,7 @@ export class Tracker {
     this.#progress = progress
   }
 
-  /** The only voter of its cluster. */
+  /** True if the cluster has exactly one voter and is not in a joint configuration. */
   get isSingleton(): boolean {
     const { incoming, outgoing } = this.#config.voters
     return incoming.size === 1 && outgoing.size === 0
@@ -85,12 +91,12 @@ export class Tracker {
     return this.#progress.get(id)?.match
   }
 
-  /** The largest index that is durable on a quorum. */
+  /** Returns the highest log index that is durable on a quorum. */
   committed(): Index {
     return this.#config.voters.committedIndex(this)
   }
 
-  /** A quorum has sent messages since the last check. */
+  /** Returns true if a quorum of voters has responded since the leader's last quorum check. */
   quorumActive(): boolean {
     return this.#config.voters.voteResult(this.#activity) === 'won'
   }
@@ -104,7 +110,10 @@ export class Tracker {
     this.#votes.clear()
   }
 
-  /** Only the first vote of a member counts; it cannot change within a term. */
+  /**
+   * Records the vote of member `id` in the current election. Only a member's first response counts, because a vote
+   * cannot change within a term.
+   */
   recordVote(id: NodeId, granted: boolean): void {
     if (!this.#votes.has(id)) this.#votes.set(id, granted)
   }
