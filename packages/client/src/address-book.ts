@@ -2,48 +2,59 @@ import { type AddressReports, ConnectionError } from './errors.ts'
 import type { LeaderHint, Link } from './link.ts'
 import type { Spot } from './spot.ts'
 
-/** The addresses that a client knows: those that it was given, and a limited number of those that nodes have named. */
+/**
+ * The node addresses of a client: the configured addresses, and a limited number of addresses that nodes have reported.
+ */
 export class AddressBook {
   readonly #entries = new Map<string, Spot>()
   readonly #sizeMax: number
   readonly #leaderAddress: () => string | undefined
 
-  /** @param leaderAddress the address of the connection to the leader, which is never forgotten */
+  /** @param leaderAddress returns the address of the current connection to the leader; that address is never evicted */
   constructor(given: readonly string[], sizeMax: number, leaderAddress: () => string | undefined) {
     this.#sizeMax = sizeMax
     this.#leaderAddress = leaderAddress
     for (const address of given) this.#add(address, false)
   }
 
-  /** By address; the given ones come first. */
+  /** The state of each known node address, keyed by address. The configured addresses are first. */
   get entries(): ReadonlyMap<string, Spot> {
     return this.#entries
   }
 
-  /** The entry of an address that a node has named; undefined if the book is full and all its entries are in use. */
+  /**
+   * Adds an address that a node has reported, unless the address is known, and returns its entry. Returns undefined if
+   * the address book is full and no entry can be evicted.
+   */
   learn(address: string): Spot | undefined {
     const known = this.#entries.get(address)
     if (known === undefined) return this.#makeSpace() ? this.#add(address, true) : undefined
     if (known.isLearnt) {
-      // Behind all others: those at the front were named the longest time ago.
+      // Move the entry to the end of the map. Eviction starts at the front, with the least recently reported address.
       this.#entries.delete(address)
       this.#entries.set(address, known)
     }
     return known
   }
 
-  /** If all known members are replaced, nobody can name the leader. So the members named last are kept. */
+  /**
+   * Adds the member addresses that a node has reported, evicting older reported addresses if necessary. The newest
+   * addresses must be kept: after all known members have been replaced, no old address leads to the leader.
+   */
   learnAll(addresses: Iterable<string>): void {
     for (const address of addresses) this.learn(address)
   }
 
-  /** The entries whose node has answered hello. */
+  /** Returns the addresses that have a connection on which the node has answered the `hello` request. */
   ready(): (Spot & { readonly link: Link })[] {
     const isReady = (entry: Spot): entry is Spot & { readonly link: Link } => entry.link?.status === 'ready'
     return [...this.#entries.values()].filter(isReady)
   }
 
-  /** Whether this node has answered hello, or has taken a connection and is about to. */
+  /**
+   * Returns true if the given leader has answered `hello` on one of the connections, or has accepted a connection on
+   * which that answer is still pending.
+   */
   isReached(leader: LeaderHint): boolean {
     for (const { address, link } of this.#entries.values()) {
       if (link === undefined) continue
@@ -53,7 +64,7 @@ export class AddressBook {
     return false
   }
 
-  /** The last report of each address, for the message of an error. */
+  /** Returns one text with the last status or error of each node address, for use in an error message. */
   describe(): string {
     return [...this.#entries.values()].map((entry) => `${entry.address}: ${this.#reportOf(entry)}`).join('; ')
   }

@@ -30,22 +30,25 @@ import { traced } from './tracing.ts'
 import { Watch, type WatchHost, type WatchOptions, watchRequest } from './watch.ts'
 
 export interface AdminOptions extends ConnectOptions {
-  /** Deadline of a request that has none itself: default 10 s. */
+  /** The time limit for each request that does not pass its own `deadlineMs`. Default: 10 s. */
   readonly deadlineMs?: number
-  /** Interval of the checks on an idle connection: default 10 s. */
+  /** The idle time after which the connection to the leader is checked with a ping. Default: 10 s. */
   readonly keepAliveMs?: number
-  /** No leader is connected, and a node does not accept the credentials. With `detail.isFinal`, they are revoked. */
+  /**
+   * Called when a node rejects the client's credentials while no leader is connected. If `detail.isFinal` is true, the
+   * credentials have been revoked.
+   */
   readonly onDenied?: (refusal: RefusedError) => void
 }
 
-/** The answer of one node to a request for its status. */
+/** The result of asking one node for its status: either the status, or the error of the request. */
 export type NodeReport =
   | { readonly address: string; readonly ok: true; readonly status: NodeStatus }
   | { readonly address: string; readonly ok: false; readonly error: TrancaError }
 export type NodeStatus = ResultOf<'status'>['status']
 export type NodeHealth = ResultOf<'health'>['health']
 
-/** Operations that need no session. */
+/** The names of the operations that can be sent without a session. */
 export type AdminOperationName = Exclude<
   AdminName | ReadName | LocalName | 'session.begin',
   'hello' | 'watch.start' | 'watch.stop' | 'backup.read' | 'node.alarms' | 'node.password' | 'mark.show'
@@ -55,24 +58,37 @@ const MARKS_MAX = 32
 
 const withoutSession: ReadonlySet<string> = new Set(['session.begin'])
 
-/** A session that belongs to no connection, and how one command reaches it. */
+/**
+ * Identifies a detached session (a session that is not bound to a connection), and holds the options for one command in
+ * that session.
+ */
 export interface DetachedSession {
   readonly session: number
-  /** 16 random bytes with which `session.begin` opened it. */
+  /** The session's key: the 16 random bytes that were passed to `session.begin` to open the session. */
   readonly key: Uint8Array
-  /** 16 random bytes for this command. If you send it again with the same bytes, it is executed only once. */
+  /**
+   * The idempotency key of the command: 16 random bytes. A command that is sent again with the same bytes is executed
+   * only once.
+   */
   readonly request?: Uint8Array | undefined
-  /** The owner loses what it has after this silence. Default: the lease that it has, if any. */
+  /**
+   * The lease time of the command's owner. If the owner sends no command for this long, it loses everything that it
+   * holds. Default: the owner keeps its current lease time, if it has one.
+   */
   readonly leaseMs?: number | undefined
-  /** Called before the answer if the command was already executed: you get its first answer again. */
+  /**
+   * Called before the response arrives if the cluster had already executed the command. The response is then a copy of
+   * the first response.
+   */
   readonly onRepeated?: () => void
 }
 
 /**
- * Reads and manages a cluster without a session: reads, members, leadership, watches.
+ * A client that reads and manages a cluster without a session. It handles reads, members, leadership and watches.
  *
- * A read is sent again after a broken connection. A command that manages the cluster is not: if its connection breaks
- * before the answer, it fails with OutcomeUnknownError. The status then shows whether the command was executed.
+ * After a broken connection, a read is sent again, but an administrative command is not. If the connection breaks
+ * before the response to such a command, the call fails with OutcomeUnknownError. The cluster's status then shows
+ * whether the command was executed.
  */
 export class Admin {
   readonly #settings: ConnectSettings
@@ -80,16 +96,22 @@ export class Admin {
   readonly #search: LeaderSearch
   readonly #outstanding = new Map<number, Pending>()
   readonly #watches = new Set<Watch>()
-  /** Numbers that the leader has given to watches. They are valid only on its connection. */
+  /**
+   * The running watches, keyed by the number that the leader assigned to each. These numbers are valid only on the
+   * current connection to the leader.
+   */
   readonly #watchNumbers = new Map<number, Watch>()
   readonly #host: WatchHost
-  /** The last marks of other programs. Requests are sent again to the next leader, so these are, too. */
+  /**
+   * The latest marks (signed records of the cluster's progress) that a gateway has received from its callers. They are
+   * sent again to each new leader, because the pending requests are sent again too.
+   */
   #marks: readonly Uint8Array[] = []
   #lastId = 0
   #link: Link | undefined
   /**
-   * This node is no longer the leader. The connection is closed after it has answered the commands that only it can
-   * answer.
+   * The connection to a node that is no longer the leader, and that node's hint about the new leader. The connection is
+   * closed once the node has answered the administrative commands already sent, which no other node can answer.
    */
   #deposed: { readonly link: Link; readonly hint: LeaderHint | undefined } | undefined
   #closed: ClosedError | undefined
@@ -122,7 +144,7 @@ export class Admin {
     this.#search.start()
   }
 
-  /** Node and address of the last known leader. */
+  /** The node id and address of the last known leader. */
   get leader(): LeaderHint | undefined {
     return this.#search.leaderHint
   }
@@ -144,8 +166,9 @@ export class Admin {
   }
 
   /**
-   * Sends a command of a session that belongs to no connection: see `session.begin`. After a broken connection it is sent
-   * again, so give it a key (`request`) unless it may be done twice.
+   * Sends a command in a detached session: a session that was opened with `session.begin` and is not bound to a
+   * connection. After a broken connection the command is sent again. So pass an idempotency key in `to.request`, unless
+   * the command may be executed twice.
    *
    * @throws RefusedError, InvalidRequestError, DeadlineError, AbortedError
    */
@@ -165,18 +188,28 @@ export class Admin {
     return this.#ask<ResultOf<N>>(call, operationNamed(command.op), options, to.onRepeated)
   }
 
-  /** @internal For a gateway: the last mark that this process got from the cluster. */
+  /**
+   * @internal The last mark (signed record of the cluster's progress) that this process received from the cluster. The
+   *   gateway uses it.
+   */
   get mark(): Uint8Array | undefined {
     return this.#settings.lastMark?.bytes
   }
 
-  /** @internal For a gateway: shows the mark of a caller, ahead of all later requests. */
+  /**
+   * @internal Sends a mark (signed record of the cluster's progress) to the leader, ahead of all later requests. The
+   *   gateway uses this to forward the marks of its callers.
+   */
   showMark(mark: Uint8Array): void {
     this.#marks = [...this.#marks.slice(1 - MARKS_MAX), mark]
     this.#link?.showMark(mark)
   }
 
-  /** @param operation decides how the answer is read */
+  /**
+   * Sends a request to the leader as soon as one is connected, and returns the result.
+   *
+   * @param operation the operation whose schema is used to decode the response
+   */
   #ask<T>(
     request: AnyRequest,
     operation: AnyOperation | undefined,
@@ -212,9 +245,10 @@ export class Admin {
   }
 
   /**
-   * The name and role of this client, as the first node that answers knows them.
+   * Returns the name and role under which the nodes have authenticated this client. All configured addresses are asked,
+   * and the first answer is used.
    *
-   * @throws RefusedError `denied` if the nodes do not know the credentials
+   * @throws RefusedError `denied` if the nodes do not accept the credentials
    * @throws ConnectionError, DeadlineError if no node answers
    */
   async principal(options: CallOptions = {}): Promise<Principal | undefined> {
@@ -230,8 +264,8 @@ export class Admin {
   }
 
   /**
-   * Reads a backup from one node, which need not be the leader. The chunks, in order, are the file. The caller must
-   * check the file.
+   * Downloads a backup from one node, which need not be the leader. The chunks, joined in order, are the backup file.
+   * The caller must verify that file.
    */
   async *backup(address: string, options: CallOptions = {}): AsyncGenerator<Uint8Array> {
     const deadlineMs = options.deadlineMs ?? this.#deadlineMs
@@ -245,7 +279,10 @@ export class Admin {
     }
   }
 
-  /** The status of every known node: the given addresses, and all members that those nodes name. */
+  /**
+   * Returns the status of every known node: the nodes at the configured addresses, and all members that those nodes
+   * report.
+   */
   async statusOfAll(options: CallOptions = {}): Promise<NodeReport[]> {
     const reports = new Map<string, NodeReport>()
     let addresses: readonly string[] = this.#settings.addresses
@@ -258,7 +295,8 @@ export class Admin {
   }
 
   /**
-   * Events from {@link Watch.started} on, or from a revision.
+   * Starts a watch of the cluster's events. The watch delivers all events from the moment when {@link Watch.started}
+   * resolves, or from `fromRevision` if that option is given.
    *
    * @throws InvalidRequestError for options that the protocol does not allow
    */
@@ -282,8 +320,8 @@ export class Admin {
   }
 
   /**
-   * Time for the answer of one node. A node that hangs must not hold up a look at all of them; whoever gives a busy cluster
-   * more time for its answers gives it to each node, too.
+   * The default time limit for a request to one single node. It is short, so that a hung node does not delay a query of
+   * all nodes. It grows with the general `deadlineMs`, which users raise for a busy cluster.
    */
   get #nodeMs(): number {
     return Math.max(this.#settings.limits.dialTimeoutMs * 2, this.#deadlineMs / 5)
@@ -333,7 +371,10 @@ export class Admin {
     this.#maybeLeave()
   }
 
-  /** The search goes on: the files of the certificate may be replaced. */
+  /**
+   * Fails all pending requests and watches with the refusal. The search for a leader continues, because the certificate
+   * files may be replaced with valid ones.
+   */
   #failAll(refusal: RefusedError): void {
     for (const pending of [...this.#outstanding.values()]) this.#onGiveUp(pending, refusal)
     for (const watch of [...this.#watches]) watch.fail(refusal)
@@ -346,7 +387,10 @@ export class Admin {
     this.#search.depose(deposed.link, deposed.hint)
   }
 
-  /** A command that manages the cluster is not sent to another node. */
+  /**
+   * Returns true while an administrative command has been sent and has no response. The client must then stay on this
+   * connection, because such a command is never sent again to another node.
+   */
   #isBound(): boolean {
     for (const { operation, sentMs } of this.#outstanding.values()) {
       if (operation.kind === 'admin' && sentMs >= 0) return true
@@ -358,7 +402,8 @@ export class Admin {
     this.#link = link
     for (const mark of this.#marks) link.showMark(mark)
     const waiting = [...this.#outstanding.values()]
-    // Watches go first: nothing may fall between a watch and a read that was made after it.
+    // Restart the watches before the pending requests are sent. Otherwise a program that starts a watch and then reads
+    // could miss a change that happens between the read and the start of the watch.
     for (const watch of this.#watches) watch.start()
     for (const pending of waiting) {
       try {
@@ -374,7 +419,8 @@ export class Admin {
     this.#deposed = undefined
     this.#watchNumbers.clear()
     for (const pending of [...this.#outstanding.values()]) {
-      // The next leader may give the number of a stopped watch to another one.
+      // Pending `watch.start` and `watch.stop` requests are dropped instead of sent again. The next leader may assign
+      // the number of a stopped watch to a different watch.
       const { name } = pending.operation
       if (name === 'watch.start' || name === 'watch.stop') this.#outstanding.delete(pending.id)
       else if (pending.operation.kind === 'admin' && pending.sentMs >= 0) {
@@ -397,7 +443,8 @@ export class Admin {
           )
           return
         }
-        // It was not executed here, or it is a read: it is sent again to the leader.
+        // The refused request was not executed, or it is a read. Mark it as unsent, so that it is sent again to the
+        // next leader.
         pending.sentMs = -1
         this.#maybeLeave()
         return
@@ -430,7 +477,7 @@ export class Admin {
       resolve: (value) => {
         const { watch: number, revision } = value as ResultOf<'watch.start'>
         this.#watchNumbers.set(number, watch)
-        // It was closed while it was starting.
+        // If the watch was closed while its start request was in flight, stop it at the leader too.
         if (!this.#watches.has(watch)) this.#stopWatch(watch)
         else watch.onStarted(revision)
       },
@@ -442,7 +489,10 @@ export class Admin {
     })
   }
 
-  /** Also for a pause: a watch that starts again comes back into the set. */
+  /**
+   * Stops a watch at the leader and removes it from the set of active watches. This is also used to pause a watch: the
+   * watch is added again when it restarts.
+   */
   #stopWatch(watch: Watch): void {
     this.#watches.delete(watch)
     for (const [number, one] of this.#watchNumbers) {
@@ -452,7 +502,7 @@ export class Admin {
     }
   }
 
-  /** For `await using`: as {@link close}. */
+  /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }
@@ -472,7 +522,9 @@ function unasked(reports: ReadonlyMap<string, NodeReport>): string[] {
   return [...found]
 }
 
-/** One report for each node: several addresses may lead to the same node. */
+/**
+ * Removes duplicate status reports of the same node. Duplicates occur because several addresses may lead to one node.
+ */
 function distinct(reports: readonly NodeReport[]): NodeReport[] {
   const seen = new Set<number>()
   return reports.filter((report) => {

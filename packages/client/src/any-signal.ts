@@ -1,14 +1,18 @@
-/** One signal for several. */
+/** An abort signal that fires when any of several source signals fires. */
 interface AnySignal {
   readonly signal: AbortSignal
-  /** Nobody needs it any more: signals that live long forget it. */
+  /**
+   * Removes the listeners from the source signals. Call it when the combined signal is no longer needed, so that
+   * long-lived sources do not keep it in memory.
+   */
   release(): void
 }
 
 /**
- * `AbortSignal.any` for requests. Node 20 never forgets a signal that was made from one that lives long, such as that of the
- * whole program. And Node holds a source only weakly, and `AbortSignal.timeout()` as well: after a garbage collection, a
- * time-out that nobody else keeps would never fire. With a listener, it is kept.
+ * Combines abort signals, like `AbortSignal.any`, but avoids two problems of that function. First, Node 20 never frees
+ * a signal that was derived from a long-lived signal, such as that of the whole program. Second, Node references source
+ * signals and `AbortSignal.timeout()` only weakly, so a timeout signal can be garbage-collected and never fire. The
+ * listeners that this function adds keep such a signal alive.
  */
 export function anySignal(sources: readonly AbortSignal[]): AnySignal {
   const any = new AbortController()

@@ -7,13 +7,17 @@ import { type AnyRequest, operationNamed, type RequestOf, type ResultOf } from '
 import type { ConnectSettings } from './options.ts'
 import { joinLink } from './shared-link.ts'
 
-/** Who a client is for the nodes: its name is empty where they ask for no credentials. */
+/**
+ * The identity (name and role) under which the nodes have authenticated a client. The name is empty if the nodes
+ * require no credentials.
+ */
 export type Principal = NonNullable<ResultOf<'hello'>['welcome']['principal']>
 
 type AskOptions = CallOptions & { readonly deadlineMs: number }
 
 /**
- * Sends one request to one node, which need not be the leader. Requests that begin together share a connection.
+ * Sends one request to one node, which need not be the leader. Requests to the same address that are started together
+ * share a connection.
  *
  * @throws ConnectionError, RefusedError, DeadlineError, AbortedError
  * @throws InvalidRequestError if the request does not fit the protocol
@@ -33,9 +37,10 @@ export function askNode<N extends OperationName>(
 }
 
 /**
- * Introduces itself to one node and leaves again.
+ * Connects to one node, exchanges only `hello`, and disconnects.
  *
- * @returns who this client is for the node; undefined: the node is older and does not say
+ * @returns the identity under which the node authenticated this client; undefined if the node runs an older version
+ *   that does not report the identity
  * @throws ConnectionError with the node's refusal as its cause, DeadlineError, AbortedError
  */
 export function greetNode(

@@ -1,24 +1,36 @@
 import type { Caller, CallOptions } from './caller.ts'
 
-/** Work in the background whose result the cluster must hear before its session or connector closes. */
+/** A background task whose result must be sent to the cluster before the task's session or connector closes. */
 interface Task {
-  /** Waits for a limited time, and never rejects. */
+  /** Waits for the background task to finish, but only for a limited time. Never rejects. */
   wait(): Promise<unknown>
-  /** Sends what is known, unless the work has ended. */
+  /**
+   * Reports the state of an unfinished background task to the cluster, as far as that state is known. Does nothing if
+   * the task has finished.
+   */
   abandon(): void
 }
 
-/** By the signal, which a caller shares with its wrappers. */
+/**
+ * The unfinished background tasks of each session or connector. The key is its abort signal, because a `Caller` and all
+ * wrappers around that `Caller` share the same signal.
+ */
 const tasks = new WeakMap<AbortSignal, Set<Task>>()
 
-/** Returns a function that removes the task. */
+/**
+ * Registers a background task that the session or connector waits for before it closes. Returns a function that
+ * unregisters the task.
+ */
 export function beforeClose({ signal }: Caller, task: Task): () => void {
   const open = tasks.get(signal) ?? new Set()
   tasks.set(signal, open.add(task))
   return () => void open.delete(task)
 }
 
-/** Without tasks, it calls `close` at once. */
+/**
+ * Waits for the caller's background tasks as long as the options allow, abandons the unfinished tasks, and then calls
+ * `close`. If there are no tasks, `close` is called synchronously.
+ */
 export async function closeAfterTasks(
   caller: Caller,
   options: CallOptions,

@@ -2,10 +2,11 @@ import { isRevocation } from './holding/loss.ts'
 import type { Grant } from './license.ts'
 
 /**
- * Runs `work` while a license is being checked out. Succeeds only if both succeed. The license is returned after the
- * result.
+ * Runs `work` concurrently with the check-out of a license. Succeeds only if both succeed. The license is released once
+ * the result of `work` is ready.
  *
- * @param checkOut takes the license; its signal fires if `work` fails first, because the license is then not needed
+ * @param checkOut checks out the license; its signal fires if `work` fails first, because the license is then not
+ *   needed
  */
 export async function besideLicense<T>(
   checkOut: (signal: AbortSignal) => Promise<Grant>,
@@ -13,7 +14,8 @@ export async function besideLicense<T>(
 ): Promise<T> {
   const unwanted = new AbortController()
   const licensed = checkOut(unwanted.signal)
-  // If a refusal arrives while `work` does something else, it is reported at the end.
+  // Prevent an unhandled rejection if the license is refused while `work` is not awaiting it. The refusal is thrown
+  // after `work` has ended.
   licensed.catch(() => undefined)
   let result: T
   try {
@@ -28,7 +30,8 @@ export async function besideLicense<T>(
   }
   const grant = await licensed
   grant.releaseSoon()
-  // The session was lost or closed meanwhile: somebody else may already have the unit.
+  // Fail if the session was lost or closed during the work, because another client may already have the license unit.
+  // The revocation of only this one grant does not fail the call.
   if (!isRevocation(grant.signal.reason)) {
     grant.signal.throwIfAborted()
   }

@@ -2,23 +2,32 @@ import type { Caller, CallOptions } from './caller.ts'
 import { RefusedError } from './errors.ts'
 
 export interface BorrowOptions extends CallOptions {
-  /** The user who borrows the unit. */
+  /** The user who borrows the license unit for offline work. */
   readonly user: string
-  /** The business group that rules see while the user is not signed in. Default: the one that the key gives the product. */
+  /**
+   * The borrower's business group, which license rules use while that user is not signed in. Default: the group that
+   * the license key assigns to the product.
+   */
   readonly group?: string | undefined
-  /** Instant or epoch ms; at most 90 days ahead. */
+  /** The time at which the borrowing ends, as a Date or in epoch milliseconds. At most 90 days ahead. */
   readonly until: Date | number
 }
 
 /**
- * A unit that is lent to a user who goes offline. It does not depend on its owner or session, and it ends at its time.
+ * A license unit that is lent to a user for offline work. The borrowing does not depend on an owner or a session, and
+ * ends at the time that was requested.
  */
 export class Borrowed {
-  /** The ticket. With it, you can get the token again and return the unit. */
+  /**
+   * The id (ticket) of the borrowing. With this id, you can fetch the signed token again or return the license unit.
+   */
   readonly borrow: string
   readonly product: number
   readonly user: string
-  /** The signed token; keep it unchanged. `verifyBorrowToken` of `@tranca/license-key` reads it. */
+  /**
+   * The signed token that proves the borrowing offline. Store it unchanged. `verifyBorrowToken` of
+   * `@tranca/license-key` reads it.
+   */
   readonly token: string
   readonly #caller: Caller
 
@@ -31,17 +40,20 @@ export class Borrowed {
   }
 
   /**
-   * Returns the unit early. The token itself stays valid until its end, so the unit counts until then. The same user can
-   * borrow again without a further unit.
+   * Returns the borrowed license unit early. The signed token cannot be canceled, so the unit still counts as used
+   * until the token expires. Meanwhile, the same user can borrow again without using a second unit.
    *
-   * @throws RefusedError `unknownBorrow` if it was already returned, or its time is over
+   * @throws RefusedError `unknownBorrow` if the unit was already returned, or the borrowing has expired
    */
   return(options: CallOptions = {}): Promise<void> {
     return this.#caller.call({ op: 'license.returnBorrowed', borrow: this.borrow }, options, () => undefined)
   }
 }
 
-/** A unit without its token is useless, so the unit is returned if no token can be made. */
+/**
+ * Borrows a license unit and then fetches the signed token for it. If the token cannot be fetched, the unit is
+ * returned, because it is useless without the token.
+ */
 export async function borrowUnit(
   caller: Caller,
   owner: string,

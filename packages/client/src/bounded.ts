@@ -4,9 +4,10 @@ import type { Clock } from './clock.ts'
 import { AbortedError, DeadlineError } from './errors.ts'
 
 /**
- * Waits for a promise, but no longer than the options allow. The work behind the promise continues.
+ * Waits for a promise until the signal or the deadline in the options ends the wait. The work behind the promise is not
+ * canceled.
  *
- * @param describe explains why it takes so long, as far as this is known
+ * @param describe returns the known reason for the delay, for the message of the DeadlineError
  * @throws AbortedError, DeadlineError, InvalidRequestError for invalid options
  */
 export function bounded<T>(
@@ -18,7 +19,8 @@ export function bounded<T>(
 ): Promise<T> {
   const trouble = callTrouble(what, options)
   if (trouble !== undefined) {
-    // Nobody waits for it now. If it fails later, that must not end the program.
+    // The promise will not be awaited. Ignore a later rejection, so that it does not crash the program as an unhandled
+    // rejection.
     promise.catch(() => undefined)
     return Promise.reject(trouble)
   }

@@ -9,7 +9,10 @@ import type { RequestOf, ResultOf } from './operations.ts'
 import { Permits } from './semaphore.ts'
 import { Reservation, Sequence } from './sequence.ts'
 
-/** One part of a bundle: the operation and its fields, without owner and wait. */
+/**
+ * One part of a bundle (a request that acquires several resources atomically): an operation and its fields, without
+ * `owner` and `waitMs`.
+ */
 export type BundlePart = RequestOf<'bundle'>['parts'][number]
 
 interface HeldBy {
@@ -20,15 +23,18 @@ interface HeldBy {
   'sequence.next': ResultOf<'sequence.next'>
 }
 
-/** The result of a part: the same as that of the call that takes it alone. */
+/**
+ * The result type of one part of a bundle. It is the type that the same operation returns when it is called outside a
+ * bundle.
+ */
 export type HeldOf<P extends BundlePart> = HeldBy[P['op']]
 export type AllHeld<P extends readonly BundlePart[]> = { readonly [I in keyof P]: HeldOf<P[I]> }
 
-/** Licenses, locks, permits and numbers that were taken in one step. */
+/** A set of licenses, locks, semaphore permits and numbers that were acquired in one atomic step. */
 export class Bundle<P extends readonly BundlePart[] = readonly BundlePart[]> {
-  /** The fencing token of the whole bundle. */
+  /** The fencing token of the whole bundle (the resources that were acquired in one atomic step). */
   readonly token: number
-  /** The result of each part, in the order of the parts. */
+  /** The result of each part of the bundle, in the order in which the parts were requested. */
   readonly held: AllHeld<P>
 
   constructor(caller: Caller, owner: string, parts: P, result: ResultOf<'bundle'>) {
@@ -39,7 +45,8 @@ export class Bundle<P extends readonly BundlePart[] = readonly BundlePart[]> {
   }
 
   /**
-   * Releases licenses, locks and permits. A reserved number does not change: its caller confirms it or rolls it back.
+   * Releases the licenses, locks and semaphore permits of the bundle. Reserved numbers are not affected: the caller
+   * must confirm them or roll them back.
    */
   async release(options: CallOptions = {}): Promise<void> {
     const held: readonly unknown[] = this.held
@@ -51,14 +58,21 @@ export class Bundle<P extends readonly BundlePart[] = readonly BundlePart[]> {
     await Promise.all(returns)
   }
 
-  /** For `await using`: ends each part as its own block would. So a number that is still open is rolled back. */
+  /**
+   * Disposes each part of the bundle at the end of an `await using` block. Licenses, locks and permits are released,
+   * and a reserved number that is still open is rolled back.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     const held: readonly unknown[] = this.held
     await Promise.all(held.map((one) => (one as Partial<Lock>)[Symbol.asyncDispose]?.()))
   }
 }
 
-/** A bundle never waits, so a name that another task of the owner has alone refuses it. The work of that task's `withLock` may enter. */
+/**
+ * Acquires all parts of a bundle atomically. A bundle never waits, so it is refused if another task of the same owner
+ * holds one of its locks as non-reentrant. A bundle that is requested inside that task's `withLock` callback is not
+ * refused.
+ */
 export async function takeBundle<P extends readonly BundlePart[]>(
   session: Caller,
   owner: string,
@@ -66,9 +80,10 @@ export async function takeBundle<P extends readonly BundlePart[]>(
   options: CallOptions,
 ): Promise<Bundle<P>> {
   const holdings = holdingsOf(session)
-  // Any part may be a shared lock.
+  // Any part of the bundle may ask for a shared lock. Record this, so that later release requests say whether they
+  // release a shared or an exclusive lock.
   holdings.hasShared = true
-  // The answer is handled in another context.
+  // Read now which locks the calling task holds, because the response is handled in a different async context.
   const own = namesWithin(owner)
   const refusal = (): RefusedError | undefined => {
     for (const [at, part] of (Array.isArray(parts) ? (parts as P) : []).entries()) {
@@ -88,14 +103,18 @@ export async function takeBundle<P extends readonly BundlePart[]>(
     return [refusal(), new Bundle<P>(session, owner, parts, result)] as const
   })
   if (late === undefined) return bundle
-  // The other task's request was on its way. The caller must see the refusal, whatever becomes of the release.
+  // Another task of this owner got one of the locks as non-reentrant while the bundle's request was in flight. Release
+  // the bundle, and ignore an error of that release, because the caller must get the refusal.
   await bundle[Symbol.asyncDispose]().catch(() => undefined)
   throw late
 }
 
-/** A repeated name counts once, and exclusive wins. Members below feature level 8 refuse repeated names. */
+/**
+ * Removes duplicate lock names from each part of a bundle. If a name occurs as shared and as exclusive, the exclusive
+ * mode is kept. Members below feature level 8 refuse duplicate names.
+ */
 export function withDistinctLocks<P extends readonly BundlePart[]>(parts: P): P {
-  // The request says what is wrong with a value of another type.
+  // Pass a value that is not an array through unchanged. The validation of the request reports the error later.
   if (!Array.isArray(parts)) return parts
   const distinct = parts.map((part: BundlePart) => {
     if (part?.op !== 'lock.acquire' || !Array.isArray(part.locks)) return part

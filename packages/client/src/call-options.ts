@@ -3,14 +3,18 @@ import { DeadlineError, InvalidRequestError } from './errors.ts'
 import { delayMaxMs } from './limits.ts'
 import type { AnyRequest } from './operations.ts'
 
-/** Says why a call does not begin: its deadline has passed, or an option is wrong. */
+/**
+ * Checks the options of a call before the call starts. Returns an error if the deadline has already passed or an option
+ * is invalid, and undefined otherwise.
+ */
 export function callTrouble(
   operation: string,
   { deadlineMs, signal }: CallOptions,
 ): DeadlineError | InvalidRequestError | undefined {
   if (deadlineMs !== undefined && deadlineMs < 0)
     return new DeadlineError(operation, 0, 'the deadline had passed')
-  // A timer with another number would fire at once.
+  // The deadline must be in the range that timers support. With NaN or a larger value, the timer would fire
+  // immediately.
   const isTime = deadlineMs === undefined || (deadlineMs >= 0 && deadlineMs <= delayMaxMs)
   if (!isTime) return wrong(operation, 'deadlineMs', String(deadlineMs), `0 to ${delayMaxMs}`)
   if (signal !== undefined && !(signal instanceof AbortSignal)) {
@@ -19,7 +23,11 @@ export function callTrouble(
   return undefined
 }
 
-/** A wait that is computed from a deadline is negative when that has passed. Only -1 is the protocol's wait without end. */
+/**
+ * Returns the request with `waitMs` rounded up, and with a negative `waitMs` changed to 0. A wait that is computed from
+ * a deadline is negative once the deadline has passed. The value -1 is kept, because in the protocol it means an
+ * unlimited wait.
+ */
 export function withoutPastWait(request: AnyRequest): AnyRequest {
   const { waitMs } = request as { readonly waitMs?: unknown }
   if (typeof waitMs !== 'number' || waitMs === -1) return request

@@ -3,25 +3,32 @@ import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 
 export interface CallOptions {
   /**
-   * Gives up. A wait in a queue of the cluster is canceled, and a grant that was already on its way is released. A call that
-   * cannot be undone, such as `next` or `depart`, gives up only before it is sent.
+   * A signal that aborts the call. If the request waits in a queue of the cluster, the wait is canceled. If a grant is
+   * already in flight, the grant is released. A call that cannot be undone, such as `next` or `depart`, can be aborted
+   * only before its request is sent.
    */
   readonly signal?: AbortSignal | undefined
-  /** Gives up after this time, in the same way. It counts from the call, connected or not. */
+  /**
+   * The time limit for the call. When it passes, the call is aborted just as with `signal`. The time counts from the
+   * start of the call, whether or not the client is connected.
+   */
   readonly deadlineMs?: number | undefined
 }
 
-/** A number that the application's database has committed. */
+/** A reserved document number whose transaction has committed in the application's database. */
 export interface Committed extends Pick<RequestOf<'sequence.reserve'>, 'name' | 'scope'> {
   readonly value: string
   readonly id: number
-  /** Confirms it with a request of its own. It ends soon, and never rejects. */
+  /**
+   * Confirms the committed number to the cluster with a separate request. The promise resolves after a short time, and
+   * never rejects.
+   */
   confirm(): Promise<unknown>
 }
 
 type Work<T> = (session: Caller, options: CallOptions) => Promise<T>
 
-/** The part of a session that locks, licenses, sequences and semaphores need. */
+/** The methods of a session that locks, licenses, sequences and semaphores use to send their requests. */
 export interface Caller {
   readonly namespace: string
   /** Fires when the session is lost or closed. */
@@ -32,29 +39,51 @@ export interface Caller {
     options: CallOptions,
     finish: (result: ResultOf<N>) => T,
   ): Promise<T>
-  /** Waits for a promise, but no longer than the options allow; `what` names it in the error. */
+  /**
+   * Waits for a promise until the signal or the deadline in the options ends the wait. `what` is the operation name for
+   * the error message.
+   */
   within<T>(promise: Promise<T>, what: string, options: CallOptions): Promise<T>
-  /** What the session holds. A caller that wraps a session passes it on; without it, only the end of the session is a loss. */
+  /**
+   * The record of the locks, licenses and other resources that the session holds. A wrapper around a session should
+   * forward this field. Without the field, the loss of a single resource is not detected, only the end of the whole
+   * session.
+   */
   readonly holdings?: Holdings | undefined
-  /** @internal Without it, a transaction waits for the confirmations of its numbers. */
+  /**
+   * @internal The queue that confirms committed numbers in the background. If the field is undefined, each transaction
+   *   waits until the cluster has confirmed its numbers.
+   */
   readonly confirmations?: { add(number: Committed): boolean; flush(): void } | undefined
-  /** @internal Only a caller with one session after another has it: see {@link inSession}. */
+  /**
+   * @internal Runs `work` with the session that is currently open. Only a caller that replaces lost sessions (a
+   *   connector) has this method: see {@link inSession}.
+   */
   withSession?<T>(what: string, options: CallOptions, work: Work<T>): Promise<T>
-  /** @deprecated Pass {@link holdings} on. */
+  /** @deprecated Forward the session's {@link holdings} instead of implementing this method. */
   follow?(
     owner: string,
     grant: { readonly grant: number; readonly token: number },
   ): { readonly signal: AbortSignal }
-  /** Returns a license when the caller does not wait for the answer. The session reports a failure. */
+  /**
+   * Releases a license in the background, for code that does not wait for the response. The session reports a failure
+   * with its `unreturned` event.
+   */
   giveBack(request: RequestOf<'license.checkin'>): Promise<ResultOf<'license.checkin'>>
 }
 
-/** Runs work whose result belongs to one session, such as a lock. The work gets the options for the rest of the call. */
+/**
+ * Runs `work` with one specific session, for a result that belongs to that session, such as a lock. A connector first
+ * waits for an open session, so `work` gets the options with the remaining deadline.
+ */
 export function inSession<T>(caller: Caller, what: string, options: CallOptions, work: Work<T>): Promise<T> {
   return caller.withSession === undefined ? work(caller, options) : caller.withSession(what, options, work)
 }
 
-/** Sends a request whose grant belongs to the session that answers it. */
+/**
+ * Sends a request that acquires a resource, and passes the result to `finish` together with the session that holds the
+ * resource.
+ */
 export function hold<N extends OperationName, T>(
   caller: Caller,
   request: RequestOf<N>,

@@ -1,35 +1,50 @@
 import { uptime } from 'node:os'
 
-/** The client's source of time. Only differences of `now` are used, so it must never jump back. A simulator passes its own. */
+/**
+ * The client's source of time and timers. The client uses only differences between values of `now`, so `now` must never
+ * jump back. A simulator can pass its own implementation.
+ */
 export interface Clock {
-  /** Milliseconds, monotonic, with or without a fraction. */
+  /** Returns the monotonic time in milliseconds. The value may have a fraction. */
   now(): number
-  /** Milliseconds of the wall clock. It only shows that the machine has slept: then it runs ahead of `now`. */
+  /**
+   * Returns the wall-clock time in milliseconds. The client uses it only to detect that the machine has slept, because
+   * this time then advances more than `now`.
+   */
   wallNow?(): number
-  /** Milliseconds since the machine started, with the time that it has slept. */
+  /** Returns the milliseconds since the machine booted, including the time during which the machine slept. */
   bootNow?(): number
   setTimer(callback: () => void, delayMs: number): Timer
   clearTimer(timer: Timer): void
-  /** Runs `callback` when the program has handled the current event. */
+  /** Runs `callback` as soon as the program has finished handling the current event, like `process.nextTick`. */
   defer(callback: () => void): void
-  /** Runs `callback` after all events of this turn of the loop, so that their requests leave in one write. Default: `defer`. */
+  /**
+   * Runs `callback` after all events of the current turn of the event loop, so that the requests of all these events
+   * are sent in one write. If this method is missing, `defer` is used.
+   */
   endOfTurn?(callback: () => void): void
 }
 
-/** A handle that only the clock that made it understands. */
+/** An opaque timer handle. Pass it only to the clock that created it. */
 export type Timer = unknown
 
-/** Taken now, so that requests still leave when the tests of a program use fake timers. */
+/**
+ * The real `setImmediate`, saved when the module loads, so that requests are still sent when an application's tests
+ * install fake timers.
+ */
 const { setImmediate } = globalThis
 
-/** `performance.now`, plain timers, and the end of the current turn. */
+/**
+ * The default clock. It uses `performance.now`, the standard timers of Node.js, and `setImmediate` for the end of an
+ * event-loop turn.
+ */
 export const systemClock: Clock = {
   now: () => performance.now(),
   wallNow: () => Date.now(),
   bootNow: () => uptime() * 1_000,
   setTimer: (callback, delayMs) => setTimeout(callback, delayMs),
   clearTimer: (timer) => clearTimeout(timer as NodeJS.Timeout),
-  // A next-tick callback that is asked for inside of a promise job runs when all promise jobs are done.
+  // If `process.nextTick` is called inside a promise callback, its callback runs after all pending promise callbacks.
   defer: (callback) => process.nextTick(callback),
   endOfTurn: (callback) => void setImmediate(callback),
 }

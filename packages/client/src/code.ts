@@ -7,7 +7,10 @@ import type { Holding } from './holding/holding.ts'
 import { type Holdings, holdingsOf } from './holding/holdings.ts'
 import { refusalOfLost } from './holding/loss.ts'
 
-/** The calls of {@link takeCode} that have no answer yet, by session, and then by owner and code. */
+/**
+ * The pending calls of {@link takeCode}, which reserve record codes (keys of new ERP records). They are grouped by
+ * session, and then by owner and code.
+ */
 const asking = new WeakMap<Holdings, Map<string, Set<Promise<Code>>>>()
 
 export function takeCode(caller: Caller, owner: string, code: string, options: CallOptions): Promise<Code> {
@@ -29,7 +32,10 @@ function keyOf(owner: string, code: string): string {
   return `${owner}\0${code}`
 }
 
-/** A record code that is reserved. If the owner has several objects for one code, it is reserved until the last one is released. */
+/**
+ * A reserved record code (the key of a new ERP record). If an owner has several of these objects for the same code, the
+ * code stays reserved until the last object is released.
+ */
 export class Code extends Held {
   readonly owner: string
   readonly code: string
@@ -46,12 +52,17 @@ export class Code extends Held {
     this.code = code
   }
 
-  /** @throws RefusedError `notHolder` if it was lost, SessionLostError */
+  /**
+   * Releases this reservation of the record code.
+   *
+   * @throws RefusedError `notHolder` if the reservation was lost, SessionLostError
+   */
   release(options: CallOptions = {}): Promise<void> {
     const { owner, code } = this
     const released = this.#ending.once(async () => {
       const holdings = holdingsOf(this.#caller)
-      // The cluster does not count codes, so this release would also end a reservation that is on its way.
+      // First wait for this owner's pending reservations of the same code. The cluster keeps no count for a code, so
+      // this release would also end a reservation that is still in flight.
       const calls = () => asking.get(holdings)?.get(keyOf(owner, code))
       for (let open = calls(); open !== undefined; open = calls()) await Promise.allSettled(open)
       const { error } = this.#holding
@@ -64,7 +75,7 @@ export class Code extends Held {
     return this.#caller.within(released, 'code.release', options)
   }
 
-  /** For `await using`: as {@link release}. */
+  /** Calls {@link release} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await releaseAtEnd(() => this.release(), this.#ending)
   }

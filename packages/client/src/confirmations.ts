@@ -4,9 +4,15 @@ import type { Clock, Timer } from './clock.ts'
 import { RefusedError } from './errors.ts'
 import { type AnyRequest, operationNamed, type RequestOf, type ResultOf } from './operations.ts'
 
-/** How long a confirmation waits for the next reservation of its counter. */
+/**
+ * The longest time that the confirmation of a number is held back, so that it can be sent inside the next reservation
+ * request for the same counter.
+ */
 const WAIT_MS = 100
-/** How long reservations carry nothing, after a cluster below feature level 5 could not use it. */
+/**
+ * The time for which the client stops attaching confirmations to reservation requests, after a cluster below feature
+ * level 5 did not support them.
+ */
 const PAUSE_MS = 60_000
 
 type Reserve = RequestOf<'sequence.reserve'>
@@ -24,24 +30,29 @@ interface Ports {
   readonly clock: Clock
   call(request: AnyRequest, options: CallOptions, finish: Finish): Promise<unknown>
   within: Caller['within']
-  /** Keeps the process running meanwhile. */
+  /** Keeps the Node.js process from exiting until `work` has finished. */
   keep(work: Promise<void>): void
 }
 
 /**
- * The confirmations of one session for which no caller waits. The next reservation of their counter carries them, so a
- * document costs one command. If this process dies first, the table `tranca_numbers` has the same facts.
+ * Sends a session's confirmations of committed numbers in the background. A confirmation is attached to the next
+ * reservation request for the same counter, so each document costs only one command. If the process dies before that,
+ * the table `tranca_numbers` still records the commit.
  *
- * The session itself never sees the delay: its other commands leave after them, and its reads wait for their answers.
+ * The session itself cannot observe the delay: its other commands are sent after the pending confirmations, and its
+ * reads wait until these have been answered.
  */
 export class Confirmations {
   readonly #ports: Ports
-  /** The oldest first. */
+  /** The confirmations that the cluster has not answered yet, oldest first. */
   readonly #entries = new Set<Entry>()
   #timer: Timer | undefined
   #addedMs = Number.NEGATIVE_INFINITY
   #pausedUntilMs = Number.NEGATIVE_INFINITY
-  /** The last reservation came soon after a commit, so the next one is worth a wait. */
+  /**
+   * True if the last number was reserved soon after a commit. Another reservation is then likely to follow soon, so
+   * confirmations are held back to be sent with it.
+   */
   #isBusy = false
   #isSending = false
 
@@ -53,7 +64,10 @@ export class Confirmations {
     return this.#entries.size
   }
 
-  /** False: too many are on their way, so the caller must confirm this one and wait. */
+  /**
+   * Queues the confirmation of a committed number. Returns false if too many confirmations are pending: the caller must
+   * then confirm the number itself and wait for the response.
+   */
   add(number: Committed): boolean {
     if (this.#entries.size >= limits.confirmationsMax) return false
     const nowMs = this.#ports.clock.now()
@@ -71,7 +85,10 @@ export class Confirmations {
     return true
   }
 
-  /** Whether the request must go through {@link call}. */
+  /**
+   * Returns true if the request must be sent through {@link call}: either it reserves a number and can carry
+   * confirmations, or it must not overtake pending confirmations.
+   */
   concerns(request: AnyRequest): boolean {
     return isDraw(request) || (this.#entries.size > 0 && !this.#isSending)
   }
@@ -88,7 +105,10 @@ export class Confirmations {
     )
   }
 
-  /** Sends all now. Also those that are carried: their reservation may be refused, and a second confirmation does no harm. */
+  /**
+   * Sends all pending confirmations now, including those already attached to a reservation request. That reservation
+   * may be refused, and a duplicate confirmation is harmless.
+   */
   flush(): void {
     for (const entry of this.#entries) this.#send(entry)
     if (this.#timer !== undefined) this.#ports.clock.clearTimer(this.#timer)

@@ -10,11 +10,14 @@ import { Session } from './session.ts'
  * Opens a session and waits until it is open.
  *
  * @throws RangeError for an option out of range
- * @throws DeadlineError after `deadlineMs` (default 30 s), with the last report of each address
+ * @throws DeadlineError after `deadlineMs` (default 30 s), with the last status or error of each node address
  * @throws AbortedError, RefusedError
  */
 export async function connect(options: SessionOptions & CallOptions): Promise<Session>
-/** With `emergency`, the program goes on without the cluster: see {@link SteadySession}. */
+/**
+ * Opens a session with emergency mode, which lets the program continue while the cluster is unreachable: see
+ * {@link SteadySession}.
+ */
 export async function connect(
   options: SessionOptions & CallOptions & { readonly emergency: EmergencyOptions },
 ): Promise<SteadySession>
@@ -27,17 +30,18 @@ export async function connect(
     return whenReady(session, session.opened({ signal, deadlineMs: deadlineMs ?? 30_000 }))
   }
   const steady = new SteadySession(options, emergency)
-  // The emergency begins only after some silence.
+  // Emergency mode starts only after the cluster has been unreachable for some time, so add that time to the default
+  // deadline.
   const waitMs = deadlineMs ?? emergencyAfterMs(options, emergency) + 30_000
   return whenReady(steady, steady.ready({ signal, deadlineMs: waitMs }))
 }
 
 /**
- * Runs with a session that ends with the work. Whoever may not even open one still begins the work: the first request is
- * refused, and the refusal names the role that this request needs.
+ * Opens a session, runs `work` with it, and then closes the session. `work` runs even if the client's role is too low
+ * to open a session. Its first request is then refused, and the refusal names the role that this request needs.
  *
- * @param options `deadlineMs` is for the opening and for the end
- * @throws as {@link connect}, and whatever the work throws
+ * @param options `deadlineMs` limits the opening and the closing of the session, but not `work`
+ * @throws the same errors as {@link connect}, and any error of `work`
  */
 export async function withSession<T>(
   options: SessionOptions & CallOptions,
@@ -66,7 +70,10 @@ async function whenReady<S extends Session | SteadySession>(session: S, ready: P
   }
 }
 
-/** Begins to open a session. Requests may be made at once; all of them wait for this session. */
+/**
+ * Starts to open a session, and returns it without waiting. You can make requests immediately; they wait until the
+ * session is open.
+ */
 export function openSession(options: SessionOptions): Session {
   return new Session(options)
 }

@@ -27,7 +27,10 @@ interface Settings {
   readonly mode: EmergencyMode | undefined
 }
 
-/** Sends each call to the session of the moment, and lets it wait for a limited time while there is none. */
+/**
+ * Sends each call of a connector through its current session. While no session is open, a call waits for one for a
+ * limited time.
+ */
 export class ConnectorCaller implements Caller {
   readonly namespace: string
   readonly confirmations = {
@@ -46,7 +49,10 @@ export class ConnectorCaller implements Caller {
     this.namespace = settings.namespace
   }
 
-  /** Fires only when the connector is closed, so background work outlives a session. */
+  /**
+   * A signal that fires only when the connector is closed. The loss of a session does not fire it, so background work
+   * continues in the next session.
+   */
   get signal(): AbortSignal {
     return this.#closed.signal
   }
@@ -59,7 +65,12 @@ export class ConnectorCaller implements Caller {
     return isOpen(this.#sessions.current())
   }
 
-  /** @param waitedMs the part of its patience that the call has used up */
+  /**
+   * Runs `work` with the current session, after waiting for that session to open if necessary.
+   *
+   * @param waitedMs the time that the call has already waited; it is subtracted from `patienceMs`, the limit for this
+   *   wait
+   */
   withSession<T>(
     what: string,
     options: CallOptions,
@@ -79,7 +90,8 @@ export class ConnectorCaller implements Caller {
     finish: (result: ResultOf<N>) => T,
   ): Promise<T>
   call(request: AnyRequest, options: CallOptions, finish: Finish = (result) => result): Promise<unknown> {
-    // Without a session an owner holds nothing, so a user can sign out during an outage.
+    // While no session is open, an owner holds nothing. So `owner.release` succeeds immediately, and a user can sign
+    // out during an outage.
     if (request.op === 'owner.release' && this.#sessions.current().status === 'opening') {
       return Promise.resolve(finish({ released: 0 } as never))
     }
@@ -97,21 +109,23 @@ export class ConnectorCaller implements Caller {
     return this.#sessions.current().giveBack(request)
   }
 
-  /** An emergency has begun: no call waits for the cluster any longer. */
+  /** Fails all calls that are waiting for a session to open. Called when emergency mode starts. */
   endWaits(): void {
     for (const stop of this.#waiting) stop.abort()
   }
 
   close(options: CallOptions): Promise<void> {
-    // The session first sends the confirmations that wait.
+    // Close the session before the connector's signal fires, so that the session first sends its pending confirmations
+    // of numbers.
     const closed = this.#sessions.close(options)
     this.#closed.abort(new ClosedError('the connector was closed'))
     return closed
   }
 
   /**
-   * Any session may confirm a number by its id, and a second confirmation does no harm. So it is sent until a session has
-   * delivered it, also after its caller has given up.
+   * Confirms a number by its reservation id, and retries in the next session whenever the session is lost, even after
+   * the caller has given up. This is safe because any session may confirm a number by its id, and a duplicate
+   * confirmation is harmless.
    */
   async #confirm(request: RequestOf<'sequence.confirm'>, finish: Finish): Promise<unknown> {
     for (;;) {
@@ -129,7 +143,9 @@ export class ConnectorCaller implements Caller {
     }
   }
 
-  /** Gives the options for the rest of the call. */
+  /**
+   * Waits until the session is open. Returns the call's options, with the deadline reduced by the time spent waiting.
+   */
   async #whenOpen(session: Session, what: string, options: CallOptions, waitedMs = 0): Promise<CallOptions> {
     const { clock, patienceMs, waitingMax, mode } = this.#settings
     const trouble = callTrouble(what, options)

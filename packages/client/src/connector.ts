@@ -28,26 +28,39 @@ import { Sessions } from './sessions.ts'
 import { unrefClock } from './unref.ts'
 
 export interface ConnectorOptions extends SessionOptions {
-  /** While no session is open, a call waits this long for one. Then it fails with `unreachable`. Default 30 s, plus `emergency.afterMs`. */
+  /**
+   * How long a call waits for a session while none is open. After this time, the call fails with `unreachable`.
+   * Default: 30 s, plus `emergency.afterMs` if emergency mode is configured.
+   */
   readonly patienceMs?: number | undefined
-  /** With the vendor's key of the day, licenses and draws go on without the cluster. Other calls then fail with `emergencyOnly`. */
+  /**
+   * Enables emergency mode. With the vendor's emergency key for the current day, the program still gets licenses and
+   * document numbers while the cluster is unreachable. Other calls then fail with `emergencyOnly`.
+   */
   readonly emergency?: Omit<EmergencyOptions, 'fallback'> | undefined
 }
 
 export interface ConnectorEvents
   extends Omit<SteadyEvents, 'notRegranted'>,
     Pick<SessionEvents, 'unreturned'> {
-  /** The cluster is back, and has refused to take this license over. Its signal has fired. */
+  /**
+   * Emitted when the cluster is reachable again and refuses to take over a license that was granted in emergency mode.
+   * The `signal` of that grant has fired.
+   */
   notRegranted: [grant: Grant, error: Error]
-  /** A session is open: the first one, or one after a loss. */
+  /** Emitted when a session has opened: the first session, or a new session after a loss. */
   connected: [session: Session]
-  /** The session has ended, and everything that it held is lost. The connector opens a new one. */
+  /**
+   * Emitted when the session is lost, together with everything that it held. The connector then opens a new session.
+   */
   lost: [error: SessionLostError]
 }
 
 /**
- * The client of a server: it starts without the cluster, and opens a new session whenever one is lost. Its owners, sequences and
- * numbers stay valid. A lock ends with the session that took it, and its `signal` says so. Without `emergency`, so does a license.
+ * The client for a long-running server. It can start while the cluster is unreachable, and opens a new session whenever
+ * one is lost. Its `Owner`, `Sequence` and `Numbers` objects stay valid across sessions. A lock ends with the session
+ * that acquired it, and the lock's `signal` then fires. The same applies to a license, unless the option `emergency` is
+ * set.
  *
  * ```ts
  * const tranca = new Connector({ addresses: ['10.0.0.10:5555'], namespace: 'production' })
@@ -65,7 +78,8 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   constructor(options: ConnectorOptions) {
     super()
     const { emergency } = options
-    // Its locks have no fencing token, and its numbers are no reservations.
+    // A connector does not accept an application-defined emergency fallback. The locks of a fallback have no fencing
+    // token, and its numbers are not `Reservation` objects.
     if ((emergency as EmergencyOptions | undefined)?.fallback !== undefined)
       throw new RangeError(
         'emergency.fallback: given, expected emergency.database, or a fallback for connect',
@@ -98,28 +112,38 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, waitingMax, mode })
   }
 
-  /** A session is open. */
+  /** True while the connector has an open session. */
   get isConnected(): boolean {
     return this.#caller.isConnected
   }
 
-  /** The program works without the cluster now. */
+  /** True while the connector is in emergency mode, in which the program works without the cluster. */
   get isEmergency(): boolean {
     return this.#emergency?.status === 'emergency'
   }
 
-  /** A user or thread. Each of its calls uses the session of that moment. */
+  /**
+   * Returns the owner (a user or thread) with this name. Each call of the owner uses the session that is current at the
+   * time of that call.
+   */
   owner(name: string): Owner {
     if (this.#emergency !== undefined) return new EmergencyOwner(this.#caller, name, this.#emergency)
     return new Owner(this.#caller, name)
   }
 
-  /** As {@link Session.lockLease}. */
+  /**
+   * Creates a handle for a lock that is held for a fixed time, even after this process has ended. Creating the handle
+   * acquires nothing. See {@link Session.lockLease}.
+   */
   lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease {
     return new LockLease({ caller: this.#caller, clock: this.#clock, random: this.#random }, names, options)
   }
 
-  /** As {@link Session.numbers}. It needs no cluster to open, and settles numbers until the connector is closed. */
+  /**
+   * Sets up gapless document numbers that commit together with the rows of the application's database: see
+   * {@link Session.numbers}. This call succeeds even while the cluster is unreachable. Unresolved numbers are confirmed
+   * or rolled back in the background until the connector is closed.
+   */
   numbers<Pool extends object>(
     pool: NumbersOptions | Pool,
     options?: Pick<NumbersOptions, 'onError'>,
@@ -130,36 +154,39 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   }
 
   /**
-   * Lets programs draw from a sequence outside of the database again, and ends its emergency numbers. First take it out of
-   * `database.sequences` in all programs, because they would bind it again.
+   * Unbinds a sequence from the database that issues its numbers in emergency mode. Programs can then reserve its
+   * numbers outside that database again, and the sequence gets no more emergency numbers. First remove the sequence
+   * from the option `database.sequences` in all programs, because they would bind it again.
    */
   async unbind(name: string, options: CallOptions = {}): Promise<void> {
     if (this.#emergency !== undefined) return this.#emergency.unbind(name, options)
     throw new TrancaError('invalid', 'emergency: undefined: expected { database }')
   }
 
-  /** As {@link Session.request}. */
+  /** Sends any operation of the protocol through the current session. See {@link Session.request}. */
   request<N extends OperationName>(request: RequestOf<N>, options: CallOptions = {}): Promise<ResultOf<N>> {
     return this.#caller.withSession(request.op, options, (session, rest) => session.request(request, rest))
   }
 
   /**
-   * The session of the moment, for example for `reconcile`. Do not keep it, and do not close it.
+   * Returns the current session once it is open, for example to pass it to `reconcile`. Do not store the session, and
+   * do not close it.
    *
-   * @throws TrancaError `unreachable` after `patienceMs`; RefusedError if the cluster refuses this program
+   * @throws TrancaError `unreachable` if no session opens within `patienceMs`; RefusedError if the cluster refuses this
+   *   program
    */
   session(options: CallOptions = {}): Promise<Session> {
     return this.#caller.withSession('session.open', options, (session) => session.opened())
   }
 
-  /** Ends the session, and opens no other. */
+  /** Closes the current session, and stops the connector from opening new sessions. */
   async close(options: CallOptions = {}): Promise<void> {
     await closeAfterTasks(this.#caller, options, () =>
       Promise.all([this.#emergency?.close(options), this.#caller.close(options)]),
     )
   }
 
-  /** For `await using`: as {@link close}. */
+  /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }

@@ -3,27 +3,34 @@ import { join } from 'node:path'
 import { TrancaError } from './errors.ts'
 
 export interface Cores {
-  /** Physical cores of all processors. Hyper-Threading adds none. */
+  /** The number of physical cores in all processors of the machine. Hyper-Threading does not increase it. */
   readonly cores: number
-  /** For `about.counted` of a check-out: people can see how the number came about. */
+  /**
+   * A text that explains how the cores were counted. Pass it as `about.counted` in a license check-out, so that people
+   * can check the count.
+   */
   readonly counted: string
 }
 
-/** What containers leave behind. Such a process sees the whole machine, whatever share of it is its own. */
+/**
+ * The files whose presence shows that the process runs in a container. A process in a container sees all cores of the
+ * machine, even if it may use only some of them.
+ */
 const CONTAINER_MARKS = ['.dockerenv', 'run/.containerenv', 'run/systemd/container']
 
 const X86 = /^(x86([-_]64)?|x64|amd64|ia32|i[3-6]86|i86pc)$/i
 
 /**
- * Counts the cores of this machine for products of nature `processing`.
+ * Counts the physical cores of this machine, for products that are licensed per core (nature `processing`).
  *
  * ```ts
  * const { cores, counted } = countCores()
  * await owner.license(4091, { host: hostname(), units: cores, about: { counted } })
  * ```
  *
- * @param root another root folder than `/`, for tests
- * @throws TrancaError `coresUnknown` in a container, and on systems other than Linux: there the caller must know the number
+ * @param root a folder to use instead of `/`, for tests
+ * @throws TrancaError `coresUnknown` in a container and on systems other than Linux, where the caller must supply the
+ *   number
  */
 export function countCores(root = '/'): Cores {
   const mark = CONTAINER_MARKS.find((file) => existsSync(join(root, file)))
@@ -34,11 +41,12 @@ export function countCores(root = '/'): Cores {
   try {
     for (const name of readdirSync(folder)) {
       const topology = join(folder, name, 'topology')
-      // A processor that is switched off has no topology.
+      // Skip entries that are not CPUs, and CPUs that are offline: an offline CPU has no `topology` folder.
       if (!/^cpu\d+$/.test(name) || !existsSync(topology)) continue
       const read = (file: string): string => readFileSync(join(topology, file), 'utf8').trim()
       processors.add(read('physical_package_id'))
-      // Threads of one core have the same list of siblings.
+      // All hardware threads of one core have the same list of siblings, so the set gets one entry for each physical
+      // core.
       cores.add(read('thread_siblings_list'))
     }
   } catch (error) {
@@ -49,15 +57,15 @@ export function countCores(root = '/'): Cores {
 }
 
 /**
- * The feature for the kind of processor license that fits a machine: one core on any platform, several x86 cores, or several
- * other cores.
+ * Returns the name of the license feature that fits a machine's processors. There is one feature for a single core on
+ * any platform, one for several x86 cores, and one for several cores of another architecture.
  *
  * ```ts
  * const { cores, counted } = countCores()
  * await owner.license(processorFeature(cores), { host: hostname(), units: cores, about: { counted } })
  * ```
  *
- * @param architecture as Node.js, `uname -m` or Windows name it; default: that of this process
+ * @param architecture the CPU architecture, as Node.js, `uname -m` or Windows name it; default: that of this process
  * @throws TrancaError `invalid` if `cores` is not a whole number above 0
  */
 export function processorFeature(

@@ -2,17 +2,23 @@ import type { Clock, Timer } from './clock.ts'
 import { Sleep } from './sleep.ts'
 
 const sleepLookMs = 250
-/** After a sleep that was longer than the session had left, the cluster has this long to say that it still lives. */
+/**
+ * The grace period after the machine wakes from a sleep that was longer than the session's remaining time. Within this
+ * period, a response from the cluster can still show that the session is alive.
+ */
 const wakeGraceMs = 2_000
 
 export interface DeadlineOptions {
   readonly clock: Clock
   readonly ttlMs: number
-  /** The session counts as lost this long before its TTL is over. */
+  /** The safety margin: the client treats the session as lost this long before the session's TTL ends. */
   readonly marginMs: number
-  /** With less than this left, the session is at risk. */
+  /** The threshold for the warning `atRisk`, which is raised when the session has less than this time left. */
   readonly riskMs: number
-  /** After a third of the TTL without a proof, ask for one. */
+  /**
+   * Called when no response of a leader has proved the session alive for about a third of the TTL. The callback should
+   * send a request to get a new proof.
+   */
   readonly onStale: () => void
   readonly onRisk: (remainingMs: number) => void
   readonly onLost: () => void
@@ -20,26 +26,36 @@ export interface DeadlineOptions {
 }
 
 /**
- * The client's own estimate of how long its session lives: the moment at which it **sent** the last request that a
- * leader has provably answered as leader, plus the TTL, minus a margin. The cluster counts from the moment when it
- * received that request, or from when a later leader took over. So this deadline always passes first, whatever the
- * network did (docs/guarantees.md, O6). No clock of another machine is compared with ours.
+ * The client's conservative estimate of when its session expires. A request that a leader has provably answered as
+ * leader is a proof that the session is alive. The deadline is the time at which the client **sent** the last such
+ * request, plus the TTL, minus a margin. The cluster counts from the time when it received that request, or from when a
+ * later leader took over. So the client's deadline always passes first, whatever the network does (docs/guarantees.md,
+ * O6). Clocks of different machines are never compared.
  *
- * After the machine has slept, nothing is guaranteed until there is a newer proof. The session is not given up at once, because
- * a wall clock that was set forward looks the same.
+ * After the machine has slept, the session is not guaranteed until there is a newer proof. The session is not given up
+ * immediately, because a wall clock that was set forward cannot be distinguished from a sleep.
  */
 export class Deadline {
   readonly #options: DeadlineOptions
-  /** Ages of the last proof at which something must happen, ascending: stale, at risk, lost. */
+  /**
+   * Three ascending times, counted from the last proof that the session is alive. At the first, a new proof is
+   * requested. At the second, the session is at risk. At the third, the session is lost.
+   */
   readonly #stagesMs: readonly [number, number, number]
   #provenMs: number
-  /** The proof that `#passed` refers to. */
+  /**
+   * The time of the last proof that the session is alive, as the timer last read it. `#passed` counts the stages
+   * (stale, at risk, lost) that have passed since this time.
+   */
   #watchedMs: number
   #passed = 0
   #timer: Timer | undefined
   readonly #sleep: Sleep
   #sleepTimer: Timer | undefined
-  /** Since a sleep was noticed, until a request that left after it is answered. */
+  /**
+   * Set when the client detects that the machine has slept, and cleared when a request sent after that is answered.
+   * Holds the time of the detection, and the time at which the session is lost without such an answer.
+   */
   #woke: { readonly atMs: number; readonly lostMs: number } | undefined
 
   constructor(provenMs: number, options: DeadlineOptions) {
@@ -60,7 +76,7 @@ export class Deadline {
     return this.#woke === undefined ? Math.max(0, this.#lostMs - this.#options.clock.now()) : 0
   }
 
-  /** There is no proof from after the last sleep. */
+  /** True if the machine has slept, and the leader has not yet answered any request that was sent after the sleep. */
   get hasSlept(): boolean {
     return this.#woke !== undefined
   }
@@ -69,7 +85,7 @@ export class Deadline {
     return nowMs >= this.#lostMs
   }
 
-  /** A request that was sent at `sentMs` has been answered by a leader. */
+  /** Records that a leader has answered a request that was sent at `sentMs`. This extends the session's deadline. */
   prove(sentMs: number): void {
     if (sentMs > this.#provenMs) this.#provenMs = sentMs
     if (this.#woke !== undefined && sentMs >= this.#woke.atMs) this.#woke = undefined

@@ -1,4 +1,4 @@
-// Names of earlier releases. `Owner#licensePool` is one too.
+// This file keeps the type names of earlier releases as aliases. The method `Owner#licensePool` is another such alias.
 
 import type { Lease, LeaseUse } from './license.ts'
 

@@ -5,10 +5,13 @@ import type { Wire, WireHandlers } from './wire.ts'
 type DialIp = (ip: string, handlers: WireHandlers) => Wire
 
 const addressesMax = 16
-/** The next address of a name is dialed if those before it have not answered within this time. */
+/** The delay before the next IP address of a host name is dialed, if the earlier addresses have not answered yet. */
 const staggerMs = 200
 
-/** Dials an IP address, or the addresses of a name. `attempt` decides with which one it begins. */
+/**
+ * Connects to a host, given as an IP address or as a name. If a name resolves to several IP addresses, `attempt`
+ * selects the address that is tried first.
+ */
 export function dialHost(
   host: string,
   attempt: number | undefined,
@@ -19,8 +22,9 @@ export function dialHost(
 }
 
 /**
- * A connection to the first address of a name that answers. A node that hangs still accepts connections, so each address gets
- * the greeting, and the first bytes that come back decide. Nothing but the greeting is written before.
+ * A connection to whichever IP address of a host name responds first. A hung node still accepts connections, so the
+ * greeting (`hello`) is sent to every dialed address, and the first connection that receives bytes is kept. Only the
+ * greeting is written before that choice.
  */
 class NameWire implements Wire {
   readonly #handlers: WireHandlers

@@ -14,14 +14,18 @@ export interface DialOptions {
   readonly hello: LinkOptions['hello']
 }
 
-/** A connection may take this many times as long as the last one to its address. */
+/**
+ * A factor for the connect timeout. An attempt to reconnect to a lost leader's address may take this many times as long
+ * as the last connection to that address took.
+ */
 const connectSlack = 3
 
 /**
- * Begins connections, and decides how long an attempt may take and when the next one follows.
+ * Opens connections to nodes, and decides the timeout of each attempt and the delay before the next attempt.
  *
- * The address of a lost leader may be moving to another machine. Until it is there, the first packet of a connection is lost,
- * and the system sends it again only after a second. So that address is dialed anew in short steps for a while.
+ * The address of a lost leader may be a virtual IP that is moving to another machine. During the move, the first packet
+ * of a connection is lost, and the operating system retransmits it only after a second. So for a while, that address is
+ * dialed again at short intervals.
  */
 export class Dialer {
   readonly #owner: LinkOwner
@@ -33,7 +37,10 @@ export class Dialer {
     this.#options = options
   }
 
-  /** False: the attempt has failed already, and `lastError` says why. */
+  /**
+   * Starts a connection to the endpoint. Returns false if the attempt failed immediately; the endpoint's `lastError`
+   * then has the reason.
+   */
   dial(spot: Spot, relay: boolean): boolean {
     const { transport, clock, hello, limits } = this.#options
     const { address } = spot
@@ -60,7 +67,10 @@ export class Dialer {
     spot.link = undefined
   }
 
-  /** This leader is silent or gone. */
+  /**
+   * Records that the leader on this connection is unresponsive or disconnected. For a while, its address is then dialed
+   * at short intervals, because the address may be moving to another machine.
+   */
   expectMove({ address, connectMs = 0 }: Link): void {
     const { clock, limits } = this.#options
     const stepMs = Math.min(limits.dialTimeoutMs, Math.max(limits.connectMinMs, connectSlack * connectMs))
@@ -68,17 +78,18 @@ export class Dialer {
   }
 
   /**
-   * When an attempt is given up. A connection that is not established soon is tried again, each time with a longer limit.
+   * Returns the time at which a connection attempt times out. An attempt whose TCP connection is not established
+   * quickly is retried, with a growing timeout.
    *
-   * A node that has taken the connection gets more time. After a failover, all clients connect at once, and a TLS
-   * handshake costs the node more than anything else. If they gave up early, it would only work for connections that
-   * are gone already, and nobody would get in.
+   * A node that has accepted the TCP connection gets more time. After a failover, all clients connect at once, and TLS
+   * handshakes are a node's most expensive work. If clients timed out early, the node would only work on handshakes of
+   * closed connections, and no client could connect.
    */
   deadlineOf(spot: Spot, link: Link): number {
     return link.dialedMs + this.#limitMs(spot, link)
   }
 
-  /** The deadline of this attempt has passed. */
+  /** Closes a connection attempt that has timed out, and records the failure for the endpoint. */
   giveUp(spot: Spot, link: Link): void {
     this.drop(spot)
     spot.lastError = new ConnectionError(spot.address, 'no answer to hello')

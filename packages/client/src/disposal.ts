@@ -1,7 +1,8 @@
 import type { Ending } from './ending.ts'
 import { ClosedError } from './errors.ts'
 
-// With this, the declarations also compile in a project whose `lib` lacks esnext.disposable. Node 20 has the symbol.
+// Declare `Symbol.asyncDispose`, so that this package's type declarations also compile in a project whose `lib` lacks
+// esnext.disposable. Node 20 has the symbol at run time.
 declare global {
   interface SymbolConstructor {
     readonly asyncDispose: unique symbol
@@ -9,8 +10,9 @@ declare global {
 }
 
 /**
- * The end of an `await using` block. It fails if the thing was lost during the block. It does not repeat the error of a release
- * that the block has made itself, and a client that was closed has released everything.
+ * Releases a resource at the end of an `await using` block, and throws if the resource was lost during the block. Two
+ * errors are ignored: the error of a release that the block itself had already requested, and ClosedError, because
+ * closing the client releases everything.
  */
 export async function releaseAtEnd(release: () => Promise<unknown>, ending?: Ending<unknown>): Promise<void> {
   const wasReleased = ending?.isSent === true

@@ -1,13 +1,14 @@
 import type { Clock, Timer } from './clock.ts'
 
-/** A timer that fires later than this shows that the process was busy. */
+/** The delay above which a timer is considered late. A late timer shows that the process was busy. */
 const lateMs = 10
 
 /**
- * One timer for the next time-out.
+ * A single resettable timer for the next timeout.
  *
- * Timers run before sockets are read. In a process that was busy, the awaited news may lie unread in a socket, and a time-out would
- * only add dials and pings to the work. So a late timer lets the sockets be read once before it acts.
+ * Node.js runs timers before it reads sockets. If the process was busy, the awaited message may already be unread in a
+ * socket, and acting on the timeout would only cause needless connections and pings. So a timer that fires late lets
+ * the event loop read the sockets once before the action runs.
  */
 export class DueTimer {
   readonly #clock: Clock
@@ -24,7 +25,7 @@ export class DueTimer {
     return this.#dueMs
   }
 
-  /** Replaces the time that was set before. Infinity: never. */
+  /** Sets the time at which the timer fires, and replaces any earlier setting. Infinity cancels the timer. */
   set(dueMs: number): void {
     if (dueMs === this.#dueMs) return
     if (this.#timer !== undefined) this.#clock.clearTimer(this.#timer)

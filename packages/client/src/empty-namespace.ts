@@ -7,8 +7,9 @@ import { TrancaError } from './errors.ts'
 let member: Promise<string[]> | undefined
 
 /**
- * For the tests of an application: a new namespace on a real member, which has a sample license for the product 4000. The first
- * call runs `tranca dev --temporary` from the PATH. That member ends with this process.
+ * Returns connection options for a new, empty namespace, for use in an application's tests. The namespace is on a real
+ * member that has a sample license for product 4000. The first call starts that member with `tranca dev --temporary`
+ * from the PATH. The member stops when this process exits.
  *
  * ```ts
  * const tranca = new Connector(await emptyNamespace())
@@ -22,7 +23,7 @@ export async function emptyNamespace(): Promise<{ addresses: string[]; namespace
 }
 
 async function startMember(): Promise<string[]> {
-  // On Windows, the command is a script for the shell.
+  // Start the command through a shell, because on Windows `tranca` is a shell script.
   const child = spawn('tranca dev --temporary', { shell: true, stdio: ['pipe', 'pipe', 'inherit'] })
   child.on('error', () => child.stdout.push(null))
   for await (const line of createInterface(child.stdout)) {

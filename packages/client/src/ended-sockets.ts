@@ -3,7 +3,7 @@ import type { Clock } from './clock.ts'
 const batchSize = 16
 const batchMs = 25
 const failoverMs = 1_000
-/** Each keeps a file descriptor. */
+/** The limit on sockets that wait to be destroyed. Each of them keeps a file descriptor open. */
 const waitingMax = 1_024
 
 interface EndedSocket {
@@ -11,8 +11,9 @@ interface EndedSocket {
 }
 
 /**
- * Frees sockets that the other side has ended. When a leader dies, all sessions of a process lose theirs at once, and freeing
- * them costs more than finding the next leader. So only a few are freed at once, and the others in batches after the failover.
+ * Destroys sockets that the peer has closed. When a leader dies, all sessions of a process lose their sockets at once,
+ * and destroying these takes longer than finding the next leader. So only the first few sockets are destroyed
+ * immediately, and the rest in batches after the failover.
  */
 export class EndedSockets {
   readonly #clock: Pick<Clock, 'setTimer'>

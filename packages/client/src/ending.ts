@@ -2,8 +2,9 @@ import type { Cause } from '@tranca/protocol'
 import { TrancaError } from './errors.ts'
 
 /**
- * With these nothing has changed, and another request may succeed: too many requests wait, a field is wrong, a number in doubt
- * needs evidence, or that of a chained sequence needs the hash of its document.
+ * The error codes which mean that a request changed nothing and a retry may succeed. The reasons are: too many requests
+ * are pending, a field is invalid, a number in doubt needs evidence, or a number of a chained sequence needs the hash
+ * of its document.
  */
 const unchanged: ReadonlySet<string> = new Set<Cause>([
   'outstandingExceeded',
@@ -13,7 +14,10 @@ const unchanged: ReadonlySet<string> = new Set<Cause>([
   'needsHash',
 ])
 
-/** The one request that gives something back, however often it is asked for. If it changed nothing, the next call tries again. */
+/**
+ * Ensures that the request that releases a resource, or confirms or rolls back a number, is sent only once. Repeated
+ * calls get the same promise. If the request fails without changing anything, the next call sends a new request.
+ */
 export class Ending<T> {
   #sent: Promise<T> | undefined
 

@@ -1,6 +1,7 @@
 /**
- * The errors that the client throws. Programs should check `code`, which is stable. `detail` has the fields that belong
- * to the code (the ledger's causes bring their own, for example `holders` with `held`).
+ * This file defines the errors that the client throws. Programs should check an error's `code`, which is stable.
+ * `detail` has the fields that belong to that code. Refusals by the ledger have fields too: for example, the code
+ * `held` has `holders`.
  */
 import { type Detail, TrancaError } from '@tranca/protocol'
 
@@ -8,7 +9,10 @@ export { type Detail, TrancaError }
 
 const CYCLE_NAMES_MAX = 4
 
-/** The cluster answered with an expected refusal: `code` is the cause (`held`, `timeout`, `deadlock`, ...). */
+/**
+ * The error for a request that the cluster refused for an expected reason. `code` is the cause (`held`, `timeout`,
+ * `deadlock`, ...).
+ */
 export class RefusedError extends TrancaError {
   readonly operation: string
 
@@ -21,10 +25,12 @@ export class RefusedError extends TrancaError {
 }
 
 /**
- * The session can no longer be guaranteed, or is gone: locks, permits, codes and reservations held through
- * it must be treated as lost. `detail.reason` is one of `deadline` (the client's own, conservative deadline
- * passed), `expired` (the cluster said so), `takenOver` (another connection uses the same session) and `revoked` (with
- * its certificate or token). With `deadline`, `detail.addresses` has the last answer of each address.
+ * The error for a session that has ended or can no longer be guaranteed. Treat all locks, permits, codes and
+ * reservations of the session as lost. `detail.reason` is one of:
+ * - `deadline`: the client's own conservative deadline passed; `detail.addresses` has each node address's last status.
+ * - `expired`: the cluster reported that the session has ended.
+ * - `takenOver`: another connection uses the same session.
+ * - `revoked`: the client's certificate or token was revoked.
  */
 export class SessionLostError extends TrancaError {
   constructor(reason: LossReason, message: string, cause?: unknown, addresses?: AddressReports) {
@@ -32,27 +38,27 @@ export class SessionLostError extends TrancaError {
   }
 }
 
-/** The last answer of each address, in words. */
+/** A human-readable text for each node address, with the last status or error of the connection to that address. */
 export type AddressReports = Readonly<Record<string, string>>
 export type LossReason = 'deadline' | 'expired' | 'takenOver' | 'revoked'
 
-/** The session (or the admin connection) was closed by this program. */
+/** The error for a call on a session or admin connection that this program has closed. */
 export class ClosedError extends TrancaError {
   constructor(message: string) {
     super('closed', message)
   }
 }
 
-/** The caller's `AbortSignal` fired; `cause` is the signal's reason. */
+/** The error for a call whose `AbortSignal` fired. `cause` is the signal's reason. */
 export class AbortedError extends TrancaError {
   constructor(operation: string, reason: unknown) {
     super('aborted', `${operation} was aborted by the caller`, { cause: reason })
   }
 }
 
-/** The caller's own deadline for this request passed. */
+/** The error for a call that did not finish within its `deadlineMs`. */
 export class DeadlineError extends TrancaError {
-  /** @param more what is known about the reason, for example the last report of each address */
+  /** @param more the known reason for the timeout, for example the last status or error of each node address */
   constructor(what: string, deadlineMs: number, more = '', addresses?: AddressReports) {
     const because = more === '' ? '' : ` (${more})`
     super('deadline', `${what} had no answer within ${deadlineMs} ms${because}`, {
@@ -61,7 +67,7 @@ export class DeadlineError extends TrancaError {
   }
 }
 
-/** More requests wait for an answer than `limits.outstandingMax` allows. */
+/** The error for a call that is rejected because the limit on pending requests, `limits.outstandingMax`, is reached. */
 export class QueueFullError extends TrancaError {
   constructor(operation: string, outstandingMax: number) {
     super('outstandingExceeded', `${operation}: ${outstandingMax} requests already wait for an answer`, {
@@ -70,14 +76,19 @@ export class QueueFullError extends TrancaError {
   }
 }
 
-/** The request does not fit the protocol: a field is missing, too long or out of range. Nothing was sent. */
+/**
+ * The error for a request that violates the protocol: a field is missing, too long or out of range. The request was not
+ * sent.
+ */
 export class InvalidRequestError extends TrancaError {
   constructor(operation: string, reason: string, options: { detail?: Detail; cause?: unknown } = {}) {
     super('invalid', `${operation} cannot be sent: ${reason}`, options)
   }
 }
 
-/** A connection could not be made, broke, or received bytes that are not of this protocol. */
+/**
+ * The error for a connection to a node that could not be established, broke, or received bytes of a different protocol.
+ */
 export class ConnectionError extends TrancaError {
   readonly address: string
 
@@ -87,7 +98,10 @@ export class ConnectionError extends TrancaError {
   }
 }
 
-/** The frame of a node's answer can be read, but not the answer in it: the request may have been executed. */
+/**
+ * The error for a response whose frame is valid, but whose content cannot be decoded. The request may have been
+ * executed.
+ */
 export class BadAnswerError extends TrancaError {
   constructor(operation: string, detail: Detail) {
     super('badAnswer', `the answer to ${operation} cannot be read: ${detail.field} is ${detail.value}`, {
@@ -96,14 +110,20 @@ export class BadAnswerError extends TrancaError {
   }
 }
 
-/** An admin command was sent and its connection broke: it may or may not have been executed. */
+/**
+ * The error for an administrative command whose connection broke after the command was sent. The command may or may not
+ * have been executed.
+ */
 export class OutcomeUnknownError extends TrancaError {
   constructor(operation: string, cause: unknown) {
     super('outcomeUnknown', `${operation} was sent, but the connection broke before its answer`, { cause })
   }
 }
 
-/** A watch cannot continue from its revision: events between `detail.fromRevision` and `detail.oldest` were removed. */
+/**
+ * The error for a watch that cannot continue, because the cluster has deleted the events between the revisions
+ * `detail.fromRevision` and `detail.oldest`.
+ */
 export class WatchCompactedError extends TrancaError {
   constructor(fromRevision: number, detail: Detail) {
     super('compacted', `events after revision ${fromRevision} are no longer kept`, {
@@ -132,7 +152,10 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
   return takesSpec && cause === 'unknownSequence' ? ': check the name, or pass a spec to create it' : ''
 }
 
-/** The first names that a deadlock is about; `detail.cycle` has all. */
+/**
+ * Formats the first few lock names of a deadlock cycle for an error message. The error's `detail.cycle` has all of
+ * them.
+ */
 function namesOfCycle(cycle: readonly { readonly name?: unknown }[]): string {
   const names = [...new Set(cycle.map(({ name }) => name).filter(Boolean))]
   if (names.length === 0) return ''

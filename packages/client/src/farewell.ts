@@ -10,7 +10,7 @@ interface Lost {
   readonly key: Uint8Array
 }
 
-/** One search for the leader, with its time limit. */
+/** One attempt to close a lost session: the search for the leader, the attempt's timers, and a callback for its end. */
 interface Attempt {
   readonly search: LeaderSearch
   readonly timers: Timer[]
@@ -18,12 +18,12 @@ interface Attempt {
 }
 
 /**
- * Ends a session that the client has given up, if the cluster still has it. A new leader gives that session its full TTL, so its
- * locks and licenses would stand in the way of others, and of the client's own next session. It is closed only after `beginsMs`,
- * in which the application must stop using what it held.
+ * Closes a session that the client already treats as lost, in case the cluster still has it. A new leader gives that
+ * session a full TTL again, so its locks and licenses would block other clients and this client's next session. The
+ * session is closed only after `beginsMs`. Within that time, the application must stop using the session's resources.
  */
 export class Farewell {
-  /** The cluster has closed the session, or does not know it. */
+  /** True once the cluster has closed the lost session, or has reported that the session does not exist. */
   isDone = false
   readonly #settings: ConnectSettings
   readonly #session: Lost
@@ -31,10 +31,16 @@ export class Farewell {
   readonly #lastsMs: number
   #attempt: Attempt | undefined
   #asked: AnyRequest['op'] = 'session.resume'
-  /** The connection also gets the answer to the mark that it shows. */
+  /**
+   * The id of the pending resume or close request. Responses with other ids, such as the response to `mark.show`, are
+   * ignored.
+   */
   #askedId: number | undefined
 
-  /** @param times an attempt ends after `lastsMs`: by then a leader has ended the session itself */
+  /**
+   * @param times `beginsMs` is the delay before the lost session is closed. An attempt to close it stops after a
+   *   further `lastsMs`, because by then a leader has expired the session itself.
+   */
   constructor(
     settings: ConnectSettings,
     session: Lost,
@@ -47,7 +53,10 @@ export class Farewell {
     this.#begin(times.beginsMs, () => undefined)
   }
 
-  /** A leader is there now. Resolves when this attempt is over, with or without an answer. */
+  /**
+   * Starts a new attempt to close the lost session. Call it when a leader has been found. Resolves when the attempt
+   * ends, whether or not the leader has answered.
+   */
   again(): Promise<void> {
     this.stop()
     return new Promise((resolve) => (this.isDone ? resolve() : this.#begin(0, resolve)))
@@ -110,13 +119,17 @@ export class Farewell {
 
   #close(link: Link): void {
     this.#asked = 'session.close'
-    // The number must be larger than any that the session has used; otherwise it would be a stale request.
+    // The id of the close request must be larger than every request id that the session has used. Otherwise the cluster
+    // would refuse the request as stale.
     this.#askedId = Number.MAX_SAFE_INTEGER
     link.send(this.#askedId, [], { op: 'session.close' })
   }
 }
 
-/** Ends the lost session of a program, with that program's credentials. False: no leader has answered in time. */
+/**
+ * Closes a program's lost session at the cluster, using that program's credentials. Returns false if no leader answered
+ * in time.
+ */
 export async function endLostSession(
   options: ConnectOptions,
   session: Lost,
@@ -128,5 +141,8 @@ export async function endLostSession(
 }
 
 const moved: ReadonlySet<string> = new Set<Cause>(['notLeader', 'noLeader', 'uncertain', 'draining', 'busy'])
-/** A gateway may end the same session at the same time. */
+/**
+ * The refusal causes which mean that the session is no longer bound to this connection. This can happen when a gateway
+ * is closing the same session at the same time.
+ */
 const unbound: ReadonlySet<string> = new Set<Cause>(['staleGeneration', 'noSession'])

@@ -4,8 +4,9 @@ type Checkin = RequestOf<'license.checkin'>
 type CheckedIn = ResultOf<'license.checkin'>
 
 /**
- * Returns licenses whose callers do not wait for it: a limited number at a time, the others in order as these arrive. A
- * full table of requests cannot make it fail, and it does not fill the table.
+ * Releases licenses in the background, for callers that do not wait for the response. Only a limited number of release
+ * requests are in flight, and the rest wait in order. So the releases cannot fill the session's table of pending
+ * requests, and a full table does not make them fail.
  */
 export class GivingBack {
   readonly #atOnceMax: number
@@ -24,7 +25,10 @@ export class GivingBack {
     this.#onFailure = options.onFailure
   }
 
-  /** A caller that ignores the answer need not catch its error. */
+  /**
+   * Queues the release of a license. A failure is reported to `onFailure`, so a caller that ignores the returned
+   * promise causes no unhandled rejection.
+   */
   add(request: Checkin): Promise<CheckedIn> {
     const answer = this.#inTurn(request)
     answer.catch((error: unknown) => this.#onFailure(error, request))
@@ -37,7 +41,7 @@ export class GivingBack {
     try {
       return await this.#send(request)
     } finally {
-      // The next one takes the place.
+      // Pass the slot of the finished request to the next waiting license release, if there is one.
       const next = this.#waiting.shift()
       if (next === undefined) this.#underWay--
       else next()

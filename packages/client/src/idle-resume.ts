@@ -4,16 +4,23 @@ import type { SessionSettings } from './options.ts'
 import { Pacer } from './pacer.ts'
 import { pauseBefore } from './spot.ts'
 
-/** A session waits only if it is this many pauses away from the warning `atRisk`. */
+/**
+ * A safety factor. After a failover, an idle session delays its resume only if the time until its `atRisk` warning is
+ * at least this many times `limits.idleResumeMs`.
+ */
 const reserve = 10
-/** A session waits for its turn for at most so many pauses. */
+/**
+ * The longest time that an idle session waits for its turn to resume after a failover, as a multiple of
+ * `limits.idleResumeMs`.
+ */
 const turnPausesMax = 3
 const turnIntervalMs = 3
 const turns = new Pacer(turnIntervalMs)
 
 /**
- * After a failover all sessions hear of the new leader at once. One without a request lets the others go first: it is resumed
- * after a short pause, or as soon as it gets a request. Many sessions in one process also wait for their turns.
+ * Delays the resume of an idle session after a failover. All sessions learn of the new leader at once, so the sessions
+ * with pending requests should resume first. An idle session resumes after a short pause, or as soon as it gets a
+ * request. If one process has many idle sessions, they also take turns.
  */
 export class IdleResume {
   readonly #settings: SessionSettings
@@ -29,12 +36,18 @@ export class IdleResume {
     this.#resume = resume
   }
 
-  /** Until then the session only listens for the next leader. */
+  /**
+   * The time of this idle session's turn to resume, or undefined if it waits for no turn. Until that time, the session
+   * does not search for the next leader, and only listens on its standby connections.
+   */
   get turnAtMs(): number | undefined {
     return this.#turnAtMs
   }
 
-  /** A session without a request has lost its leader. */
+  /**
+   * Reserves a turn to resume for an idle session that has just lost its leader. Reserves none if the session is too
+   * close to its deadline to wait.
+   */
   takeTurn(remainingMs: number): void {
     const { clock, limits, riskMs } = this.#settings
     if (remainingMs - riskMs < reserve * limits.idleResumeMs) return
@@ -42,14 +55,22 @@ export class IdleResume {
     if (waitMs > 0) this.#turnAtMs = clock.now() + waitMs
   }
 
-  /** The connection to the leader is gone, or the session has ended. */
+  /**
+   * Cancels the delayed resume of the session. Called when the connection to the leader is lost, or when the session
+   * has ended.
+   */
   cancel(): void {
     this.#lostMs = this.#settings.clock.now()
     this.#turnAtMs = undefined
     this.#take()
   }
 
-  /** @param remainingMs how long the session is still guaranteed */
+  /**
+   * Resumes an idle session on the connection to a new leader. The resume is delayed if that connection was a standby
+   * connection and the session has enough time left.
+   *
+   * @param remainingMs how long the session is still guaranteed
+   */
   begin(link: Link, remainingMs: number): void {
     const { clock, limits, random, riskMs } = this.#settings
     const { idleResumeMs } = limits

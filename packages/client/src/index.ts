@@ -1,10 +1,10 @@
 /**
- * Sessions, locks, licenses, semaphores, code reservations and sequences of a Tranca cluster, with failover inside.
- * A program begins with a {@link Connector}.
+ * The client library for the sessions, locks, licenses, semaphores, code reservations and sequences of a Tranca
+ * cluster. It handles failovers itself. A program starts by creating a {@link Connector}.
  *
- * Every error is a {@link TrancaError} with a stable `code`. A refusal of the cluster has its cause
- * there (`held`, `timeout`, `deadlock`, ...). The client's own codes are `sessionLost`, `aborted`, `deadline`,
- * `closed`, `outstandingExceeded`, `invalid`, `unreachable`, `outcomeUnknown`, `badAnswer` and `compacted`.
+ * Every error is a {@link TrancaError} with a stable `code`. For a refusal by the cluster, the code is the cause
+ * (`held`, `timeout`, `deadlock`, ...). The client's own codes are `sessionLost`, `aborted`, `deadline`, `closed`,
+ * `outstandingExceeded`, `invalid`, `unreachable`, `outcomeUnknown`, `badAnswer` and `compacted`.
  */
 
 import './disposal.ts'

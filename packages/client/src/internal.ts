@@ -1,4 +1,4 @@
-// For the other packages of this project only. It may change with each release.
+// The exports of this file are only for the other packages of this project. They may change with any release.
 
 export { countBetween, prefixOf } from '@tranca/protocol/internal'
 export { type Dialect, dialects, sessionSqlOf } from './database/dialects.ts'

@@ -1,21 +1,27 @@
 import { type Cause, type ResultOf, TrancaError } from '@tranca/protocol'
 import type { AddressReports, LossReason } from './errors.ts'
 
-/** An owner that holds a lock, a code or permits. */
+/** An owner that holds a lock, a record code or semaphore permits. */
 export type Holder = ResultOf<'lock.get'>['holders'][number]
 
 type Explained = ResultOf<'license.explain'>
 
 interface Taken {
   readonly name: string
-  /** At most 32. Empty if another task of the same owner is in the way. */
+  /**
+   * The current holders of the lock or semaphore, at most 32. The list is empty if the request was blocked by another
+   * task of the same owner.
+   */
   readonly holders: readonly Holder[]
-  /** Only if the list of holders is full. */
+  /** The total number of holders. Present only if the list `holders` has reached its maximum length. */
   readonly holderCount?: number
   readonly queued: number
 }
 
-/** The refusal of a check-out has these fields. Other operations with the same codes have fewer. */
+/**
+ * The error details of a refused license check-out. The fields are optional, because other operations that fail with
+ * the same error codes have only some of them.
+ */
 type NoUnit = Partial<Pick<Explained, 'tried' | 'rule' | 'holders' | 'queued' | 'place' | 'earliestFreeMs'>>
 
 type NoUnitCode =
@@ -38,11 +44,17 @@ interface WrongField {
   readonly expected?: string
 }
 
-/** The details that have types, by code. A field is optional if some errors with that code lack it. */
+/**
+ * The type of an error's `detail`, for each error code that has typed details. A field is optional if some errors with
+ * that code lack it.
+ */
 export interface ErrorDetails extends Record<NoUnitCode, NoUnit> {
   held: Taken
   noPermits: Taken & { readonly total: number; readonly used: number }
-  /** Of a wait for a lock or permits, which has `name`, or for a license, which has `tried`. */
+  /**
+   * The details of a wait that timed out. A wait for a lock or for semaphore permits has the field `name`, and a wait
+   * for a license has the field `tried`.
+   */
   timeout: Omit<NoUnit, 'holders'> & {
     readonly name?: string
     readonly holders: readonly (Holder | Explained['holders'][number])[]
@@ -62,7 +74,7 @@ export interface ErrorDetails extends Record<NoUnitCode, NoUnit> {
   unreachable: { readonly address?: string; readonly addresses?: AddressReports }
 }
 
-/** An error with one of these codes. A comparison of `code` selects the type of `detail`. */
+/** A TrancaError whose `code` is one of the codes in `C`. Comparing `code` narrows the type of `detail`. */
 export type KnownError<C extends Cause = Cause> = {
   [Code in C]: TrancaError & {
     readonly code: Code
@@ -71,8 +83,9 @@ export type KnownError<C extends Cause = Cause> = {
 }[C]
 
 /**
- * Whether it is an error of Tranca, and has one of the codes if any are given. After this test the compiler checks `code` and
- * `detail`. A newer cluster may send a code that this version does not know, so give a `switch` a `default`.
+ * Returns true if `error` is a TrancaError and, if any codes are given, has one of these codes. After this type guard,
+ * the compiler checks `code` and `detail`. A newer cluster may send a code that this client version lacks, so give a
+ * `switch` on the code a `default` case.
  *
  * ```ts
  * if (isTrancaError(error, 'held')) console.log(error.detail.holders[0]?.owner)

@@ -13,52 +13,77 @@ import type { Spot } from './spot.ts'
 import { Standbys } from './standbys.ts'
 import { compareTerms, isReplaced } from './terms.ts'
 
-/** A node that was named is dialed at once, unless it has failed this often since the last good leader. */
+/**
+ * The limit on failed attempts up to which a node that is newly reported as leader is dialed without backoff. The
+ * failures are counted since the client last had a working leader.
+ */
 const hintedFailuresMax = 3
 
-/** The user of the connection to the leader: a session or an admin connection. */
+/** The callbacks of the object that uses the connection to the leader: a session or an admin client. */
 export interface SearchOwner {
-  /** A node that reports to be the leader is connected and has answered hello. */
+  /**
+   * Called when a connection to the leader is ready: the node has answered `hello` and reports that it is the leader.
+   */
   onLeader(link: Link): void
-  /** The leader's connection is gone, or its node is no longer the leader. The search for another one has begun. */
+  /**
+   * Called when the connection to the leader is lost, or its node is no longer the leader. The search for the next
+   * leader has already started.
+   */
   onLeaderGone(error: Error): void
   onAnswer(link: Link, answer: Answer): void
   onEvent(event: ServerEvent): void
-  /** No leader is connected, and a node does not accept the credentials. With `detail.isFinal`, none will. */
+  /**
+   * Called when a node rejects the client's credentials while no leader is connected. If `detail.isFinal` is true, no
+   * other node will accept them either.
+   */
   onDenied?(refusal: RefusedError): void
-  /** The operation that was requested under this id. */
+  /** Returns the operation of the pending request with this id, which is needed to decode the response. */
   operationOf(id: number): AnyOperation | undefined
-  /** A request waits for an answer, so silence is worth a ping. */
+  /** Returns true while a request is waiting for a response. A silent leader is then pinged sooner. */
   isWaiting(): boolean
-  /** A request was sent that only this node can answer, even if it is no longer the leader. */
+  /**
+   * Returns true while a pending request can be answered only by the connected node, even if that node is no longer the
+   * leader.
+   */
   isBound(): boolean
-  /** The owner will send a request within a moment, but lets other clients go first. Its mark waits for that request. */
+  /**
+   * Returns true if the session is idle and delays its first request to a new leader, so that other clients are served
+   * first. The session's mark (signed record of the cluster's progress) is then sent with that request instead of
+   * immediately.
+   */
   isIdle?(): boolean
-  /** Until then a standby connection is enough to find the next leader: no ping and no dial. `start` asks again. */
+  /**
+   * Returns the time until which the leader search only listens on its standby connections, and sends no pings and
+   * opens no connections. Calling the search's `start` makes it read this time again.
+   */
   passiveUntilMs?(): number | undefined
 }
 
 export interface SearchOptions extends DialOptions {
   readonly addresses: readonly string[]
-  /** A connection gets a ping after this much silence, even without a request. */
+  /** The idle time after which the connection to the leader is pinged, even if no request is pending. */
   readonly keepAliveMs: number
-  /** While a leader serves, a connection to each other member stays open. */
+  /** If true, a standby connection to each other member stays open while the client is connected to the leader. */
   readonly standby: boolean
-  /** Takes the marks of the cluster. Each new leader is shown the last one. */
+  /**
+   * The store for the last mark (signed record of the cluster's progress) that the cluster has sent. The client sends
+   * this mark to each new leader.
+   */
   readonly lastMark?: LastMark
 }
 
 /**
- * Keeps a connection to the leader of a cluster.
+ * Finds the leader of a cluster and maintains a connection to it.
  *
- * While the leader is unknown, all addresses are dialed in parallel. A follower that answers is kept for a
- * while: it names the leader as soon as there is one, so that nobody waits for a poll. While the leader is
- * silent, the others are asked beside it, and the first node that says it leads takes its place: a frozen
- * node keeps no calls.
+ * While the leader is unknown, all addresses are dialed in parallel. A connection to a follower is kept for a while,
+ * because the follower reports the leader as soon as one is elected, so no polling is needed. While the leader is
+ * unresponsive, its connection stays open and the other nodes are asked too. The first node that reports itself as
+ * leader replaces it, so a frozen node does not block calls.
  *
- * With `standby`, connections to the other members stay open while a leader serves. The next leader then only has to
- * say that it leads: no TLS handshake is needed at the moment when all clients would need one. If any member names a leader
- * of a higher term, the present one is left at once, because a machine without power closes no connection.
+ * With `standby`, connections to the other members stay open while the leader works. The next leader then only has to
+ * announce itself, and no TLS handshake is needed at the moment when all clients would need one. If any member reports
+ * a leader of a higher term, the client leaves the current leader immediately, because a machine that has lost power
+ * does not close its connections.
  */
 export class LeaderSearch implements LinkOwner {
   readonly #options: SearchOptions
@@ -70,22 +95,29 @@ export class LeaderSearch implements LinkOwner {
   readonly #silence: LeaderSilence
   readonly #dialer: Dialer
   #leader: Link | undefined
-  /** The cluster of the first leader: the others must belong to it too. */
+  /**
+   * The cluster id of the first leader that the client connected to. Nodes with a different cluster id are rejected.
+   */
   #clusterId: string | undefined
   #status: 'seeking' | 'following' | 'suspecting' | 'closed' = 'seeking'
   #hint: LeaderHint | undefined
   #hintUntilMs = Number.POSITIVE_INFINITY
   #scoutsUntilMs = Number.POSITIVE_INFINITY
-  /** When the search for a leader began. */
+  /** The time at which the current search for a leader started. */
   #soughtMs: number
   #wasPassive = false
-  /** When followers are asked to relay, unless a leader is reached before. */
+  /**
+   * The time from which followers are asked to relay the client's connection to the leader, if no leader has been
+   * reached by then.
+   */
   #relayAtMs: number
   readonly #standbys: Standbys
   #pingAtMs = Number.POSITIVE_INFINITY
-  /** Where the leader has said that the next one is. */
+  /** The address of the next leader, as the current leader announced it before a planned hand-over. */
   #next: string | undefined
-  /** When the leader itself is tried again, while a follower relays. */
+  /**
+   * The time of the next attempt to connect directly to the leader, while the connection is relayed through a follower.
+   */
   #directAtMs = 0
   readonly #timer: DueTimer
 
@@ -115,12 +147,12 @@ export class LeaderSearch implements LinkOwner {
     return this.#leader
   }
 
-  /** The last known node and address of the leader, connected or not. */
+  /** The node id and address of the last known leader, whether or not the client is connected to it. */
   get leaderHint(): LeaderHint | undefined {
     return this.#hint
   }
 
-  /** All known addresses; the given ones come first. */
+  /** All known node addresses. The configured addresses are first. */
   get addresses(): string[] {
     return [...this.#spots.keys()]
   }
@@ -138,7 +170,7 @@ export class LeaderSearch implements LinkOwner {
     for (const spot of this.#spots.values()) this.#dialer.drop(spot)
   }
 
-  /** The last report of each address, for the message of an error. */
+  /** Returns one text with the last status or error of each node address, for use in an error message. */
   describe(): string {
     return this.#book.describe()
   }
@@ -147,7 +179,10 @@ export class LeaderSearch implements LinkOwner {
     return this.#book.reports()
   }
 
-  /** The leader's own node refused a request because it does not lead. */
+  /**
+   * Closes the connection to a node that is no longer the leader, for example after it refused a request for that
+   * reason, and searches for the new leader. `hint` is the new leader, if it was reported.
+   */
   depose(link: Link, hint: LeaderHint | undefined): void {
     if (link !== this.#leader) return
     const error = new ConnectionError(link.address, 'the node leads no longer')
@@ -157,7 +192,7 @@ export class LeaderSearch implements LinkOwner {
     this.#pump()
   }
 
-  /** The connection is useless, but its node may still be the leader: dial again. */
+  /** Closes an unusable connection to the leader and connects again. The same node may still be the leader. */
   renew(link: Link, reason: string): void {
     if (link !== this.#leader) return
     const error = new ConnectionError(link.address, reason)
@@ -166,12 +201,15 @@ export class LeaderSearch implements LinkOwner {
     this.#pump()
   }
 
-  /** Call this when a request has been sent: from now on, silence is suspicious. */
+  /**
+   * Schedules a check, at most `limits.probeMs` from now, of whether the leader has responded. Call it whenever a
+   * request has been sent.
+   */
   touch(nowMs: number): void {
     if (this.#timer.dueMs > nowMs + this.#limits.probeMs) this.#timer.set(nowMs + this.#limits.probeMs)
   }
 
-  /** The leader works for the owner: earlier failures of the search are forgotten. */
+  /** Resets the failure counters of all node addresses. Call it when the leader has served a request. */
   settle(): void {
     for (const spot of this.#spots.values()) {
       spot.failures = 0
@@ -188,7 +226,8 @@ export class LeaderSearch implements LinkOwner {
       this.onNews(link)
       return
     }
-    // Its sessions are not ours. A request to it would look as if our session had been lost.
+    // Reject a node of a different cluster. That cluster does not have this client's session, so its response would
+    // wrongly indicate that the session is lost.
     link.close()
     this.#fail(link, new ConnectionError(link.address, `belongs to another cluster, ${cluster}`))
     this.#pump()
@@ -223,8 +262,9 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Any sign of life of the leader ends the search for another one. Dials that have begun go on for a while: on a busy machine
-   * the leader is soon silent again. If each silence cost all nodes new TLS handshakes, these would keep them busy for ever.
+   * Handles bytes received on a connection. Any bytes from a leader that was suspected of having failed end the search
+   * for another leader. Connection attempts that have started are kept for a while, because a leader on a busy machine
+   * is soon silent again. If each silence caused new TLS handshakes, these would keep all nodes busy permanently.
    */
   onHeard(link: Link): void {
     if (this.#status !== 'suspecting' || link !== this.#leader) return
@@ -240,7 +280,10 @@ export class LeaderSearch implements LinkOwner {
     this.#pump()
   }
 
-  /** The leader hands over in a moment: the connection to the next one stands when it is needed. */
+  /**
+   * Handles the leader's announcement of a hand-over. Connects to the announced next leader now, so that the connection
+   * is ready when it is needed.
+   */
   #expect(link: Link, { node, address }: { readonly node: number; readonly address: string }): void {
     if (link !== this.#leader || address === link.address) return
     const spot = this.#book.ready().find((one) => one.link.node === node) ?? this.#book.learn(address)
@@ -252,11 +295,13 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * The next leader is known, and the connection to it is there or on its way. To dial the others as well would only cost: all
-   * clients do this at the same time, and a TLS handshake costs a node more than anything else.
+   * Postpones new connection attempts after the loss of the leader, if a connection to the announced next leader is
+   * open or being opened. Dialing the other nodes would only add load: all clients would do so at once, and TLS
+   * handshakes are a node's most expensive work.
    *
-   * A connection that stands by is as good: its node names the next leader. The lost one is dialed again sooner,
-   * because perhaps nothing but the connection is gone. Without TLS that costs nothing, and is done at once.
+   * The attempts are also postponed if a standby connection is open, because its node will report the next leader. In
+   * that case the lost leader is dialed again sooner than the other nodes, because perhaps only the connection broke.
+   * Without TLS a connection is cheap, so the lost leader is dialed immediately.
    */
   #waitForNext(lost: string, isRefused: boolean): void {
     const next = this.#next === undefined ? undefined : this.#spots.get(this.#next)
@@ -271,7 +316,10 @@ export class LeaderSearch implements LinkOwner {
     }
   }
 
-  /** A second connection to the leader falls silent with the first, and cannot name the next leader. */
+  /**
+   * Returns true if a standby connection is ready to a node other than the leader. A second connection to the leader is
+   * not enough: it fails together with the first, and cannot report the next leader.
+   */
   #isStoodBy(): boolean {
     return this.#options.standby && this.#book.ready().some(({ link }) => link.node !== this.#leader?.node)
   }
@@ -287,7 +335,7 @@ export class LeaderSearch implements LinkOwner {
     return isReplaced(current, witness) && !this.#owner.isBound()
   }
 
-  /** Its node names a leader from before the present one. */
+  /** Returns true if the node on this connection reports a leader of an older term than that of the current leader. */
   #isStale(link: Link): boolean {
     return this.#leader !== undefined && compareTerms(link, this.#leader) < 0
   }
@@ -297,10 +345,13 @@ export class LeaderSearch implements LinkOwner {
     const current = this.#leader
     const isShorter = current?.isRelayed === true && !link.isRelayed && link.node === current.node
     if (current !== undefined) {
-      // Without terms, a leader that answers decides: the other node may be the one that is out of date.
+      // A second node claims to be the leader. Switch to it only if the current leader is suspected of having failed,
+      // the new connection avoids a relay, or the new term is higher. If the terms cannot be compared, a responsive
+      // leader is kept, because the second node may be out of date.
       const isWanted = this.#status === 'suspecting' || isShorter || isReplaced(current, link)
       if (!isWanted || (this.#owner.isBound() && !this.#silence.isSilent(current, this.#clock.now()))) {
-        // If nobody asks anything, only a ping shows that it hangs.
+        // Ping the current leader, because another node claims to be the leader. While no request is pending, only a
+        // ping can show that the current leader hangs.
         if (link.node !== current.node && current.pingedMs === undefined) current.ping()
         return
       }
@@ -315,7 +366,8 @@ export class LeaderSearch implements LinkOwner {
       spot.lastError = undefined
     }
     this.#leader = link
-    // A new dial would add a handshake to the work that makes this leader slow.
+    // After a failover with standby connections, give the new leader more time to respond. If the client suspected it
+    // and dialed again, the TLS handshake would add to the load that makes the new leader slow.
     if (this.#clusterId !== undefined && this.#isStoodBy()) this.#silence.noteNewLeader(this.#clock.now())
     this.#clusterId = link.welcome?.cluster
     this.#standbys.members = new Set(link.welcome?.members)
@@ -338,7 +390,10 @@ export class LeaderSearch implements LinkOwner {
     if (lastMark !== undefined) lastMark.bytes = mark
   }
 
-  /** Follows a node's hint: dials at once if there is no connection to the named node yet. */
+  /**
+   * Handles a node's report of which node is the leader. Dials the reported leader immediately if there is no
+   * connection to it yet.
+   */
   #follow(hint: LeaderHint): void {
     if (this.#leader !== undefined && this.#leader.node === hint.node) return
     const news = hint.node !== this.#hint?.node
@@ -348,7 +403,8 @@ export class LeaderSearch implements LinkOwner {
     for (const spot of this.#spots.values()) {
       const link = spot.link
       if (link?.status !== 'ready' || link.node !== hint.node) continue
-      // It is connected and will report itself that it leads. If that report is lost, a new hello asks for it.
+      // The reported leader is already connected, and should announce its leadership itself. If that announcement does
+      // not arrive within the grace period, the client reconnects, and the `hello` response has the node's role.
       if (this.#hintUntilMs === Number.POSITIVE_INFINITY) this.#hintUntilMs = now + this.#limits.hintGraceMs
       return
     }
@@ -374,7 +430,8 @@ export class LeaderSearch implements LinkOwner {
         continue
       }
       spot.lastError = error
-      // A node may accept and then refuse, or break again and again. Do not ask it in a tight loop.
+      // A node may accept connections and then refuse requests, or its connections may break repeatedly. Apply a
+      // backoff in these cases, so that the node is not dialed in a tight loop.
       if (refused || spot.failures > 0) this.#dialer.postpone(spot)
       else {
         spot.failures = 1
@@ -393,9 +450,11 @@ export class LeaderSearch implements LinkOwner {
     this.#standbys.postpone(spot, this.#clock.now())
     this.#dialer.postpone(spot)
     const now = this.#clock.now()
-    // Others will say at once who leads. To try again and again would only take processor time from them.
+    // With standby connections, the other nodes report the next leader immediately. So delay the next attempt at the
+    // failed address, because fast retries would only take CPU time from those nodes.
     if (this.#isStoodBy()) spot.dueMs = Math.max(spot.dueMs, now + this.#limits.handOverMs)
-    // Its answer will hardly change within a moment.
+    // If the node has refused `hello`, wait longer before the next attempt, because an immediate retry would most
+    // likely be refused too.
     if (!(error.cause instanceof RefusedError)) return
     spot.dueMs = now + this.#limits.refusedMs
     if (error.cause.code === 'denied' && this.#leader === undefined) this.#owner.onDenied?.(error.cause)
@@ -407,7 +466,10 @@ export class LeaderSearch implements LinkOwner {
     if (!this.#dialer.dial(spot, relay)) this.#standbys.postpone(spot, now)
   }
 
-  /** A handshake that has begun goes on if its connection may stand by: it would only be done again. */
+  /**
+   * Closes the connection attempts that are not ready yet. An attempt that has started its handshake is kept if it can
+   * become a standby connection, because the handshake would otherwise be repeated.
+   */
   #dropDials(): void {
     for (const spot of this.#spots.values()) {
       const { link } = spot
@@ -416,7 +478,10 @@ export class LeaderSearch implements LinkOwner {
     }
   }
 
-  /** Does all work that is due, and sets the single timer for the next work. */
+  /**
+   * Runs all steps of the leader search that are due (pings, connection attempts and timeouts), and sets the single
+   * timer for the next step.
+   */
   #pump(): void {
     if (this.#status === 'closed') return
     const now = this.#clock.now()
@@ -441,12 +506,16 @@ export class LeaderSearch implements LinkOwner {
       this.#wasPassive = true
       return untilMs
     }
-    // Nothing was tried meanwhile, so that time is no reason for a relay.
+    // Restart the search's timing after a period in which the client only listened. No connection was attempted in that
+    // period, so it must not count toward the delay after which a follower is asked to relay.
     if (this.#wasPassive) this.#beginSearch()
     return Math.min(this.#pingStandbys(nowMs), this.#seek(nowMs))
   }
 
-  /** Another one that reported that it leads while the leader of before still answered. False: there is none. */
+  /**
+   * Switches to a connected node that has claimed leadership earlier, while the previous leader was still responding.
+   * If there are several, the highest term is chosen. Returns false if no switch was made.
+   */
   #adoptScout(): boolean {
     const silent = this.#leader?.node
     const claims = this.#book.ready().filter(({ link }) => link.leads && link.node !== silent)
@@ -455,7 +524,10 @@ export class LeaderSearch implements LinkOwner {
     return next !== undefined && this.#leader === next.link
   }
 
-  /** Pings a silent leader, and begins to search elsewhere if the ping gets no answer. */
+  /**
+   * Pings a silent leader, and starts to search for another leader if the ping is not answered in time. Returns the
+   * time of the next check.
+   */
   #watchLeader(link: Link, nowMs: number): number {
     const dueMs = this.#silence.watch(link, nowMs)
     if (dueMs === undefined && this.#status === 'following') this.#suspect(link)
@@ -474,7 +546,10 @@ export class LeaderSearch implements LinkOwner {
     if (this.#options.standby) this.#pingAtMs = this.#soughtMs + this.#limits.electionMs
   }
 
-  /** A connection that stood by may be gone without a word, such as after a long sleep of this machine: it is asked. */
+  /**
+   * Pings the standby connections once during a search for the leader, and returns the time of the next check. A
+   * standby connection may have died unnoticed, for example during a long sleep of this machine.
+   */
   #pingStandbys(nowMs: number): number {
     if (nowMs < this.#pingAtMs) return this.#pingAtMs
     this.#pingAtMs = Number.POSITIVE_INFINITY
@@ -483,8 +558,9 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * A connection that stands by tells if another member leads, so dials can wait. If the leader is only busy, the handshakes of
-   * all its clients would keep it so.
+   * Marks the unresponsive leader as suspected of having failed, and starts a search for another leader. If a standby
+   * connection is open, new connection attempts are delayed, because that connection will report a new leader. If the
+   * leader is only overloaded, TLS handshakes from all its clients would keep it overloaded.
    */
   #suspect(leader: Link): void {
     this.#dialer.expectMove(leader)
@@ -496,7 +572,10 @@ export class LeaderSearch implements LinkOwner {
     }
   }
 
-  /** Dials the addresses whose time has come; returns the time of the next check. */
+  /**
+   * Runs one step of the search for a leader: closes the connections that have timed out, and dials the addresses whose
+   * backoff has ended. Returns the time of the next check.
+   */
   #seek(nowMs: number): number {
     const { dialsMax, scoutMs } = this.#limits
     let dueMs = Number.POSITIVE_INFINITY
@@ -507,10 +586,12 @@ export class LeaderSearch implements LinkOwner {
       if (link === undefined) continue
       const ready = link.status === 'ready'
       const misled = ready && hintDue && link.node === this.#hint?.node
-      // Not from the dial: after a handshake that took long, it would be dropped as soon as it is there.
+      // Measure the idle time of a connection from its last received bytes or the start of the search, not from its
+      // dial. Otherwise a connection with a slow handshake would be closed as soon as it is ready.
       const quietMs = Math.max(link.heardMs, this.#soughtMs)
       const untilMs = ready ? quietMs + scoutMs : this.#dialer.deadlineOf(spot, link)
-      // It names a leader that is not reached from here: perhaps it is reached from there.
+      // If this follower reports a leader that the client cannot reach, the follower may be able to relay the
+      // connection to that leader.
       const mayRelay = ready && !link.relay && link.leader !== undefined && !this.#book.isReached(link.leader)
       if (mayRelay) dueMs = Math.min(dueMs, Math.max(nowMs, this.#relayAtMs))
       if (nowMs >= untilMs || misled || (mayRelay && nowMs >= this.#relayAtMs)) {
@@ -536,7 +617,10 @@ export class LeaderSearch implements LinkOwner {
     return dueMs
   }
 
-  /** A follower that relays is a detour: the leader itself is tried once in a while. */
+  /**
+   * Periodically tries to connect directly to the leader while the connection is relayed through a follower. Returns
+   * the time of the next attempt.
+   */
   #tryDirectly(leader: Link, nowMs: number): number {
     if (!leader.isRelayed) return Number.POSITIVE_INFINITY
     if (nowMs >= this.#directAtMs) {

@@ -2,29 +2,35 @@ import type { Limits } from './limits.ts'
 import type { Link } from './link.ts'
 
 /**
- * Judges the silence of a leader: when it gets a ping, and when it is suspected.
+ * Decides when a silent leader is pinged, and when it is suspected of having failed.
  *
- * Each time that a suspected leader answers after all, the next suspicion takes twice as long. So the clients of a busy
- * leader do not add to its work.
+ * Each time a suspected leader responds after all, the timeout for the next suspicion doubles. This keeps the clients
+ * of a busy leader from adding to its load.
  */
 export class LeaderSilence {
   readonly #limits: Limits
   readonly #keepAliveMs: number
   readonly #isWaiting: () => boolean
-  /** How often the leader was suspected and answered after all, and when it did so last. */
+  /**
+   * The number of recent false alarms: cases in which the leader was suspected of having failed, and then responded.
+   * `#falseAlarmMs` is the time of the last one.
+   */
   #falseAlarms = 0
   #falseAlarmMs = 0
-  /** Until then a new leader may be slow without being suspected. */
+  /** The end of the period after a failover in which the new leader gets more time to respond before it is pinged. */
   #busyUntilMs = Number.NEGATIVE_INFINITY
 
-  /** @param isWaiting whether a request waits for an answer */
+  /** @param isWaiting returns true while a request is waiting for a response */
   constructor(limits: Limits, keepAliveMs: number, isWaiting: () => boolean) {
     this.#limits = limits
     this.#keepAliveMs = keepAliveMs
     this.#isWaiting = isWaiting
   }
 
-  /** The factor by which false alarms have made the waits longer. */
+  /**
+   * The factor by which the timeouts for the leader are multiplied. It doubles each time the leader was wrongly
+   * suspected of having failed.
+   */
   get patience(): number {
     return 2 ** this.#falseAlarms
   }
@@ -34,12 +40,18 @@ export class LeaderSilence {
     this.#falseAlarmMs = nowMs
   }
 
-  /** All clients come back to a new leader at once, so its first answers are slow. */
+  /**
+   * Starts a period in which a new leader gets more time to respond. All clients reconnect to a new leader at once, so
+   * its first responses are slow.
+   */
   noteNewLeader(nowMs: number): void {
     this.#busyUntilMs = nowMs + this.#limits.newLeaderMs
   }
 
-  /** Pings the leader if that is due. Returns the time of the next check, or undefined if a ping got no answer in time. */
+  /**
+   * Pings the leader if a ping is due. Returns the time of the next check, or undefined if a ping was not answered in
+   * time.
+   */
   watch(link: Link, nowMs: number): number | undefined {
     const { waitProbeMs } = this.#limits
     const probeMs = nowMs < this.#busyUntilMs ? waitProbeMs : this.#limits.probeMs
@@ -49,7 +61,8 @@ export class LeaderSilence {
       return silentMs < silenceMs ? nowMs + silenceMs - silentMs : undefined
     }
     let dueMs = link.heardMs + this.#keepAliveMs
-    // An answer is due. Or a request waits in a queue of the cluster, where silence is normal.
+    // Ping soon if nothing has been received since the last request was sent. Wait longer if requests only wait in a
+    // queue of the cluster, because silence is normal then.
     if (link.awaitedMs !== undefined) dueMs = Math.min(dueMs, link.awaitedMs + probeMs)
     else if (this.#isWaiting()) dueMs = Math.min(dueMs, link.heardMs + waitProbeMs)
     if (nowMs < dueMs) return dueMs
@@ -61,7 +74,7 @@ export class LeaderSilence {
     return pingedMs !== undefined && nowMs - Math.max(heardMs, pingedMs) >= this.#silenceMs(nowMs)
   }
 
-  /** How long the leader may leave a ping unanswered. */
+  /** Returns how long the leader may take to answer a ping before it is suspected of having failed. */
   #silenceMs(nowMs: number): number {
     const { silenceMs, calmMs } = this.#limits
     if (nowMs - this.#falseAlarmMs >= calmMs) this.#falseAlarms = 0

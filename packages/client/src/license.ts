@@ -6,45 +6,68 @@ import type { Holding } from './holding/holding.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import type { RequestOf, ResultOf } from './operations.ts'
 
-/** What you need a license for: a feature (its name), a product (its number), or a module of the ERP. */
+/** The thing that a license is requested for: a feature (by name), a product (by number), or a module of the ERP. */
 export type Wanted = string | number | { readonly module: number }
 
-/** The consumer of a license. The product's key decides which of these fields distinguish one consumer from another. */
+/**
+ * The fields that identify the consumer of a license. The product's entry in the license key defines which of these
+ * fields distinguish one consumer from another.
+ */
 export interface LicenseFor {
   readonly user?: string
-  /** Business group. If the key has modules, it says the group itself. */
+  /**
+   * The consumer's business group. If the license key defines modules, the group normally comes from the key instead of
+   * this field.
+   */
   readonly group?: string
   readonly company?: string
   readonly host?: string
 }
 
 export interface LicenseOptions extends CallOptions, LicenseFor {
-  /** Units taken in one step; for products that count processors, the cores of the host. Default 1. */
+  /**
+   * The number of license units to take in one step. For products that are licensed per core, pass the number of cores
+   * of the host. Default: 1.
+   */
   readonly units?: number
-  /** `query` only asks: it is recorded, does not count and never waits. Default `use`. */
+  /**
+   * `use` takes a license unit. `query` only asks whether a unit is available: the request is recorded, but takes no
+   * unit and never waits. Default: `use`.
+   */
   readonly mode?: 'use' | 'query'
   /**
-   * How long to wait in the queue. Default 0: do not wait, so that a user learns at once who has the units. -1: until
-   * it is granted or `signal` fires. At most 24 h.
+   * How long to wait in the queue for a license unit, at most 24 h. With -1, the call waits until a unit is granted or
+   * `signal` fires. Default: 0, which does not wait, so that a refused user learns immediately who has the units.
    */
   readonly waitMs?: number
-  /** Priority in the queue: larger goes first, then earlier arrival. Default 0. */
+  /**
+   * The priority of the request in the queue for license units. A larger value is served first, and equal values are
+   * served in order of arrival. Default: 0.
+   */
   readonly priority?: number
-  /** How long the unit stays with its consumer after the release. */
+  /** How long the license unit stays reserved for the same consumer after it is released. */
   readonly lingerMs?: number
-  /** Time after which the unit is returned if it is not renewed: see {@link Grant.renew}. */
+  /**
+   * The idle timeout of the license. If the license is not renewed within this time, the cluster takes the unit back:
+   * see {@link Grant.renew}.
+   */
   readonly idleMs?: number
   readonly about?: LicenseAbout
   /**
-   * The unit is for a request to a service, and not for a person: it counts by itself, and is never a named unit. Members below
-   * feature level 8 ignore this.
+   * True if the license unit is for a request to a service, and not for a person. Such a unit is never shared with
+   * another check-out, and is never a unit assigned to a named user. Members below feature level 8 ignore this option.
    */
   readonly isRequest?: boolean
-  /** With `isRequest`: the IP address of `host`, for rules. */
+  /**
+   * The IP address of `host`, to which license rules for hosts and networks are applied. Used only with `isRequest`.
+   */
   readonly hostAddress?: string
 }
 
-/** Shown in lists of grants. Nothing is counted by it. */
+/**
+ * Descriptive information about a license check-out, such as the user's full name. It is shown in lists of grants, and
+ * does not affect how units are counted.
+ */
 export type LicenseAbout = NonNullable<RequestOf<'license.checkout'>['about']>
 
 export function checkoutOf(
@@ -78,17 +101,23 @@ export function checkoutOf(
 }
 
 export type GrantStatus = ResultOf<'license.checkout'>['status']
-/** The state of the unit afterwards: free, still shared by others, kept for reuse, or kept for its consumer. */
+/**
+ * The state of a license unit after its release: free, still shared by other grants, kept for reuse, or kept for its
+ * consumer.
+ */
 export type Returned = ResultOf<'license.checkin'>['status']
 
-/** What a grant and a lease have in common. */
+/** The base class of `Grant` and `Lease`, which both hold license units. */
 class HeldUnits extends Held {
   readonly owner: string
-  /** Its number in the cluster, as `license.grants` shows it. */
+  /** The id of this grant in the cluster, as the operation `license.grants` lists it. */
   readonly grant: number
-  /** For a feature, the first product of its list that had a free unit. */
+  /**
+   * The number of the product whose units were granted. If a feature was requested, this is the first product in the
+   * feature's list that had a free unit.
+   */
   readonly product: number
-  /** Units that now count for this consumer, or those of the lease. */
+  /** The number of license units that the consumer uses after this grant. For a lease, the number of leased units. */
   readonly units: number
   readonly token: number
   readonly #caller: Caller
@@ -116,10 +145,10 @@ class HeldUnits extends Held {
   }
 
   /**
-   * Returns the license. The answer is the state of the unit afterwards. A second call waits for the first one's answer and releases
-   * nothing more. The options limit only the wait: the release itself continues.
+   * Releases the license, and resolves with the state of the unit afterwards. A second call waits for the response to
+   * the first call, and releases nothing more. The options limit only the wait: the release itself continues.
    *
-   * @throws RefusedError `unknownGrant` if an administrator or a time-out has ended it, SessionLostError
+   * @throws RefusedError `unknownGrant` if an administrator or a timeout has already ended the grant, SessionLostError
    */
   release(options: CallOptions = {}): Promise<Returned> {
     this.#holding.giveBack()
@@ -134,9 +163,10 @@ class HeldUnits extends Held {
   }
 
   /**
-   * Returns the license without waiting for the answer, for example after the answer to a web-service request. The
-   * return survives broken connections and changes of leader; at the latest it happens with the end of the session. If
-   * it is refused, the session emits `unreturned`. You may still call {@link release} to wait.
+   * Releases the license without waiting for the cluster's response, for example after a web-service request has been
+   * answered. The release survives broken connections and changes of leader. At the latest, the end of the session
+   * frees the unit. If the cluster refuses the release, the session emits `unreturned`. You may still call
+   * {@link release} to wait for the result.
    */
   releaseSoon(): void {
     if (this.#ending.isSent) return
@@ -146,7 +176,7 @@ class HeldUnits extends Held {
     returned.catch(() => undefined)
   }
 
-  /** Reports that the license is in use: its idle time starts again. */
+  /** Reports to the cluster that the license is still in use, which restarts its idle timeout (`idleMs`). */
   renew(options: CallOptions = {}): Promise<void> {
     return this.#caller.call(
       { op: 'license.renew', owner: this.owner, grant: this.grant },
@@ -155,20 +185,23 @@ class HeldUnits extends Held {
     )
   }
 
-  /** For `await using`: as {@link release}. */
+  /** Calls {@link release} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await releaseAtEnd(() => this.release(), this.#ending)
   }
 }
 
 /**
- * A license that is held. It ends with its owner and its session; a failover keeps it. If it ends alone, the reason of its
- * `signal` has the code `unknownGrant`.
+ * A license that an owner holds. The license ends when its owner is released or its session ends, and it survives a
+ * failover. If the cluster ends only this license, its `signal` fires with a reason whose code is `unknownGrant`.
  */
 export class Grant extends HeldUnits {
-  /** `inUse` counts; `waived` shares a unit that the consumer already has; `query` only asked. */
+  /**
+   * How the license was granted. `inUse`: the grant uses a license unit. `waived`: the grant shares a unit that the
+   * consumer already has. `query`: the request only asked, and took no unit.
+   */
   readonly status: GrantStatus
-  /** Number of the unit (L1, L2, ...). A reused or shared unit keeps its number. */
+  /** The number of the license unit (1 for L1, 2 for L2, ...). A reused or shared unit keeps its number. */
   readonly unit: number
 
   constructor(caller: Caller, owner: string, result: ResultOf<'license.checkout'>) {
@@ -177,19 +210,28 @@ export class Grant extends HeldUnits {
     this.unit = result.unit
   }
 
-  /** It was granted in emergency mode, and the cluster has not taken it over yet. Then `grant`, `unit` and `token` are 0. */
+  /**
+   * True if the license was granted in emergency mode (without the cluster), and the cluster has not taken it over yet.
+   * Until then, `grant`, `unit` and `token` are 0.
+   */
   get isEmergency(): boolean {
     return this.grant === 0 && this.status === 'inUse'
   }
 }
 
-/** How many units of a lease are handed out, and the total. */
+/**
+ * The usage of a lease on license units: how many units are handed out (`taken`), and how many the lease has in total
+ * (`units`).
+ */
 export interface LeaseUse {
   readonly taken: number
   readonly units: number
 }
 
-/** A lease on units of a product. Its owner hands the units out itself, as a DBAccess master does. */
+/**
+ * A lease on several license units of one product. The owner of the lease hands the units out itself, as a DBAccess
+ * master server does.
+ */
 export class Lease extends HeldUnits {
   readonly #caller: Caller
 
@@ -199,8 +241,8 @@ export class Lease extends HeldUnits {
   }
 
   /**
-   * Hands a unit to a holder. A holder that already has a unit takes no other. If the call is aborted, it is not known
-   * whether the unit was handed out; call {@link give} to make sure that it is not.
+   * Hands one license unit of the lease to a holder. A holder that already has a unit gets no second one. The call can
+   * be aborted only before its request is sent. To make sure that a holder has no unit, call {@link give}.
    *
    * @throws RefusedError `exhausted` when all units of the lease are handed out
    */
@@ -212,7 +254,7 @@ export class Lease extends HeldUnits {
     )
   }
 
-  /** Takes the holder's unit back into the lease. */
+  /** Takes the license unit back from a holder, so that the unit is free within the lease again. */
   give(holder: string, options: CallOptions = {}): Promise<LeaseUse> {
     return this.#caller.call(
       { op: 'license.leaseGive', owner: this.owner, grant: this.grant, holder },

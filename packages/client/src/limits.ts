@@ -1,74 +1,134 @@
-/** Every limit of the client, with its default. Times are milliseconds. */
+/** All limits and timeouts of the client. `defaultLimits` has their default values. Times are in milliseconds. */
 export interface Limits {
   /**
-   * Requests of one session that wait for an answer, sent or not: at most the default. This is half of what the cluster
-   * keeps. The other half is for cancelations, and for releases of grants that arrived after their cancelation.
-   * Requests that give something back may use half of it.
+   * The limit on the pending requests of one session, sent or not. It cannot be set above its default, which is half of
+   * the cluster's limit. The other half is reserved for cancelations, and for releases of grants that arrived after
+   * their request was canceled. Requests that release a resource may exceed this limit by 50%.
    */
   readonly outstandingMax: number
-  /** If a socket holds more unsent bytes than this, further bytes are collected until it drains. */
+  /**
+   * The limit on unsent bytes in a socket. Above it, the client buffers further bytes itself until the socket drains.
+   */
   readonly socketSizeMax: number
-  /** If more bytes than this are collected for a socket, the node does not read, and the connection is closed. */
+  /**
+   * The limit on the bytes that the client buffers for a full socket. Above it, the client assumes that the node has
+   * stopped reading, and closes the connection.
+   */
   readonly unsentSizeMax: number
-  /** How many licenses are returned at the same time when no caller waits for it; the others follow. */
+  /** The limit on concurrent background releases of licenses (`releaseSoon`). Further releases wait in a queue. */
   readonly givingBackMax: number
-  /** How many connections are made at the same time during the search for the leader. */
+  /** The limit on concurrent connection attempts during the search for the leader. */
   readonly dialsMax: number
-  /** How many addresses are remembered: the given ones and those learned from nodes. */
+  /** The limit on stored node addresses, including both the configured addresses and those learned from nodes. */
   readonly addressesMax: number
-  /** From the start of a dial to the answer of hello. Doubled after each such attempt in vain, up to the maximum. */
+  /**
+   * The timeout from the start of a connection attempt to the node's response to `hello`. It doubles each time a node
+   * accepts the connection but does not respond in time, up to `dialTimeoutMaxMs`.
+   */
   readonly dialTimeoutMs: number
   readonly dialTimeoutMaxMs: number
-  /** Time limit for establishing a connection: this at first, then doubled each second time, up to the limit above. */
+  /**
+   * The initial timeout for establishing a TCP connection. It doubles after every second failure, up to
+   * `dialTimeoutMs`.
+   */
   readonly connectMinMs: number
-  /** For this time after the loss of a leader, that limit does not grow for its address, which may be moving. */
+  /**
+   * The period after the loss of a leader in which the connect timeout for the leader's address does not grow. The
+   * address may be a virtual IP that is moving to another machine.
+   */
   readonly addressMoveMs: number
-  /** Pause before an address is dialed again. It grows from min to max with the failures, and has jitter. */
+  /**
+   * The initial delay before a failed address is dialed again. The delay grows with each failure up to `backoffMaxMs`,
+   * and has jitter.
+   */
   readonly backoffMinMs: number
   readonly backoffMaxMs: number
-  /** A connection to a follower is kept this long, because the node tells who became leader. */
+  /**
+   * How long an idle connection to a follower is kept during and after a search for the leader. The connection is
+   * useful because the follower reports which node becomes leader.
+   */
   readonly scoutMs: number
-  /** Connections that stand by at other members while a leader serves. */
+  /**
+   * The limit on standby connections: idle connections to the other members, which stay open to speed up a failover.
+   */
   readonly standbysMax: number
-  /** Pause before a missing standby connection is made. It grows from min to max with the failures, and has jitter. */
+  /**
+   * The initial delay before a missing standby connection (an idle connection to a follower) is opened. The delay grows
+   * with the failures up to `standbyMaxMs`, and has jitter.
+   */
   readonly standbyMinMs: number
   readonly standbyMaxMs: number
-  /** How long a named leader that is already connected may take to report that it leads. */
+  /**
+   * How long the client waits for a connected node to announce itself as leader, after another node has reported it as
+   * leader. After this time, the client reconnects to that node.
+   */
   readonly hintGraceMs: number
-  /** After a planned hand-over, only the announced leader is dialed for this time. */
+  /** The period after a planned leader hand-over in which the client dials only the announced new leader. */
   readonly handOverMs: number
-  /** With standby connections, the members get this time to name the next leader before anything is sent to them. */
+  /**
+   * How long a client with standby connections waits for the members to report the next leader, before it pings them or
+   * dials the lost leader again.
+   */
   readonly electionMs: number
-  /** A session without a request resumes over a standby connection up to this time after its turn. */
+  /**
+   * The longest random delay before an idle session resumes on a standby connection after a failover. The delay starts
+   * at the session's turn among the sessions of its process.
+   */
   readonly idleResumeMs: number
-  /** If a named leader cannot be reached for this time, a follower is asked to relay. */
+  /**
+   * How long the client tries to reach a reported leader directly, before it asks a follower to relay the connection.
+   */
   readonly relayAfterMs: number
-  /** While a follower relays, the leader itself is tried again after this pause. */
+  /**
+   * The interval between attempts to connect directly to the leader, while the connection is relayed through a
+   * follower.
+   */
   readonly directMs: number
-  /** After this much silence following a request, send a ping. */
+  /** The time after which the client pings the leader, if it has sent a request and has received nothing since. */
   readonly probeMs: number
-  /** After this much silence while requests wait in queues of the cluster, send a ping. */
+  /**
+   * The time without any received bytes after which the client pings the leader, while requests are waiting in queues
+   * of the cluster.
+   */
   readonly waitProbeMs: number
-  /** For this time after a failover, with standby connections, requests get that longer time too. */
+  /**
+   * The period after a failover in which a client with standby connections waits `waitProbeMs` instead of `probeMs`
+   * before it pings the new leader.
+   */
   readonly newLeaderMs: number
-  /** Pause before a node that refused our hello is asked again. */
+  /** The delay before the client reconnects to a node that has refused its `hello`. */
   readonly refusedMs: number
-  /** If a ping gets no answer for this time, search for another leader. Doubled each time that the leader answered after all. */
+  /**
+   * The timeout for a ping to the leader, after which the client searches for another leader. It doubles after each
+   * false alarm, that is, each time the leader responded after all.
+   */
   readonly silenceMs: number
-  /** With standby connections, that search dials only after this time. It is doubled in the same way. */
+  /**
+   * How long a client with standby connections waits before it opens new connections, after the leader has missed a
+   * ping. Like `silenceMs`, this time doubles each time the leader responded after all.
+   */
   readonly busyLeaderMs: number
-  /** How often it is doubled at most, and after which time without such a false alarm it is forgotten. */
+  /**
+   * How many times `silenceMs` and `busyLeaderMs` are doubled at most after false alarms (a leader that missed a ping
+   * and then responded). The doubling is reset after `calmMs` without a false alarm.
+   */
   readonly falseAlarmsMax: number
   readonly calmMs: number
-  /** How often a session takes itself back from another connection before it gives up. */
+  /**
+   * How many times in a row the client resumes its session after another connection has taken the session over. After
+   * that, the session is lost.
+   */
   readonly takeoversMax: number
-  /** How often a request that was provably not executed gets a new number. */
+  /** How many times a request that the cluster provably did not execute is sent again with a new request id. */
   readonly reissuesMax: number
-  /** Events kept for a slow reader of a watch. Beyond this, the watch is stopped and resumed later. */
+  /**
+   * The limit on events that a watch buffers for a slow reader. At this limit, the watch is paused until the reader has
+   * emptied the buffer.
+   */
   readonly watchBufferMax: number
 }
 
-/** The longest possible time of a timer; a longer one would fire at once. */
+/** The longest delay that a Node.js timer supports. A timer with a longer delay would fire immediately. */
 export const delayMaxMs = 2_147_483_647
 
 export const defaultLimits: Limits = {

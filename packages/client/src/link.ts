@@ -26,13 +26,13 @@ import { isLoopback, type Transport, type Wire } from './transport.ts'
 /** The first two bytes of a TLS alert. */
 const [TLS_ALERT, TLS_MAJOR] = [21, 3]
 
-/** The leader's location, as a node reported it. */
+/** The node id and address of the leader, as reported by some node. */
 export interface LeaderHint {
   readonly node: number
   readonly address: string | undefined
 }
 
-/** A node's answer to one request. */
+/** A node's response to one request: a result, a refusal, or content that cannot be decoded. */
 export type Answer =
   | { readonly kind: 'ok'; readonly id: number; readonly value: unknown }
   | { readonly kind: 'refused'; readonly id: number; readonly cause: string; readonly detail: Detail }
@@ -40,21 +40,26 @@ export type Answer =
 type Detail = Readonly<Record<string, unknown>>
 
 export interface LinkOwner {
-  /** Hello was answered. */
+  /** Called when the node has answered the `hello` request, so that the connection is ready for other requests. */
   onReady(link: Link): void
-  /** The node reported news about the leader: see `leads` and `leader`. */
+  /**
+   * Called when the node has reported a change of leadership. The link's fields `leads` and `leader` have the new
+   * state.
+   */
   onNews(link: Link): void
-  /** Bytes arrived, with any meaning. */
+  /** Called whenever any bytes arrive on the connection, before they are decoded. */
   onHeard(link: Link): void
   onAnswer(link: Link, answer: Answer): void
   onEvent(link: Link, event: ServerEvent): void
-  /** The operation that was requested under this id. */
+  /** Returns the operation of the pending request with this id, which is needed to decode the response. */
   operationOf(link: Link, id: number): AnyOperation | undefined
-  /** The connection is gone, and not through `close`. */
+  /**
+   * Called when the connection has failed or the node has closed it. Not called after the client's own call of `close`.
+   */
   onClosed(link: Link, error: Error): void
 }
 
-/** How a client introduces itself. */
+/** The identity and credentials that a client sends to a node in its `hello` request. */
 export interface Greeting {
   readonly client: string
   readonly auth: string | undefined
@@ -66,12 +71,12 @@ export type { Behalf }
 
 export interface LinkOptions {
   readonly address: string
-  /** See {@link Transport.dial}. */
+  /** The number of earlier attempts to connect to the address. See {@link Transport.dial}. */
   readonly attempt?: number
   readonly transport: Transport
   readonly clock: Clock
   readonly hello: Greeting
-  /** A node that follows is asked to relay this connection to the leader. */
+  /** If true, a node that is a follower is asked to relay this connection to the leader. */
   readonly relay?: boolean
   readonly limits: Pick<Limits, 'socketSizeMax' | 'unsentSizeMax'>
 }
@@ -82,28 +87,33 @@ const helloId = 0
 const helloOperation = operationNamed('hello')
 
 /**
- * One connection to one node: frames, hello, keep-alive, and one write for everything sent in a turn. It knows nothing
- * about sessions.
+ * One connection to one node. It handles framing, the `hello` exchange and pings, and combines everything sent in one
+ * turn of the event loop into one write. It has no session logic.
  */
 export class Link {
   readonly address: string
   readonly dialedMs: number
-  /** A follower was asked to relay. */
+  /** True if the client asks the node to relay this connection to the leader, in case the node is a follower. */
   readonly relay: boolean
   status: 'dialing' | 'greeting' | 'ready' | 'closed' = 'dialing'
-  /** The node reports to be the leader. */
+  /** True while the node on this connection reports that it is the leader. */
   leads = false
-  /** The leader, according to this node. */
+  /** The current leader, as reported by the node on this connection. */
   leader: LeaderHint | undefined
-  /** The term of that leader, if the node has named it. */
+  /**
+   * The Raft term of the leader that the node on this connection reports. Undefined if the node has not sent a term.
+   */
   term: number | undefined
-  /** How long the other machine needed to take the connection. */
+  /** The time that it took to establish the TCP connection. Undefined until the connection is established. */
   connectMs: number | undefined
-  /** When the last bytes arrived. */
+  /** The time at which bytes were last received on this connection. */
   heardMs: number
-  /** When the first request after that was sent; from then on, silence is suspicious. */
+  /**
+   * The time of the first send since bytes were last received, or undefined if nothing was sent since. The wait for a
+   * response from the node is measured from this time.
+   */
   awaitedMs: number | undefined
-  /** When the unanswered ping was sent. */
+  /** The time at which the last ping was sent, or undefined if no ping is waiting for a response. */
   pingedMs: number | undefined
   readonly #owner: LinkOwner
   readonly #clock: Clock
@@ -116,9 +126,11 @@ export class Link {
   #welcome: Welcome | undefined
   #lastId = 0
   #nonce = 0
-  /** The last ping that has no pong yet; those before it need none. */
+  /**
+   * The nonce of the node's latest ping, until the client has written the pong. Earlier unanswered pings need no pong.
+   */
   #pongDue: number | undefined
-  /** It is shown before the next request. */
+  /** A mark (signed record of the cluster's progress) that is to be sent just before the next request. */
   #markDue: Uint8Array | undefined
   #beforeWrite: (() => void) | undefined
   #flushing = false
@@ -150,17 +162,20 @@ export class Link {
     )
   }
 
-  /** The node's number; 0 before hello was answered. */
+  /** The id of the node on this connection, or 0 until the node has answered `hello`. */
   get node(): number {
     return this.#welcome?.node ?? 0
   }
 
-  /** The other machine has taken the connection; the rest is up to its node. */
+  /**
+   * True once the TCP connection is established. The TLS handshake and the node's response to `hello` may still be
+   * pending.
+   */
   get isReached(): boolean {
     return this.connectMs !== undefined
   }
 
-  /** The leader answers, but through a follower. */
+  /** True if a follower relays this connection to the leader. */
   get isRelayed(): boolean {
     return this.#welcome?.via !== undefined
   }
@@ -169,16 +184,16 @@ export class Link {
     return this.#welcome
   }
 
-  /** A request number for requests of the connection, not of a session. */
+  /** Returns a new request id from this connection's counter. It is for requests that are not numbered by a session. */
   nextId(): number {
     return ++this.#lastId
   }
 
   /**
-   * Sends a request, together with all others of this turn.
+   * Queues a request. All requests of the current turn of the event loop are written together.
    *
-   * @returns when, at the earliest, the bytes may leave
-   * @throws InvalidRequestError; then nothing is sent
+   * @returns the earliest time at which the bytes may be written
+   * @throws InvalidRequestError, in which case nothing is sent
    */
   send(id: number, acks: readonly number[], request: AnyRequest): number {
     if (this.#markDue !== undefined) this.showMark(this.#markDue)
@@ -186,13 +201,19 @@ export class Link {
     return this.#sent()
   }
 
-  /** Calls `send` once at the end of this turn, also if the connection has ended. Its requests leave in the write of this turn. */
+  /**
+   * Registers `send` to be called once at the end of this turn of the event loop, even if the connection has closed by
+   * then. The requests that `send` makes are included in this turn's write.
+   */
   beforeWrite(send: () => void): void {
     this.#beforeWrite = send
     this.#sent()
   }
 
-  /** Nobody waits for the answer, so it needs no number of its own. */
+  /**
+   * Sends a mark (signed record of the cluster's progress) to the node, if the node supports marks. The response is
+   * ignored, so the request needs no unique id.
+   */
   showMark(mark: Uint8Array): void {
     this.#markDue = undefined
     if (this.#welcome?.features.includes('marks')) this.send(helloId, [], { op: 'mark.show', mark })
@@ -207,7 +228,10 @@ export class Link {
     this.pingedMs = this.#sent(true)
   }
 
-  /** Ends the connection without notifying the owner; with `gently`, what was already sent still leaves. */
+  /**
+   * Closes the connection without calling `onClosed`. With `gently`, requests that are already queued are written
+   * first.
+   */
   close(gently = false): void {
     if (this.status === 'closed') return
     if (gently && this.status === 'ready') this.#write()
@@ -224,7 +248,8 @@ export class Link {
     this.status = 'greeting'
     this.#reached()
     const { client, auth, behalf, from } = this.#hello
-    // The address may be one that a node has named.
+    // Check on each connection that no token leaves this machine without TLS. The check of the configured addresses is
+    // not enough, because a node may have reported this address.
     const isExposed = this.#transport.isPlain === true && !isLoopback(this.address)
     if (auth !== undefined && isExposed) return this.#fail('a token is not sent without TLS')
     const relay = this.relay || undefined
@@ -234,7 +259,12 @@ export class Link {
     this.#flush()
   }
 
-  /** @param isUrgent the node is judged by the time of its answer, so the program's other events must not delay it */
+  /**
+   * Schedules the write of the queued frames, and returns the time at which the first of them was queued.
+   *
+   * @param isUrgent true for a ping: the node's response time is measured, so the write must not wait for the program's
+   *   other events
+   */
   #sent(isUrgent = false): number {
     if (!this.#flushing) {
       this.#flushing = true
@@ -268,7 +298,8 @@ export class Link {
 
   #whyClosed(): Error | undefined {
     const isPlain = this.#transport.isPlain === true
-    // A node with TLS cannot say so in a way that is understood here.
+    // A node that requires TLS cannot report this in a form that a plain TCP client can read. So if a plain connection
+    // closes during `hello`, suggest TLS as the cause.
     if (!isPlain || this.status !== 'greeting') return undefined
     return Object.assign(new Error('closed without an answer; the node may expect TLS'), {
       code: 'CLOSED_IN_GREETING',
@@ -289,7 +320,8 @@ export class Link {
     this.#owner.onHeard(this)
     try {
       this.#frames.feed(chunk)
-      // The owner may close the connection while it handles a frame.
+      // A callback may close the connection while it handles a frame, so check before each frame that the connection is
+      // still open.
       while (!this.#isClosed()) {
         const body = this.#frames.next()
         if (body === undefined) break
@@ -298,7 +330,8 @@ export class Link {
         else this.#onEvent({ event: 'mark', mark })
       }
     } catch (error) {
-      // Some systems let a node with TLS answer with an alert before it closes.
+      // On some systems, a node that requires TLS answers a plain connection with a TLS alert before it closes the
+      // connection.
       const needsTls = chunk[0] === TLS_ALERT && chunk[1] === TLS_MAJOR ? this.#whyClosed() : undefined
       if (needsTls !== undefined) this.#fail(needsTls.message, needsTls)
       else if (error instanceof ProtocolError) this.#fail(`not of this protocol: ${error.message}`, error)
@@ -307,8 +340,8 @@ export class Link {
   }
 
   /**
-   * A mistake of our own ends the connection, and its owner gets the cause. If it were thrown further, it would end an
-   * application that has no call to catch it.
+   * Closes the connection after an internal error of the client, and passes the error to `onClosed` as the cause. If
+   * the error were rethrown from a socket callback, the application could not catch it and would crash.
    */
   #failOurselves(error: unknown): void {
     this.#fail('the client failed', error)
@@ -374,7 +407,8 @@ export class Link {
   }
 
   #onWelcome(welcome: Welcome): void {
-    // An earlier version would take us for ourselves, with all our rights.
+    // Reject a node that does not support requests on behalf of another client. Such an older node would run the
+    // requests with the gateway's own identity and all its rights.
     if (this.#hello.behalf !== undefined && !welcome.features.includes('behalf')) {
       return this.#fail('the node is older and cannot tell for whom this gateway speaks')
     }
@@ -405,7 +439,10 @@ export class Link {
   }
 }
 
-/** The leader that a welcome, an event or the detail of a refusal names. */
+/**
+ * Parses the leader's node id and address from a value in a `hello` response, an event or the detail of a refusal.
+ * Returns undefined if the value names no node.
+ */
 export function hintOf(said: unknown): LeaderHint | undefined {
   if (typeof said !== 'object' || said === null) return undefined
   const { node, address } = said as { node?: unknown; address?: unknown }
@@ -413,7 +450,10 @@ export function hintOf(said: unknown): LeaderHint | undefined {
   return { node, address: typeof address === 'string' ? address : undefined }
 }
 
-/** If the node and this client have no version of the protocol in common, people must read both. */
+/**
+ * Adds the protocol versions of both the client and the node to the detail of an `unsupportedVersion` refusal, because
+ * users need to see both. Other details are returned unchanged.
+ */
 function withVersions(cause: string, detail: Detail): Detail {
   if (cause !== 'unsupportedVersion') return detail
   const [own, node] = [spanOf(versions), spanOf(detail)]

@@ -2,7 +2,7 @@ import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { limits, TrancaError } from '@tranca/protocol'
 import type { Admin, AdminOperationName } from './admin.ts'
 
-/** A connection that answers reads: one without a session, or a session. */
+/** Any client object that can send read requests: an admin client or a session. */
 export type Reader = Pick<Admin, 'request'>
 
 type PagedName = {
@@ -14,7 +14,7 @@ type ListRequest<N extends PagedName> = Omit<RequestOf<N>, 'after' | 'limit' | '
   readonly prefix?: string
 }
 
-/** The fields of an answer that are lists. */
+/** The names of those fields in an operation's response that are arrays. */
 type ListOf<N extends PagedName> = {
   [F in keyof ResultOf<N>]-?: ResultOf<N>[F] extends readonly unknown[] ? F : never
 }[keyof ResultOf<N>]
@@ -24,9 +24,10 @@ type RowOf<N extends PagedName, F extends ListOf<N>> = ResultOf<N>[F] extends re
   : never
 
 /**
- * All pages of a list. A page that does not fit into a frame is asked for again, with half as many rows.
+ * Yields all pages of a paginated list. If a page does not fit into one frame, it is requested again with half as many
+ * rows.
  *
- * @param firstSize rows of the first page
+ * @param firstSize the number of rows to request for the first page
  */
 export async function* pagesOf<N extends PagedName>(
   reader: Reader,
@@ -56,11 +57,13 @@ export async function* pagesOf<N extends PagedName>(
 }
 
 /**
- * The rows of a list, and how many it has. If the cluster does not say how many, the rows beyond the limit are counted.
+ * Returns the rows of a paginated list up to a limit, and the total number of rows. If the cluster does not report the
+ * total, the rows beyond the limit are read and counted.
  *
- * @param field the list in the answer that has the rows
- * @param options `limit`: default all; `where`: the filter of the request once more, for members that ignore it
- * @returns `last`: the last page that was read
+ * @param field the name of the array in the response that has the rows
+ * @param options `limit` is the most rows to return (default: all). `where` repeats the request's filter in the client,
+ *   for members that ignore that filter.
+ * @returns the rows, the total, and in `last` the last page that was read
  */
 export async function collect<N extends PagedName, F extends ListOf<N>>(
   reader: Reader,
@@ -80,7 +83,8 @@ export async function collect<N extends PagedName, F extends ListOf<N>>(
     const page = last as { readonly next?: unknown; readonly total?: number }
     total ??= page.total
     if (seen >= limit && total !== undefined && page.next !== undefined) {
-      // The list may have grown since its first page.
+      // The list may have grown since the first page reported its total. Another page exists, so the total is at least
+      // one more than the rows seen.
       return { rows, total: Math.max(total, seen + 1), last }
     }
   }

@@ -8,29 +8,36 @@ import { isTrancaError } from './known-errors.ts'
 import { type AnyRequest, checkEncodable, detachedCall, type RequestOf, type ResultOf } from './operations.ts'
 import type { Random } from './random.ts'
 
-// A lease is a session without a connection that holds the lock. All clients make the same session from the same key and names:
-// see docs/scheduled-jobs.md. Until `lock.lease` gives it its time, it ends two seconds after its last request. So a call that
-// fails or dies on the way has nothing to give back.
+// A lock lease is implemented as a detached session (a session without a connection) that holds the lock. All clients
+// derive the same session from the same key and lock names: see docs/scheduled-jobs.md. Until `lock.lease` sets the
+// duration, this session expires two seconds after its last request. So a call that fails or crashes halfway needs no
+// cleanup.
 
 const HOLDER = 'lease'
 const HEARTBEAT_MS = 500
-/** The session may end between two steps, for example in a change of leader. A call that does not wait begins anew so often. */
+/**
+ * The number of attempts to acquire a lock lease, for a call that has no waiting time left. Retries are needed because
+ * the lease's session may expire between two steps, for example during a change of leader.
+ */
 const TRIES_MAX = 3
 
 type Step = 'lock.acquire' | 'lock.lease' | 'session.renew' | 'session.close'
 
 export interface LockLeaseOptions {
-  /** Any text. Objects with the same names and key are the same holder, in every process. Default: a new random key. */
+  /**
+   * Any text that identifies the holder of the lease. `LockLease` objects with the same lock names and key are the same
+   * holder, even in different processes. Default: a new random key.
+   */
   readonly key?: string | undefined
 }
 
 export interface AcquireLeaseOptions extends CallOptions {
-  /** How long to wait in the queue, at most 24 h. Default 0: do not wait. */
+  /** How long to wait in the queue for the lock, at most 24 h. Default: 0, which does not wait. */
   readonly waitMs?: number
 }
 
 /**
- * An exclusive lock that is held for a time, whatever becomes of the process. It survives `close()` and a crash.
+ * An exclusive lock that is held for a fixed time, independently of the process. It survives `close()` and a crash.
  *
  * ```ts
  * if (await tranca.lockLease('nightly').tryAcquire(3_600_000)) await nightly()
@@ -38,7 +45,10 @@ export interface AcquireLeaseOptions extends CallOptions {
  */
 export class LockLease {
   readonly names: readonly string[]
-  /** With it and the names, another process of the same client name renews or releases the lease. */
+  /**
+   * The key that identifies the holder of the lease. With this key and the same lock names, another process that has
+   * the same client name can renew or release the lease.
+   */
   readonly key: string
   readonly #caller: Caller
   readonly #clock: Clock
@@ -46,7 +56,7 @@ export class LockLease {
   readonly #sessionKey: Uint8Array
   #token = 0
 
-  /** @throws InvalidRequestError */
+  /** @throws InvalidRequestError if the options or the key are invalid */
   constructor(
     { caller, clock, random }: { readonly caller: Caller; readonly clock: Clock; readonly random: Random },
     names: string | readonly string[],
@@ -67,16 +77,18 @@ export class LockLease {
     this.#sessionKey = createHash('sha256').update(identity).digest().subarray(0, limits.sessionKeySize)
   }
 
-  /** The fencing token of the last `acquire` or `renew` of this object; 0 before. */
+  /** The fencing token from the last `acquire` or `renew` on this object, or 0 before the first of these calls. */
   get token(): number {
     return this.#token
   }
 
   /**
-   * Takes all names or none, for `durationMs` from the grant: at least 2 s, and at most 24 h. If this key has the lease already, its
-   * time begins anew. After an error that is no refusal, the lease may be held: {@link release} ends it.
+   * Locks all names of the lease, or none. The lease lasts `durationMs` from the grant: at least 2 s, and at most 24 h.
+   * If the same key already holds the lease, the duration starts again. After an error other than a refusal, the lease
+   * may be held; call {@link release} to end it.
    *
-   * @throws RefusedError `held`, `timeout`, `lockDelay`; `levelTooLow` while a member is older than this client
+   * @throws RefusedError `held`, `timeout`, `lockDelay`; `levelTooLow` while a member runs an older version than this
+   *   client
    */
   async acquire(durationMs: number, given: AcquireLeaseOptions = {}): Promise<void> {
     checkOptions('lock.acquire', given, '{ waitMs }')
@@ -98,7 +110,8 @@ export class LockLease {
       const session = await this.#begin(optionsLeft())
       try {
         await this.#whileAlive(session, this.#call(session, request, optionsLeft()))
-        // The caller no longer gives up: its error would hide a lease of hours.
+        // Send the request that sets the lease's duration without the caller's signal and deadline. An abort at this
+        // point would report an error while the lease might be held for hours.
         this.#token = (await this.#call(session, lease, {})).token
         return
       } catch (error) {
@@ -108,7 +121,10 @@ export class LockLease {
     }
   }
 
-  /** As {@link acquire}, but false if somebody else has one of the names. */
+  /**
+   * Acquires the lease like {@link acquire} and returns true. Returns false instead of throwing if another holder has
+   * one of the lock names.
+   */
   async tryAcquire(durationMs: number, options: AcquireLeaseOptions = {}): Promise<boolean> {
     try {
       await this.acquire(durationMs, options)
@@ -120,9 +136,10 @@ export class LockLease {
   }
 
   /**
-   * The lease ends `durationMs` from now, which may be earlier or later than before. Less than 2 s, also 0 or less, counts as 2 s.
+   * Sets the lease to end `durationMs` from now, which may shorten or extend it. Any duration below 2 s, including 0
+   * and negative values, is treated as 2 s.
    *
-   * @throws RefusedError `notHolder` if it has ended: somebody else may have had the names since
+   * @throws RefusedError `notHolder` if the lease has ended: another holder may have had the locks since then
    */
   async renew(durationMs: number, options: CallOptions = {}): Promise<void> {
     const request = this.#leaseOf(typeof durationMs === 'number' ? Math.max(1, durationMs) : durationMs)
@@ -136,14 +153,18 @@ export class LockLease {
     }
   }
 
-  /** Frees what this key still holds. False if that was not every name. The lease of another key stays. */
+  /**
+   * Releases the locks that this lease's key still holds. Returns false if the key no longer held all of the names. A
+   * lease with a different key is not affected.
+   */
   async release(options: CallOptions = {}): Promise<boolean> {
     const request = this.#leaseOf(1)
     const optionsLeft = this.#countDown(request.op, options)
     const session = await this.#begin(optionsLeft())
     let wasHeld = true
     try {
-      // If this proves that it is held, a release that is given up from here on still takes effect within two seconds.
+      // First shorten the lease to its minimum, which also checks that it is still held. If the release is interrupted
+      // after this step, the lease still ends within two seconds.
       await this.#call(session, request, optionsLeft())
     } catch (error) {
       if (!isTrancaError(error, 'notHolder', 'sessionUnknown')) throw error
@@ -162,7 +183,10 @@ export class LockLease {
     return request
   }
 
-  /** Finds the session of the lease, or opens it. */
+  /**
+   * Returns the id of the connectionless session that holds the lease's lock, and opens that session if it does not
+   * exist.
+   */
   async #begin(options: CallOptions): Promise<number> {
     const { namespace } = this.#caller
     const terms = { namespace, client: HOLDER, installation: 'production', ttlMs: limits.ttlMinMs } as const
@@ -176,13 +200,16 @@ export class LockLease {
     return answer as Promise<ResultOf<N>>
   }
 
-  /** A request keeps its place in the queue only while its session gives signs of life. */
+  /**
+   * Waits for the response to a lock request, and meanwhile sends heartbeats for the lease's session. The request keeps
+   * its place in the queue only while that session is alive.
+   */
   async #whileAlive(session: number, answer: Promise<unknown>): Promise<void> {
     let isWaiting = true
     const next = (): void => {
       if (isWaiting) timer = this.#clock.setTimer(beat, HEARTBEAT_MS)
     }
-    // The waiting request meets the same error.
+    // Errors of the heartbeat are ignored, because the waiting lock request fails with the same error.
     const beat = (): void => void this.#call(session, { op: 'session.renew' }, {}).then(next, next)
     let timer = this.#clock.setTimer(beat, HEARTBEAT_MS)
     try {
@@ -193,7 +220,10 @@ export class LockLease {
     }
   }
 
-  /** One deadline for all steps of a call. */
+  /**
+   * Validates the options of a call that has several steps. Returns a function that gives the options for the next
+   * step, with the time that remains of the call's deadline.
+   */
   #countDown(operation: string, options: CallOptions): () => CallOptions {
     checkOptions(operation, options, '{ signal }')
     const trouble = callTrouble(operation, options)
@@ -204,7 +234,10 @@ export class LockLease {
   }
 }
 
-/** A key, a wait or a signal in the place of the options would be ignored. A text is not shown: it may be a key. */
+/**
+ * Throws unless `options` is an options object. A key, a wait time or a signal that is passed in its place would
+ * otherwise be ignored silently. The error does not quote a string, because it may be a lease's key.
+ */
 function checkOptions(operation: string, options: unknown, example: string): void {
   const isObject = typeof options === 'object' && options !== null
   if (isObject && !Array.isArray(options) && !(options instanceof AbortSignal)) return

@@ -8,25 +8,31 @@ import { type Holdings, holdingsOf } from './holding/holdings.ts'
 import { modeField } from './holding/lock-mode.ts'
 import type { NameScope } from './scoped-name.ts'
 
-/** A lock that is held: on one name or, taken in one step, on several. It is lost with any of them. */
+/**
+ * A lock that an owner holds on one name, or on several names that were acquired in one step. If any one of the names
+ * is lost, the whole lock is reported as lost.
+ */
 export class Lock extends Held {
   readonly owner: string
   readonly names: readonly string[]
   /**
-   * The fencing token; each grant has a larger one. Pass it to the resource that the lock protects, and let the
-   * resource refuse smaller tokens. This is the only protection against a holder that was paused for longer than its
-   * session lived.
+   * The fencing token of the lock. Each grant has a larger token. Pass the token to the resource that the lock
+   * protects, and let the resource refuse smaller tokens. This is the only protection against a holder that was paused
+   * until after its session expired.
    */
   readonly token: number
-  /** How often this owner now holds each name (re-entrance), in the order of `names`. */
+  /**
+   * The re-entrance count of each lock name, in the order of `names`: how many times the owner held the name just after
+   * this grant.
+   */
   readonly counts: readonly number[]
   readonly #caller: Caller
   readonly #holding: Holding
   readonly #holdings: Holdings
   readonly #ending = new Ending<void>()
-  /** The names that this grant has exclusively. */
+  /** The lock names that this grant holds in exclusive mode. */
   #exclusive: readonly string[]
-  /** A downgrade that has no answer yet. */
+  /** The pending request that downgrades this lock from exclusive to shared, if there is one. */
   #downgrading: Promise<void> | undefined
 
   constructor(
@@ -57,15 +63,17 @@ export class Lock extends Held {
   }
 
   /**
-   * An exclusive lock becomes shared, and no other owner holds it alone in between. Use it to change something and then
-   * continue to read together with others. The token stays the same. If the lock is already shared, nothing changes.
-   * The name stays exclusive while the owner has another exclusive lock on it.
+   * Changes an exclusive lock to shared mode. No other owner can get the lock exclusively in between. Use this to
+   * change some data, and then continue to read it together with other readers. The fencing token stays the same. A
+   * lock that is already shared does not change. A name stays exclusive while the same owner has another exclusive lock
+   * on it.
    *
    * @throws RefusedError `notHolder`, SessionLostError
    */
   downgrade(options: CallOptions = {}): Promise<void> {
     const { owner, token } = this
-    // The cluster would take it for another grant with the same token.
+    // Refuse to downgrade a lock that was already released. The cluster would apply the request to another re-entrant
+    // grant of this owner, which has the same token.
     if (this.#ending.isSent)
       return Promise.reject(
         new RefusedError('lock.downgrade', 'notHolder', { name: this.names[0], holders: [] }),
@@ -85,8 +93,8 @@ export class Lock extends Held {
   }
 
   /**
-   * Releases the lock. A second call waits for the first one's answer and releases nothing more. The options limit only
-   * the wait: the release itself continues.
+   * Releases the lock. A second call waits for the response to the first call, and releases nothing more. The options
+   * limit only the wait: the release itself continues.
    *
    * @throws RefusedError `notHolder`, SessionLostError
    */
@@ -111,7 +119,10 @@ export class Lock extends Held {
     )
   }
 
-  /** The cluster releases all names or none. If one was taken away, the others would stay held. */
+  /**
+   * Releases the lock's names one by one after their joint release was refused with `notHolder`, and then rethrows the
+   * error. The cluster releases all names of a request or none, so one lost name would leave the other names held.
+   */
   async #releaseRest(error: unknown): Promise<never> {
     if (error instanceof RefusedError && error.code === 'notHolder') {
       await Promise.allSettled(this.names.map((name) => this.#send([name])))
@@ -119,26 +130,33 @@ export class Lock extends Held {
     throw error
   }
 
-  /** For `await using`: as {@link release}. */
+  /** Calls {@link release} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await releaseAtEnd(() => this.release(), this.#ending)
   }
 }
 
 export interface LockOptions extends CallOptions, NameScope {
-  /** Default `exclusive`. */
+  /** The mode of the lock. Default: `exclusive`. */
   readonly mode?: 'exclusive' | 'shared'
   /**
-   * How long to wait in the queue. 0: do not wait. At most 24 h. Default: until it is granted or `signal` fires.
+   * How long to wait in the queue for the lock, at most 24 h. With 0, the call does not wait. By default, the call
+   * waits until the lock is granted or `signal` fires.
    */
   readonly waitMs?: number
-  /** Selects the victim of a deadlock: the lowest value is refused first. Default 0. */
+  /**
+   * The priority of the request in a deadlock. The cluster breaks a deadlock by refusing the request with the lowest
+   * priority. Default: 0.
+   */
   readonly priority?: number
   /**
-   * Default true: an owner that has the lock gets it again at once, with the same token. False: the call also waits for other
-   * tasks of the same owner, such as a second request of one user, and their calls of either form wait for it. So a task that asks
-   * again for a name that it has in this way waits for itself. A deadlock through such a lock is found if the lock was taken
-   * with `withLock`; with `lock`, it ends by `waitMs`, or as `deadlock` after 10 s if there is none.
+   * If true (the default), an owner that already has the lock gets it again immediately, with the same token.
+   *
+   * If false, the call also waits for other tasks of the same owner, such as a second request of one user. The lock
+   * calls of those tasks, re-entrant or not, wait for this lock too. So a task that holds a non-reentrant lock and
+   * requests the same name again waits for itself. A deadlock that involves such a lock is detected if the lock was
+   * taken with `withLock`. If it was taken with `lock`, the wait ends after `waitMs`, or fails with `deadlock` after 10
+   * s if there is no `waitMs`.
    */
   readonly reentrant?: boolean
 }

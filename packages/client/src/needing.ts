@@ -1,7 +1,10 @@
 import { RefusedError } from './errors.ts'
 import { type OperationName, operationNamed } from './operations.ts'
 
-/** The client's role is too low: not unknown credentials, and no right to a namespace or name that is missing. */
+/**
+ * Returns true if the error is a refusal because the client's role is too low. Returns false for other denials, such as
+ * unknown credentials or a missing right to a namespace or name.
+ */
 export function isOfRole(error: unknown): error is RefusedError {
   if (!(error instanceof RefusedError) || error.code !== 'denied') return false
   const { needs, role } = error.detail
@@ -9,8 +12,9 @@ export function isOfRole(error: unknown): error is RefusedError {
 }
 
 /**
- * Whoever may not even open a session is refused before a node looks at the request. The error then names the role that
- * the request itself needs: with the role for a session alone, the next refusal would follow.
+ * Rewrites a refusal for too low a role, so that it names the role that the operation `op` needs. Other errors are
+ * returned unchanged. A client that may not even open a session is refused before its actual request is checked. If the
+ * error named only the role for opening a session, the user would get that role and then be refused again.
  */
 export function needing<E>(op: OperationName, error: E): E | RefusedError {
   const needs = operationNamed(op)?.role

@@ -12,28 +12,33 @@ import {
 } from '@tranca/protocol'
 import { InvalidRequestError } from './errors.ts'
 
-/** The name of an operation, today or in an earlier release. */
+/** The name of a protocol operation: either its current name, or a name from an earlier release. */
 export type OperationName = CurrentName | FormerName
 
-/** A request as a caller writes it: `op` and the operation's fields; those with a default may be left out. */
+/**
+ * A request as a caller writes it: `op` and the fields of that operation. Fields that have a default may be omitted.
+ */
 export type RequestOf<N extends OperationName> = { readonly op: N } & FieldsOf<N>
 
-/** Any request, discriminated by `op`. */
+/** The union of all request types, discriminated by `op`. */
 export type AnyRequest = { [N in CurrentName]: RequestOf<N> }[CurrentName]
 
 export type AnyOperation = Operation
 
 export type { ResultOf }
 
-/** `undefined` if this version of the protocol has no operation of that name. */
+/**
+ * Returns the definition of the operation with this name, or undefined if this version of the protocol has no such
+ * operation.
+ */
 export function operationNamed(name: string): AnyOperation | undefined {
   return Object.hasOwn(operations, name) ? operations[name as OperationName] : undefined
 }
 
 /**
- * Appends the request as a frame.
+ * Encodes the request as a frame and appends it to the writer.
  *
- * @throws InvalidRequestError; then nothing was appended
+ * @throws InvalidRequestError, in which case nothing was appended
  */
 export function writeRequest(writer: Writer, id: number, acks: readonly number[], request: AnyRequest): void {
   try {
@@ -47,7 +52,7 @@ export function writeRequest(writer: Writer, id: number, acks: readonly number[]
 const scratch = new Writer()
 
 /**
- * A command as `session.call` carries it.
+ * Encodes a command as the bytes for the `command` field of a `session.call` request.
  *
  * @throws InvalidRequestError
  */
@@ -56,11 +61,15 @@ export function commandBytes(request: AnyRequest): Uint8Array {
   return scratch.take().subarray(limits.frameHeaderSize)
 }
 
-/** Marks a `session.call` with the name of the command in it, because the answer is that command's. */
+/**
+ * The property under which a `session.call` request stores the name of the command that it wraps. The name is needed to
+ * decode the response, which is that of the wrapped command.
+ */
 const carried = Symbol('carried')
 
 /**
- * A command of a session without a connection, for the connection of another session.
+ * Wraps a command of a detached session (a session without a connection) in a `session.call` request, which can be sent
+ * over the connection of another session.
  *
  * @throws InvalidRequestError
  */
@@ -72,12 +81,18 @@ export function detachedCall(
   return call
 }
 
-/** The operation whose answer the request gets. */
+/**
+ * Returns the name of the operation whose response format applies to the request. For a `session.call` request, this is
+ * the wrapped command.
+ */
 export function answeredAs(request: AnyRequest): string {
   return request.op === 'session.call' && carried in request ? (request[carried] as string) : request.op
 }
 
-/** Checks a request that cannot be sent yet, so that its caller hears at once what is wrong with it. */
+/**
+ * Validates a request by encoding it, and throws if it is invalid. This lets a caller get the error immediately, even
+ * if the request cannot be sent yet.
+ */
 export function checkEncodable(request: AnyRequest): void {
   try {
     writeRequest(scratch, Number.MAX_SAFE_INTEGER, [], request)

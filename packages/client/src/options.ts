@@ -11,28 +11,43 @@ import { type TlsOptions, tlsTransport } from './tls-transport.ts'
 import type { Tracer } from './tracing.ts'
 import { isLoopback, parseAddress, type Transport, tcpTransport } from './transport.ts'
 
-/** How the cluster is reached. */
+/** The options for connecting to a cluster. */
 export interface ConnectOptions {
-  /** One address (a virtual IP, a load balancer) or several: `host:port`, with port 5555 by default. */
+  /**
+   * The addresses of the cluster's nodes, or a single address such as a virtual IP or a load balancer. Each has the
+   * form `host:port`, and the default port is 5555.
+   */
   readonly addresses: string | readonly string[]
-  /** Name of this client, shown to people: default host name and process id. */
+  /** The name of this client, which is shown to people. Default: the host name and the process id. */
   readonly client?: string
-  /** TLS; without it, plain TCP. `{}` accepts the authorities of the system. */
+  /**
+   * The TLS settings. Without this option, the client uses plain TCP. An empty object trusts the system's certificate
+   * authorities.
+   */
   readonly tls?: TlsOptions | undefined
   /**
-   * Keeps a connection to each other member open, so that the next leader is there at once after a failover. Default: true
-   * for a session with `tls`, because a TLS handshake takes long when all clients need one; otherwise false.
+   * If true, the client keeps an idle connection to each follower, so that it is already connected to the next leader
+   * after a failover. Default: true for a session with `tls`, because TLS handshakes are slow when all clients need one
+   * at once; false in all other cases.
    */
   readonly standby?: boolean | undefined
-  /** Token for the nodes, if they require one. Without TLS it never leaves this machine. */
+  /** The authentication token, if the nodes require one. Without TLS, the token is sent only to loopback addresses. */
   readonly auth?: string | undefined
-  /** A gateway names the client for which it sends requests. The nodes accept this only from members and administrators. */
+  /**
+   * The client on whose behalf a gateway sends its requests. The nodes accept this option only from members and
+   * administrators.
+   */
   readonly behalf?: Behalf | undefined
-  /** A gateway names the IP address of that client, for the history. */
+  /**
+   * The IP address of the client on whose behalf a gateway sends its requests. The cluster records it in its history.
+   */
   readonly from?: string | undefined
-  /** A span for each request. See {@link Tracer}. */
+  /** An OpenTelemetry tracer, with which the client creates one span for each request. See {@link Tracer}. */
   readonly tracer?: Tracer | undefined
-  /** Replaces the network, `tls` included: for simulators. */
+  /**
+   * A replacement for the network layer, for use in simulators. If it is set, the option `tls` is not used for
+   * connections.
+   */
   readonly transport?: Transport
   readonly clock?: Clock
   readonly random?: Random
@@ -40,27 +55,39 @@ export interface ConnectOptions {
 }
 
 export interface SessionOptions extends ConnectOptions {
-  /** The environment. Names in different namespaces are completely separate. */
+  /**
+   * The namespace of the session, usually the name of an environment. Locks, sequences and other names in different
+   * namespaces are completely separate.
+   */
   readonly namespace: string
-  /** Default `production`. */
+  /**
+   * The kind of ERP installation that opens the session. `homologation` is a test installation. Default: `production`.
+   */
   readonly installation?: 'production' | 'homologation' | 'development'
-  /** The session ends after this much silence: 2 s to 10 min, default 30 s. */
+  /**
+   * The session's time to live: the cluster ends the session after this time without a request from it. From 2 s to 10
+   * min. Default: 30 s.
+   */
   readonly ttlMs?: number
   /**
-   * The session counts as lost this long before the cluster may end it: default a tenth of the TTL, at least 250 ms.
+   * The safety margin: the client treats the session as lost this long before the cluster may end it. Default: a tenth
+   * of the TTL, but at least 250 ms.
    */
   readonly marginMs?: number
-  /** `atRisk` is emitted when less than this is left: default a third of the TTL. */
+  /**
+   * The session emits `atRisk` when less than this time remains before it is treated as lost. Default: a third of the
+   * TTL.
+   */
   readonly riskMs?: number
-  /** How long others must wait for the locks of this session if it dies: default 0, at most 60 s. */
+  /** How long other clients must wait for this session's locks after the session has died. At most 60 s. Default: 0. */
   readonly lockDelayMs?: number
-  /** Maximum number of code reservations: default 20, at most 100 000. */
+  /** The limit on reservations of record codes (keys of new ERP records). At most 100,000. Default: 20. */
   readonly codesMax?: number
-  /** `close` waits this long for the cluster: default 5 s. */
+  /** How long `close` waits for the cluster's response. Default: 5 s. */
   readonly closeTimeoutMs?: number
   /**
-   * True: the session keeps the process running only while a call waits. A process that ends without `close` leaves what it
-   * holds to the TTL. Default false. Not with `emergency`.
+   * If true, the session keeps the Node.js process running only while a call is pending. If the process exits without
+   * `close`, the session's resources stay held until its TTL ends. Cannot be combined with `emergency`. Default: false.
    */
   readonly unref?: boolean | undefined
 }
@@ -91,7 +118,11 @@ export interface SessionSettings extends ConnectSettings {
 
 export const TTL_DEFAULT_MS = 30_000
 
-/** @throws RangeError that names the option, its value and what was expected */
+/**
+ * Validates the connection options and fills in their defaults.
+ *
+ * @throws RangeError that names the invalid option, its value and what was expected
+ */
 export function resolveConnectOptions(options: ConnectOptions): ConnectSettings {
   if (options instanceof Promise) throw new RangeError('options: a promise given, expected await before it')
   if (options.addresses === undefined)
@@ -127,7 +158,11 @@ export function resolveConnectOptions(options: ConnectOptions): ConnectSettings 
   }
 }
 
-/** @throws RangeError that names the option, its value and what was expected */
+/**
+ * Validates the session options and fills in their defaults.
+ *
+ * @throws RangeError that names the invalid option, its value and what was expected
+ */
 export function resolveSessionOptions(options: SessionOptions): SessionSettings {
   const ttlMs = within('ttlMs', options.ttlMs ?? TTL_DEFAULT_MS, 2_000, 600_000)
   const marginMs = within('marginMs', options.marginMs ?? Math.max(250, Math.round(ttlMs / 10)), 0, ttlMs / 2)
@@ -151,8 +186,8 @@ export function resolveSessionOptions(options: SessionOptions): SessionSettings 
 }
 
 /**
- * The protocol's own schema decides. A value that it refuses would otherwise fail later, in a callback without a
- * caller.
+ * Validates option values by encoding a request that contains them, and throws a RangeError if the protocol's schema
+ * rejects one. Without this check, the value would fail later, in a callback where no caller can catch the error.
  */
 function mustBeSendable(request: AnyRequest): void {
   try {
@@ -165,7 +200,10 @@ function mustBeSendable(request: AnyRequest): void {
   }
 }
 
-/** Never quotes the value: an error may be logged, and a token must not be. */
+/**
+ * Throws a RangeError if the authentication token is not valid for the protocol. The error never quotes the token,
+ * because errors may be logged.
+ */
 function mustBeToken(auth: string): void {
   try {
     checkEncodable({ op: 'hello', hi: { ...versions, features: [], client: 'x', auth } })
@@ -174,7 +212,11 @@ function mustBeToken(auth: string): void {
   }
 }
 
-/** @throws RangeError that names the option */
+/**
+ * Returns the value of an option if it is a number from `min` to `max`.
+ *
+ * @throws RangeError that names the option, for any other value
+ */
 export function within(name: string, value: number, min: number, max: number): number {
   if (typeof value === 'number' && value >= min && value <= max) return value
   throw new RangeError(`${name}: ${value} given, expected ${min} to ${max}`)

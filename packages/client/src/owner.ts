@@ -18,8 +18,9 @@ import { takeLock } from './take-lock.ts'
 import { whileHeld } from './while-held.ts'
 
 /**
- * A user or thread inside a session. It is only a name: two objects with the same name are the same owner. Everything
- * held belongs to (session, owner) and can be released in one step.
+ * A user or thread inside a session. An owner is only a name: two objects with the same name are the same owner. Every
+ * lock, license or other resource belongs to one owner of one session, and all resources of an owner can be released in
+ * one step.
  */
 export class Owner {
   readonly name: string
@@ -31,11 +32,12 @@ export class Owner {
   }
 
   /**
-   * Takes a lock on one name, or on several in one step: all or none. A repeated name counts once. It holds nothing while it
-   * waits in the queue, for as long as `waitMs` and `signal` allow. With `company` and `branch`, it is a lock of that company or branch.
+   * Acquires a lock on one name, or on several names in one step: all or none. Duplicate names are ignored. The call
+   * waits in the queue as long as `waitMs` and `signal` allow, and holds none of the names while it waits. With the
+   * options `company` and `branch`, the lock applies only to that company or branch.
    *
-   * @throws RefusedError `held` (with `waitMs: 0`), `timeout`, `deadlock`, `lockDelay`, `upgrade`: the first
-   * two carry `detail.holders`
+   * @throws RefusedError `held` (with `waitMs: 0`), `timeout`, `deadlock`, `lockDelay`, `upgrade`; the first two have
+   *   `detail.holders`
    * @throws AbortedError, DeadlineError, SessionLostError
    */
   lock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
@@ -59,13 +61,18 @@ export class Owner {
     } as const
     return inSession(this.#caller, request.op, options, (session, rest) => {
       if (form === 'reentrant') return takeLock(session, request, rest, form)
-      // Only a plain lock of this owner can be held by the task without being named in `within`.
+      // For deadlock detection, the request's `within` lists the locks that the calling task holds. A non-reentrant
+      // lock taken with `lock()` cannot be traced to a task. If the owner has no such lock, an empty list can be sent
+      // to state that the task holds nothing.
       const mayHoldMore = holdingsOf(session).holdsPlainLock(this.name)
       return takeLock(session, mayHoldMore ? request : { within: [], ...request }, rest, form)
     })
   }
 
-  /** The lock, or `undefined` if another owner has it. `lock(name, { waitMs: 0 })` tells which one. */
+  /**
+   * Acquires a lock without waiting. Returns undefined if another owner has the lock. To find out which owner that is,
+   * call `lock(name, { waitMs: 0 })` and read the error.
+   */
   async tryLock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock | undefined> {
     try {
       return await this.lock(names, { ...options, waitMs: 0 })
@@ -91,9 +98,10 @@ export class Owner {
   }
 
   /**
-   * The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue
-   * until `work` has made the document; its hash is the result of `work`. After an error the number goes to the next one,
-   * unless the document was sent (`depart`): then somebody has to settle it first.
+   * Issues the next number of a chained sequence, in which each document contains the hash of the previous document.
+   * `work` creates the document and returns its hash. Other callers wait in a queue until then. If `work` fails, the
+   * next caller gets the same number, unless the document was already sent (`depart`). In that case, the number must
+   * first be confirmed or rolled back.
    *
    * @example
    * await owner.chain('ft', { company: '01' }, async (number) => {
@@ -101,7 +109,7 @@ export class Owner {
    *   await store(document)
    *   return document.hash
    * })
-   * @throws RefusedError `chainOpen`: the document before is in doubt, see `Sequence.inDoubt`
+   * @throws RefusedError `chainOpen` if the outcome of the previous document is still unknown: see `Sequence.inDoubt`
    */
   async chain(
     name: string,
@@ -118,7 +126,8 @@ export class Owner {
         try {
           hash = await runWithin(lock, () => work(number))
         } catch (error) {
-          // Refused if it is in doubt. The caller must see the error of `work`.
+          // The rollback is refused if the document was already sent. Ignore that refusal, because the caller must get
+          // the error of `work`.
           await number.rollback().catch(() => undefined)
           throw error
         }
@@ -129,11 +138,13 @@ export class Owner {
   }
 
   /**
-   * Takes a unit for a module (`{ module: 7 }`), a feature (by name: its list of products is tried in order) or a product
-   * (by number). If the same consumer already has a unit, it is shared.
+   * Checks out a license unit for an ERP module (`{ module: 7 }`), a feature (by name) or a product (by number). For a
+   * feature, the products in its list are tried in order. If the same consumer already has a unit, the new grant shares
+   * that unit.
    *
-   * @throws RefusedError `exhausted` and the other causes of licenses, or `timeout`: the detail explains with
-   * `tried` (products with used and total), `rule`, `holders`, `queued`, `place` and `earliestFreeMs`
+   * @throws RefusedError `exhausted`, another cause for refusing a license, or `timeout`. The detail explains the
+   *   refusal with `tried` (the products, with used and total units), `rule`, `holders`, `queued`, `place` and
+   *   `earliestFreeMs`.
    * @throws AbortedError, DeadlineError, SessionLostError
    */
   license(wanted: Wanted, options: LicenseOptions = {}): Promise<Grant> {
@@ -151,23 +162,23 @@ export class Owner {
   }
 
   /**
-   * Runs `work` beside the check-out, for requests that must be fast. `work` begins at once, but its result is returned
-   * only if the license was granted and the session is alive. The license is returned after the result: see {@link
-   * Grant.releaseSoon}.
+   * Runs `work` concurrently with the check-out of a license, for requests that must be fast. `work` starts
+   * immediately, but its result is returned only if the license was granted and the session is still alive. The license
+   * is then released in the background: see {@link Grant.releaseSoon}.
    *
-   * `work` begins before the license is granted. Do everything that others can see (a commit, a mail) after
-   * `await licensed`, which fails if the license is refused. If `work` fails first, the license is returned.
+   * `work` starts before the license is granted. So do everything with visible effects (a commit, an e-mail) after
+   * `await licensed`, which fails if the license is refused. If `work` fails first, the license is released.
    *
    * ```ts
    * const order = await session.owner('R1').besideLicense('webservices', async (licensed) => {
-   *   const order = await read(request) // meanwhile the license is on its way
+   *   const order = await read(request) // meanwhile the license is being checked out
    *   await licensed
    *   await commit(order)
    *   return order
-   * }) // a refusal of the license: 503
+   * }) // if the license is refused, respond with HTTP 503
    * ```
    *
-   * @throws what {@link license} throws, once `work` has ended
+   * @throws the errors of {@link license}, once `work` has ended
    */
   besideLicense<T>(
     wanted: Wanted,
@@ -183,9 +194,10 @@ export class Owner {
   }
 
   /**
-   * Leases all free units of a product, at most `max` (0 = all). The owner then hands them out itself.
+   * Leases the free license units of a product, at most `max` of them (0 means all). The owner then hands the units out
+   * itself.
    *
-   * @throws RefusedError `exhausted` if none is free, and others
+   * @throws RefusedError `exhausted` if no unit is free, or another cause for refusing a license
    */
   lease(product: number, max = 0, options: CallOptions & { readonly host?: string } = {}): Promise<Lease> {
     return hold(
@@ -202,8 +214,9 @@ export class Owner {
   }
 
   /**
-   * Takes a unit along for offline use, with a signed token. The unit counts until it is returned or its time is over,
-   * even if this owner or its session ends. If the call fails, the unit is returned.
+   * Borrows a license unit for offline use, with a signed token as proof. The unit stays in use until the borrowing
+   * expires, even if this owner or its session ends. For an early return, see `Borrowed.return`. If this call fails,
+   * the unit is returned.
    *
    * ```ts
    * const unit = await user.borrow(4000, { user: 'ana', until: new Date('2026-12-24T20:00:00Z') })
@@ -211,8 +224,8 @@ export class Owner {
    * await unit.return()
    * ```
    *
-   * @throws RefusedError `exhausted` and the other causes of licenses, `borrowExceeded` (a rule allows no more),
-   * `noBorrowKey` (the cluster has no key to sign with)
+   * @throws RefusedError `exhausted` or another cause for refusing a license, `borrowExceeded` (a rule allows no more
+   *   borrowed units), `noBorrowKey` (the cluster has no key to sign the token with)
    */
   borrow(product: number, options: BorrowOptions): Promise<Borrowed> {
     return borrowUnit(this.#caller, this.name, product, options)
@@ -248,7 +261,8 @@ export class Owner {
   }
 
   /**
-   * Reserves a code (`MayIUseCode`): true if this owner now has it, false if another owner has it.
+   * Reserves a record code (the key of a new ERP record), like the ERP's `MayIUseCode`. Returns true if this owner has
+   * the code now, and false if another owner has it.
    *
    * @throws RefusedError `codesExceeded` and others
    */
@@ -263,7 +277,8 @@ export class Owner {
   }
 
   /**
-   * Reserves a code like {@link reserveCode}, as an object that tells its loss.
+   * Reserves a record code like {@link reserveCode}, but returns an object whose `signal` fires if the reservation is
+   * lost.
    *
    * @throws RefusedError `codeHeld`, `codesExceeded`
    */
@@ -273,7 +288,10 @@ export class Owner {
     )
   }
 
-  /** Releases a code (`Leave1Code`). Returns false, and changes nothing, if this owner did not have it. */
+  /**
+   * Releases a reserved record code, like the ERP's `Leave1Code`. Returns false, and changes nothing, if this owner did
+   * not have the code.
+   */
   releaseCode(code: string, options: CallOptions = {}): Promise<boolean> {
     return this.#caller.call(
       { op: 'code.release', owner: this.name, code },
@@ -282,7 +300,10 @@ export class Owner {
     )
   }
 
-  /** Releases all codes of this owner (`FreeUsedCode`); returns how many. */
+  /**
+   * Releases all record codes that this owner has reserved, like the ERP's `FreeUsedCode`. Returns the number of
+   * released codes.
+   */
   releaseCodes(options: CallOptions = {}): Promise<number> {
     return this.#caller.call(
       { op: 'code.releaseAll', owner: this.name },
@@ -291,19 +312,23 @@ export class Owner {
     )
   }
 
-  /** Releases everything that this owner holds, and cancels all its waits (refused as `canceled`), in one step. */
+  /**
+   * Releases everything that this owner holds, and cancels all its waiting requests, in one step. The waiting requests
+   * are refused with `canceled`.
+   */
   release(options: CallOptions = {}): Promise<number> {
     const request = { op: 'owner.release', owner: this.name } as const
     const holdings = holdingsOf(this.#caller)
     holdings.lockQueue.cancel(this.name)
     return this.#caller.call(request, options, ({ released }) => {
-      // A session has done this already, but not every caller is one.
+      // Mark the owner's locks and other resources as released in the client. A `Session` has already done this, but
+      // other implementations of `Caller` may not have.
       holdings.givesUp(request)
       return released
     })
   }
 
-  /** For `await using`: as {@link release}. */
+  /** Calls {@link release} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await releaseAtEnd(() => this.release())
   }

@@ -1,9 +1,12 @@
 import type { Clock } from './clock.ts'
 
-/** So many need not wait. */
+/** The number of actions that the rate limiter lets start at once, before further actions have to wait for a turn. */
 const burstSize = 16
 
-/** Spreads work that all sessions of a process would begin at once. It knows these sessions by the clock that they share. */
+/**
+ * A rate limiter that spreads out work which all sessions of a process would otherwise start at once. Sessions that
+ * share a clock object are treated as one process.
+ */
 export class Pacer {
   readonly #intervalMs: number
   readonly #lastTurnMs = new WeakMap<Clock, number>()
@@ -12,7 +15,10 @@ export class Pacer {
     this.#intervalMs = intervalMs
   }
 
-  /** Reserves the next turn, and returns the wait for it. */
+  /**
+   * Reserves the next free time slot of the rate limiter. Returns the milliseconds until that slot, at most
+   * `waitMaxMs`.
+   */
   reserve(clock: Clock, waitMaxMs: number): number {
     const nowMs = clock.now()
     const earliestMs = nowMs - burstSize * this.#intervalMs

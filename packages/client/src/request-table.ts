@@ -19,21 +19,28 @@ interface Parts {
 }
 
 /**
- * The requests of a session that have no answer yet, and the answers that the cluster may forget.
+ * Tracks the pending requests of a session, and the responses that the client has yet to acknowledge.
  *
- * Requests get ascending numbers. The cluster keeps the answer to a command until a later request acknowledges it, or a resume
- * does not name it. So a command can be sent again under its old number, and is not executed twice.
+ * Requests get ascending ids. The cluster stores the response to a command until a later request acknowledges it, or
+ * until a resume of the session does not list the command as outstanding. So a command can be sent again with its old
+ * id, and is not executed twice.
  */
 export class RequestTable {
-  /** The connection to which the session is bound: requests leave at once. */
+  /**
+   * The connection to which the session is bound. While it is set, new requests are sent immediately. While it is
+   * undefined, they wait.
+   */
   link: Link | undefined
   isClosing = false
   readonly #parts: Parts
-  /** In the order of their numbers: a Map keeps the order of insertion, and numbers only grow. */
+  /**
+   * The pending requests by id. Iteration is in the order of the ids, because a Map keeps the insertion order and ids
+   * only grow.
+   */
   readonly #requests = new Map<number, Pending>()
   readonly #draws: SharedDraws
   #lastId = 0
-  /** Numbers of answered commands that the cluster does not know to be answered yet. */
+  /** The ids of the commands whose responses have arrived, but have not yet been acknowledged to the cluster. */
   #acks: number[] = []
 
   constructor(parts: Parts) {
@@ -53,25 +60,31 @@ export class RequestTable {
     return this.#requests.get(id)
   }
 
-  /** The commands that the cluster may have executed. */
+  /** Returns the session's commands that were sent and have no response yet. The cluster may have executed them. */
   sentCommands(): Pending[] {
     return [...this.#requests.values()].filter(
       ({ operation, isDetached, sentMs }) => operation.kind === 'command' && !isDetached && sentMs >= 0,
     )
   }
 
-  /** What a resume names. It drops all other answers, so none needs an acknowledgment. */
+  /**
+   * Returns the ids of the outstanding commands, for a `session.resume` request. The resume makes the cluster delete
+   * all other stored responses, so the pending acknowledgments are cleared.
+   */
   resume(): number[] {
     this.#acks = []
     return this.sentCommands().map(({ id }) => id)
   }
 
-  /** Sends all requests on a new connection, in order. */
+  /** Sends all pending requests on a new connection, in the order of their ids. */
   sendAll(link: Link): void {
     for (const pending of [...this.#requests.values()]) this.#sendAgain(link, pending)
   }
 
-  /** Adds a request to the table and sends it if there is a connection; `undefined` if it was refused. */
+  /**
+   * Adds a request to the table of pending requests, and sends it if there is a connection. If the request is invalid,
+   * rejects it and returns undefined.
+   */
   add(request: AnyRequest, settle: Settle, finish?: (result: never) => unknown): Pending | undefined {
     const operation = operationNamed(request.op === 'session.call' ? answeredAs(request) : request.op)
     if (operation === undefined) {
@@ -90,7 +103,8 @@ export class RequestTable {
       this.link.beforeWrite(this.#flushDraws)
       return pending
     }
-    // No request overtakes a draw, such as the release of its owner.
+    // First send the number reservations that are held back for batching, so that this request does not overtake them.
+    // For example, the release of an owner must not overtake that owner's reservation.
     if (this.#draws.size > 0) this.#flushDraws()
     return this.#enter(pending)
   }
@@ -116,7 +130,9 @@ export class RequestTable {
     if (this.#acks.length > 0 && !pending.isDetached) this.#acks = []
     if (pending.firstSent === undefined) {
       pending.firstSent = { atMs: pending.sentMs, epoch: this.#parts.holdings.epoch }
-      // Not now: a listener that sends a request would come between two steps of ours.
+      // The operations in `endsOthers` release resources that other tasks of the same owner may hold. Notify those
+      // holders in a deferred callback, because a listener could send a new request while this one is still being
+      // processed.
       if (endsOthers.has(pending.request.op)) {
         this.#parts.settings.clock.defer(() => this.#parts.holdings.givesUp(pending.request))
       }
@@ -124,7 +140,10 @@ export class RequestTable {
     this.#parts.search.touch(pending.sentMs)
   }
 
-  /** If the caller has changed a request so that it cannot be sent, only that request fails. */
+  /**
+   * Sends a pending request again. If the caller has modified the request object so that it cannot be encoded, only
+   * this request fails.
+   */
   #sendAgain(link: Link, pending: Pending): void {
     try {
       this.#send(link, pending)
@@ -134,7 +153,10 @@ export class RequestTable {
     }
   }
 
-  /** The caller goes away. What was already sent stays in the table, so that a grant on its way can be released. */
+  /**
+   * Rejects a request whose caller has aborted it or whose deadline has passed, unless it was sent and cannot be
+   * undone. A command that was already sent stays in the table, so that a grant that is in flight can be released.
+   */
   readonly giveUp = (pending: Pending, error: Error): void => {
     if (pending.abandoned || (pending.sentMs >= 0 && isFinal(pending.request))) return
     pending.abandoned = true
@@ -149,7 +171,10 @@ export class RequestTable {
     }
   }
 
-  /** Removes a request whose answer has arrived. The next request acknowledges it. */
+  /**
+   * Removes a request whose response has arrived. For a command, the next request acknowledges that response to the
+   * cluster.
+   */
   answered(pending: Pending): void {
     this.#requests.delete(pending.id)
     if (pending.operation.kind === 'command' && !pending.isDetached) this.#acks.push(pending.id)
@@ -161,9 +186,12 @@ export class RequestTable {
   }
 
   /**
-   * The cluster has not executed this request and has kept no place for it, but it has executed a later one. If it had
-   * executed this one, it would have kept the answer, because every resume named it as outstanding. So it may be sent
-   * again under a new number.
+   * Sends a request again with a new id, after the cluster has refused its old id as stale. Returns false if the
+   * request has reached the limit of such retries.
+   *
+   * The refusal means that the cluster has executed a later request and has no record of this one. If the cluster had
+   * executed this request, it would have stored the response, because every resume listed the request as outstanding.
+   * So the retry cannot execute the request twice.
    */
   maybeReissue(link: Link, pending: Pending): boolean {
     if (pending.reissues >= this.#parts.settings.limits.reissuesMax) return false

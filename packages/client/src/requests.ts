@@ -4,24 +4,32 @@ import { AbortedError, DeadlineError } from './errors.ts'
 import type { FirstSent } from './holding/holdings.ts'
 import { type AnyOperation, type AnyRequest, answeredAs } from './operations.ts'
 
-/** The number of a request that is in no table yet. */
+/** The placeholder id of a request that has not been added to a request table yet. */
 export const NO_ID = 0
 
-/** One request from its call to its answer. */
+/** The state of one request, from the call until the response. */
 export class Pending {
-  /** Its number, which grows within a session. A request that was provably not executed may get a new one. */
+  /**
+   * The request id. Ids grow within a session. A request that the cluster provably did not execute may get a new id.
+   */
   id: number
   readonly operation: AnyOperation
   readonly request: AnyRequest
-  /** It is for a session without a connection. Its own key makes it happen once, so it has no part in acknowledgments. */
+  /**
+   * True if the request is for a detached session (a session without a connection). Such a request is deduplicated by
+   * its own key, so it neither carries nor needs acknowledgments.
+   */
   readonly isDetached: boolean
-  /** When it was last written to a connection; -1 = never. */
+  /** The time at which the request was last written to a connection, or -1 if the request is unsent. */
   sentMs = -1
   firstSent: FirstSent | undefined
-  /** The caller has gone. The answer is awaited only to release what it grants. */
+  /**
+   * True once the caller has aborted the request or its deadline has passed. The response is still awaited, but only to
+   * release any resource that it grants.
+   */
   abandoned = false
   reissues = 0
-  /** Called before the answer if the command was done already. */
+  /** Called before the response arrives if the cluster had already executed the command. */
   onRepeated: (() => void) | undefined
   readonly #finish: ((result: never) => unknown) | undefined
   readonly #resolve: (value: unknown) => void
@@ -74,7 +82,8 @@ export class Pending {
     try {
       this.#resolve(this.#finish === undefined ? result : this.#finish(result as never))
     } catch (error) {
-      // The callback that brought the answer has no caller, so the request's own caller gets the error.
+      // An error of the `finish` callback rejects the request. If it were rethrown, it would reach only the socket
+      // callback that delivered the response.
       this.#reject(error as Error)
     }
   }
@@ -97,5 +106,5 @@ export interface Settle {
   readonly reject: (error: Error) => void
 }
 
-/** For requests without a waiting caller. */
+/** Callbacks that ignore both the result and the error, for requests that no caller waits for. */
 export const unheard: Settle = { resolve: () => undefined, reject: () => undefined }

@@ -1,13 +1,16 @@
-/** A lock counts separately for each company, or for each branch of one, as sequences do. */
+/**
+ * The company, or the company and branch, to which a lock applies. The same lock name in different scopes means
+ * different locks, as with sequences.
+ */
 export interface NameScope {
   readonly company?: string | undefined
   readonly branch?: string | undefined
 }
 
 /**
- * The name of a lock in a scope: `LockByName(name, byCompany, byBranch)`. Clients in all languages form it in the same way
- * (docs/protocol.md), so that they meet at one lock. Blanks at the ends of company and branch do not count: ERPs fill their
- * fields up with them.
+ * Returns the full name of a lock within a company and branch, like the ERP's `LockByName(name, byCompany, byBranch)`.
+ * The clients in all languages build this name in the same way (docs/protocol.md), so that they use the same lock.
+ * Spaces around the company and the branch are removed, because ERPs pad their fields with spaces.
  *
  * @example scopedName('MATA410', { company: '01', branch: '0101' }) // 'MATA410@01/0101'
  */

@@ -6,7 +6,7 @@ import type { Holding } from './holding/holding.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import { refusalOfLost } from './holding/loss.ts'
 
-/** Permits of a semaphore that are held. */
+/** The permits of a semaphore that an owner has acquired with one call. */
 export class Permits extends Held {
   readonly owner: string
   readonly name: string
@@ -34,9 +34,9 @@ export class Permits extends Held {
   }
 
   /**
-   * Releases the permits; a second call releases nothing more.
+   * Releases the semaphore permits. A second call releases nothing more.
    *
-   * @throws RefusedError `notHolder` if they were lost, SessionLostError
+   * @throws RefusedError `notHolder` if the permits were lost, SessionLostError
    */
   release(options: CallOptions = {}): Promise<void> {
     const released = this.#ending.once(() => {
@@ -52,25 +52,28 @@ export class Permits extends Held {
     return this.#caller.within(released, 'semaphore.release', options)
   }
 
-  /** For `await using`: as {@link release}. */
+  /** Calls {@link release} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await releaseAtEnd(() => this.release(), this.#ending)
   }
 }
 
 export interface AcquireOptions extends CallOptions {
-  /** As in {@link LockOptions}. */
+  /**
+   * How long to wait in the queue for the permits, as in {@link LockOptions}: at most 24 h, and 0 does not wait. By
+   * default, the call waits until the permits are granted or `signal` fires.
+   */
   readonly waitMs?: number
 }
 
-/** One owner's view of a semaphore. */
+/** A handle through which one owner uses a named semaphore. */
 export class Semaphore {
   readonly owner: string
   readonly name: string
   readonly #caller: Caller
   readonly #total: number | undefined
 
-  /** @param total number of permits, if an acquire of this object creates the semaphore */
+  /** @param total the semaphore's total number of permits; used only if `acquire` has to create the semaphore */
   constructor(caller: Caller, owner: string, name: string, total: number | undefined) {
     this.#caller = caller
     this.owner = owner
@@ -78,7 +81,11 @@ export class Semaphore {
     this.#total = total
   }
 
-  /** @throws RefusedError `noPermits`, `timeout`, `unknownSemaphore`, `permitsExceedTotal`, `deadlock` */
+  /**
+   * Acquires `count` permits of the semaphore.
+   *
+   * @throws RefusedError `noPermits`, `timeout`, `unknownSemaphore`, `permitsExceedTotal`, `deadlock`
+   */
   acquire(count = 1, options: AcquireOptions = {}): Promise<Permits> {
     const total = this.#total
     return hold(
@@ -97,13 +104,17 @@ export class Semaphore {
   }
 
   /**
-   * Makes the semaphore permanent, with this number of permits. If fewer than in use, nothing is granted until it fits.
+   * Sets the semaphore's total number of permits, and makes the semaphore permanent. If more permits than the new total
+   * are in use, no permits are granted until enough have been released.
    */
   set(total: number, options: CallOptions = {}): Promise<{ total: number; used: number }> {
     return this.#caller.call({ op: 'semaphore.set', name: this.name, total }, options)
   }
 
-  /** Makes the semaphore disappear when it is idle. */
+  /**
+   * Deletes a permanent semaphore as soon as none of its permits are in use. Returns false if the semaphore does not
+   * exist or was not permanent.
+   */
   delete(options: CallOptions = {}): Promise<boolean> {
     return this.#caller.call({ op: 'semaphore.delete', name: this.name }, options, (result) => result.deleted)
   }

@@ -14,22 +14,35 @@ export type SequenceSpec = NonNullable<RequestOf<'sequence.next'>['spec']>
 export interface SequenceOptions {
   readonly company?: string
   readonly branch?: string
-  /** For sequences that restart each period; by default the cluster computes it. */
+  /**
+   * The period of the counter, for sequences that restart in each period (such as each year). By default, the cluster
+   * computes the current period.
+   */
   readonly period?: string
-  /** Defines the sequence if it does not exist. */
+  /** The definition with which the sequence is created if it does not exist yet. */
   readonly spec?: SequenceSpec
-  /** The largest value already in use, without prefix: a new counter starts after it. Without `period`, not if it is known from an earlier period. */
+  /**
+   * The largest number that is already in use, without its prefix. A new counter starts after this value, and an
+   * existing counter ignores it. If `period` is not given, a new counter also ignores a value that is known from an
+   * earlier period.
+   */
   readonly seedIfAbsent?: string
 }
 
-/** {@link SequenceOptions} whose `spec` may leave fields out. By default a sequence is gapless, has 9 decimal digits, and begins with 1. */
+/**
+ * The {@link SequenceOptions}, but with a `spec` whose fields are all optional. By default, a sequence is gapless, has
+ * 9 decimal digits, and starts at 1.
+ */
 export interface SequenceTerms extends Omit<SequenceOptions, 'spec'> {
   readonly spec?: Partial<SequenceSpec>
-  /** Looks whether a stored document has this number. `numbers` asks when one comes back, and sets it aside if so. */
+  /**
+   * A function that checks whether a stored document already has the given number. `Numbers` calls it when the number's
+   * transaction has failed. If it returns true, the number is set aside instead of being issued again.
+   */
   readonly hasDocument?: (number: SequenceNumber) => boolean | PromiseLike<boolean>
 }
 
-/** A number that was issued permanently. `text` is the printed form: prefix and value. */
+/** A number that a sequence has issued permanently. `text` is its printed form: the prefix followed by `value`. */
 export interface SequenceNumber {
   readonly value: string
   readonly text: string
@@ -41,12 +54,12 @@ type Terms = CallOptions & { readonly ttlMs?: number; readonly database?: number
 const NONE: readonly Reservation[] = []
 
 /**
- * A number of a gapless sequence that belongs to this owner until it is confirmed or rolled back.
+ * A reserved number of a gapless sequence. The number belongs to its owner until it is confirmed or rolled back.
  *
  * ```ts
  * const number = await invoices.reserve()
  * const document = sign(invoice, number.text)
- * await number.depart(document.key) // refused: do not send
+ * await number.depart(document.key) // if this is refused, do not send the document
  * const answer = await send(document)
  * if (answer.isAccepted) await number.confirm()
  * else await number.rollback({ evidence: answer.text })
@@ -57,25 +70,43 @@ export class Reservation extends Held implements SequenceNumber {
   readonly value: string
   readonly text: string
   readonly period: string
-  /** The number was issued before and was returned. */
+  /** True if this number was reserved before, became free again, and is now being reused. */
   readonly reissued: boolean
-  /** The reservation's own TTL at the moment of the grant, if it has one. */
+  /** The time from the grant until the reservation expires, or undefined if the reservation has no TTL. */
   readonly expiresInMs: number | undefined
-  /** With it, any session can settle the number: see {@link Sequence.inDoubt}. */
+  /**
+   * The id of the reservation. With this id, any session can confirm the number or roll it back: see
+   * {@link Sequence.inDoubt}.
+   */
   readonly id: number
-  /** Only of a chained sequence: the hash of the document before this one; empty for the first one. */
+  /**
+   * The hash of the previous document in a chained sequence, or an empty string for the first document. Undefined for
+   * other kinds of sequence.
+   */
   readonly previous: string | undefined
-  /** Only if it was reserved for a database: the values for its row there. See `Session.numbers`. */
+  /**
+   * The values for this number's row in the table `tranca_numbers` of the application's database. Set only if the
+   * number was reserved for a database transaction: see `Session.numbers`.
+   */
   readonly row: ResultOf<'sequence.reserve'>['row']
-  /** @internal Its rollback has left it in doubt, because its database went back in time. */
+  /**
+   * @internal True if the cluster kept this number in doubt (neither used nor free) after its rollback, because the
+   *   application's database was reset to older data.
+   */
   staysInDoubt = false
-  /** @internal Numbers that end as this one does: see `database/blocks.ts`. */
+  /**
+   * @internal The other numbers of the same transaction that are confirmed or rolled back together with this number:
+   *   see `database/blocks.ts`.
+   */
   companions: readonly Reservation[] = NONE
   readonly #caller: Caller
   readonly #holding: Holding | undefined
   readonly #ending = new Ending<void>()
 
-  /** @param isOwn false: it was found in doubt, so nobody holds it */
+  /**
+   * @param isOwn false if the session does not track this reservation as one that it holds, for example for an
+   *   unresolved number that `Sequence.inDoubt` has listed
+   */
   constructor(caller: Caller, sequence: Sequence, result: ResultOf<'sequence.reserve'>, isOwn = true) {
     const { id, expiresInMs } = result
     const granted = { kind: 'reservation', owner: sequence.owner, keys: [id], expiresInMs } as const
@@ -95,10 +126,11 @@ export class Reservation extends Held implements SequenceNumber {
   }
 
   /**
-   * Call this before you send the document with the number. From then on the number does not return when its time is over
-   * or this process dies: somebody must report whether the document was accepted.
+   * Reports to the cluster that the document with this number is about to be sent, for example to the tax authority.
+   * Call this before you send the document. From then on, the number is not freed when its reservation expires or this
+   * process dies. A program or an administrator must report whether the document was accepted.
    *
-   * @param document key of the document: somebody may need it later to settle the number
+   * @param document the key of the document, which may be needed later to find out whether the document was accepted
    * @throws RefusedError `reservationLost`: another client may already have the number, so do not send the document
    */
   depart(document = '', options: CallOptions = {}): Promise<void> {
@@ -107,18 +139,21 @@ export class Reservation extends Held implements SequenceNumber {
   }
 
   /**
-   * The number has been used. Calling it again is harmless. Like `link` and `rollback`, it waits for its answer
-   * in spite of a signal or a deadline.
+   * Confirms that the reserved number has been used. Calling this again is harmless. Like `link` and `rollback`, this
+   * method ignores the signal and the deadline, and always waits for the response.
    *
-   * @throws RefusedError `reservationLost` if it came too late: another client may already have the number
+   * @throws RefusedError `reservationLost` if the confirmation came too late: another client may already have the
+   *   number
    */
   confirm(_options: CallOptions = {}): Promise<void> {
     return this.#end({ op: 'sequence.confirm', ...this.#number() })
   }
 
   /**
-   * @internal Leaves the confirmation to the session's background. False: the caller must confirm the number.
-   * @param confirm is called unless a later reservation carries it
+   * @internal Queues the confirmation of this number, for the session to send in the background. Returns false if it
+   *   was not queued: the caller must then confirm the number itself.
+   * @param confirm sends a separate confirmation; it is called unless a later reservation request carries the
+   *   confirmation
    */
   confirmSoon(confirm: () => Promise<unknown>): boolean {
     const { name, scope } = this.sequence
@@ -127,25 +162,29 @@ export class Reservation extends Held implements SequenceNumber {
   }
 
   /**
-   * The number of a chained sequence has been used, and this is the hash of its document: the next one gets it. See
-   * `Owner.chain`.
+   * Confirms a number of a chained sequence, and stores the hash of its document. The next reservation gets this hash
+   * as `previous`. See `Owner.chain`.
    */
   link(hash: string, _options: CallOptions = {}): Promise<void> {
     return this.#end({ op: 'sequence.link', ...this.#number(), hash })
   }
 
   /**
-   * The number was not used: the next request gets it.
+   * Reports that the reserved number was not used, so that the next reservation gets it.
    *
-   * @param options.evidence necessary after {@link depart}: what proves that no valid document has the number
-   * @param options.database the database that has recorded the reservation as aborted
-   * @throws RefusedError `inDoubt` without evidence
+   * @param options.evidence a text that proves that no valid document has the number; required after {@link depart}
+   * @param options.database the id of the database that has recorded the reservation as aborted
+   * @throws RefusedError `inDoubt` if the required evidence is missing
    */
   rollback(
     options: CallOptions & {
       readonly evidence?: string
       readonly database?: number
-      /** `numberStored`: you have found a stored document with this number, so it is set aside. `other`: the number is not the cause. */
+      /**
+       * Why the document with this number failed. `numberStored`: you have found a stored document with this number, so
+       * the number is set aside instead of being issued again. `keyViolated`: a unique key was violated, perhaps by
+       * this number. `other`: the number is not the cause.
+       */
       readonly cause?: 'numberStored' | 'keyViolated' | 'other'
     } = {},
   ): Promise<void> {
@@ -160,12 +199,13 @@ export class Reservation extends Held implements SequenceNumber {
   }
 
   /**
-   * It takes no signal and no deadline. The number is on a document or not, whether the caller still waits or not: the
-   * cluster must hear which, and the caller must hear the answer.
+   * Sends the request that confirms or rolls back the number, without a signal or a deadline. The cluster must learn
+   * whether the number is on a document even if the caller aborts, and the caller must get the response.
    */
   #end(request: RequestOf<'sequence.confirm' | 'sequence.link' | 'sequence.rollback'>): Promise<void> {
     this.#holding?.giveBack()
-    // A number in doubt is still open: the next call may bring the evidence, or confirm it.
+    // Send only one confirm or rollback request for a reserved number. But after a refusal with `inDoubt`, the number
+    // is still open, and a later call may confirm it, or roll it back with evidence that it is unused.
     return this.#ending.once(() =>
       this.#caller.call(request, {}, (result) => {
         this.staysInDoubt = 'held' in result && result.held === true
@@ -173,19 +213,25 @@ export class Reservation extends Held implements SequenceNumber {
     )
   }
 
-  /** For `await using`: rolls the number back, unless it was confirmed, rolled back or has departed. */
+  /**
+   * Rolls the number back at the end of an `await using` block, unless `confirm`, `rollback` or `depart` has been
+   * called.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#holding?.isOpen) await releaseAtEnd(() => this.rollback())
   }
 }
 
-/** A number whose document was sent. Nobody has reported the result yet. */
+/** A number in doubt: its document was sent, but whether the document was accepted has not been reported yet. */
 export class NumberInDoubt extends Reservation {
-  /** Key of the document, as its sender gave it; may be empty. */
+  /** The key of the document, as the sender passed it to `depart`. It may be empty. */
   readonly document: string
-  /** Who sent it. */
+  /** The name of the client that sent the document with this number. */
   readonly client: string
-  /** Wall clock of the cluster, epoch ms. */
+  /**
+   * The time since which the number has been in doubt (neither confirmed nor rolled back), in epoch milliseconds of the
+   * cluster's wall clock.
+   */
   readonly sinceMs: number
 
   constructor(caller: Caller, sequence: Sequence, found: ResultOf<'sequence.inDoubt'>['numbers'][number]) {
@@ -202,15 +248,15 @@ export class NumberInDoubt extends Reservation {
   }
 }
 
-/** One owner's view of a sequence and its scope (company, branch, period). */
+/** A handle through which one owner uses a sequence within one scope (company, branch and period). */
 export class Sequence {
   readonly owner: string
   readonly name: string
   readonly scope: { readonly company: string; readonly branch: string; readonly period?: string }
-  /** @internal */
+  /** @internal The application's function that checks whether a stored document already has a given number. */
   readonly hasDocument: SequenceTerms['hasDocument']
   readonly #caller: Caller
-  /** The counter, as commands and as reads name it. */
+  /** The fields that identify this sequence's counter in commands. Read requests use `#read` instead. */
   readonly #own: Pick<Sequence, 'owner' | 'name' | 'scope'>
   readonly #read: Pick<Sequence, 'name' | 'scope'> & { readonly namespace: string }
   readonly #absent: { readonly spec?: SequenceSpec; readonly seedIfAbsent?: string }
@@ -230,12 +276,18 @@ export class Sequence {
     }
   }
 
-  /** @internal For a draw without the cluster. */
+  /**
+   * @internal The name, scope and definition of the counter. Emergency mode needs them to issue a number without the
+   *   cluster.
+   */
   get counter(): SequenceOptions & { readonly namespace: string; readonly name: string } {
     return { namespace: this.#caller.namespace, name: this.name, ...this.scope, ...this.#absent }
   }
 
-  /** Takes the next number of a fast sequence permanently. For a gapless one, use {@link reserve} and confirm. */
+  /**
+   * Takes the next number of a `fast` sequence (one that allows gaps). The number cannot be returned. For a gapless
+   * sequence, use {@link reserve} and then confirm the number.
+   */
   next(options: CallOptions = {}): Promise<SequenceNumber> {
     return this.#caller.call(
       { op: 'sequence.next', ...this.#own, count: 1, ...this.#absent },
@@ -244,12 +296,15 @@ export class Sequence {
     )
   }
 
-  /** Takes the next `count` numbers of a fast sequence in one step. */
+  /** Takes the next `count` numbers of a `fast` sequence (one that allows gaps) in one step. */
   block(count: number, options: CallOptions = {}): Promise<ResultOf<'sequence.next'>> {
     return this.#caller.call({ op: 'sequence.next', ...this.#own, count, ...this.#absent }, options)
   }
 
-  /** Reserves a number of a gapless sequence, to be confirmed or rolled back. Returned numbers are issued first. */
+  /**
+   * Reserves a number of a gapless sequence. You must then confirm the number or roll it back. Numbers that were rolled
+   * back are issued again before new ones.
+   */
   reserve(options: Terms = {}): Promise<Reservation> {
     return this.#caller.call(
       this.#reserving(options),
@@ -258,7 +313,10 @@ export class Sequence {
     )
   }
 
-  /** @internal Reserves from one to `count` numbers, whose loss nobody hears of. A cluster below feature level 6 gives one. */
+  /**
+   * @internal Reserves at least one and at most `count` numbers with one request. The session does not track these
+   *   reservations, so their loss is not signaled. A cluster below feature level 6 reserves only one number.
+   */
   async reserveUpTo(count: number, options: Terms, inPeriod?: string): Promise<Reservation[]> {
     const request = {
       ...this.#reserving(options),
@@ -291,8 +349,9 @@ export class Sequence {
   }
 
   /**
-   * The numbers of this company and branch that are in doubt, also those of processes that are gone. Ask the receiver of
-   * each document, then confirm the number or roll it back.
+   * Returns this sequence's numbers that are in doubt (sent on a document, with no outcome reported) for this company
+   * and branch. The list includes numbers of processes that have ended. Ask the receiver of each document for the
+   * outcome, and then confirm the number or roll it back.
    */
   async inDoubt(options: CallOptions = {}): Promise<NumberInDoubt[]> {
     const { company, branch, period } = this.scope
@@ -304,7 +363,8 @@ export class Sequence {
         const { name, scope } = number
         if (name !== this.name || !isSame(scope.company, company) || !isSame(scope.branch, branch)) continue
         if (period !== undefined && period !== '' && scope.period !== period) continue
-        // An earlier version kept blanks in the name of a counter, so the number's own scope settles it.
+        // Use the scope that the cluster reports for the number, not the scope of this object. An earlier version
+        // stored counters whose company and branch still had surrounding spaces.
         found.push(
           new NumberInDoubt(this.#caller, new Sequence(this.#caller, this.owner, name, scope), number),
         )
@@ -313,12 +373,18 @@ export class Sequence {
     return found
   }
 
-  /** The state of one number: who has it, and since when, as far as the cluster remembers it. */
+  /**
+   * Returns the state of one number of the sequence, including who has it and since when, as far as the cluster still
+   * stores this.
+   */
   lookup(value: string, options: CallOptions = {}): Promise<ResultOf<'sequence.lookup'>> {
     return this.#caller.call({ op: 'sequence.lookup', ...this.#read, value }, options)
   }
 
-  /** Makes the next number larger than `value`. The skipped numbers become one gap record. */
+  /**
+   * Advances the counter if necessary, so that the next number is larger than `value`. The skipped numbers are stored
+   * as one gap record.
+   */
   ensureAtLeast(
     value: string,
     reason: string,
@@ -331,7 +397,10 @@ export class Sequence {
     )
   }
 
-  /** As {@link ensureAtLeast}, but refused (`backwards`) if the counter has already passed the value. */
+  /**
+   * Advances the counter like {@link ensureAtLeast}, but is refused with `backwards` if the counter has already passed
+   * `value`.
+   */
   set(value: string, reason: string, options: CallOptions = {}): Promise<ResultOf<'sequence.set'>> {
     const { spec } = this.#absent
     return this.#caller.call(
@@ -340,7 +409,10 @@ export class Sequence {
     )
   }
 
-  /** Removes free numbers permanently, as a declared gap; `reason` has 15 to 255 characters. */
+  /**
+   * Declares the free numbers from `from` to `to` as a gap, so that they are never issued. Returns how many numbers
+   * were removed. `reason` must have 15 to 255 characters.
+   */
   gap(from: string, to: string, reason: string, options: CallOptions = {}): Promise<number> {
     return this.#caller.call(
       { op: 'sequence.gap', ...this.#own, from, to, reason },
@@ -349,7 +421,10 @@ export class Sequence {
     )
   }
 
-  /** Defines the sequence. Repeating the same definition is harmless. */
+  /**
+   * Creates the sequence with the given definition, and returns true if it did not exist before. Repeating the same
+   * definition is harmless.
+   */
   define(spec: Partial<SequenceSpec>, options: CallOptions = {}): Promise<boolean> {
     return this.#caller.call(
       { op: 'sequence.define', name: this.name, spec: withDefaults(spec) },
@@ -358,14 +433,17 @@ export class Sequence {
     )
   }
 
-  /** The state of the sequence: last and next value, free and reserved numbers. */
+  /**
+   * Returns the state of the sequence's counter: the last and the next value, and the free and the reserved numbers.
+   */
   get(options: CallOptions = {}): Promise<ResultOf<'sequence.get'>> {
     return this.#caller.call({ op: 'sequence.get', ...this.#read }, options)
   }
 }
 
 function withDefaults(spec: Partial<SequenceSpec>): SequenceSpec {
-  // The request refuses what is no object, and a wrong width, with the name of the field.
+  // Pass a spec that is not an object through unchanged. The validation of the request rejects it later, as it does an
+  // invalid width, with an error that names the field.
   if (typeof spec !== 'object' || spec === null || Array.isArray(spec)) return spec as never
   const { kind = 'gapless', digits = 'decimal', width = 9, start } = spec
   return { ...spec, kind, digits, width, start: start ?? '1'.padStart(Math.min(width, limits.widthMax), '0') }

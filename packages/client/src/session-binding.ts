@@ -16,16 +16,16 @@ const REVOKED = "an administrator has revoked this client's certificate or token
 
 interface Listener {
   tell<K extends keyof SessionEvents>(event: K, ...args: SessionEvents[K]): void
-  /** All requests have failed. */
+  /** Called when the session has ended, after all its pending requests have been rejected. */
   onEnd(error: Error): void
 }
 
 /**
- * Binds a session to the connection of one leader after another, and decides when the session is lost.
+ * Binds a session to the connection of each successive leader, and decides when the session is lost.
  *
- * After a broken connection, the session is resumed on a new one and names all outstanding requests. They are then sent
- * again, in order, under their old numbers. The cluster executes those that it has not executed, and repeats the
- * answers of the others.
+ * After a broken connection, the session is resumed on a new connection, with a list of all outstanding requests. These
+ * requests are then sent again, in order, with their old ids. The cluster executes the requests that it has not
+ * executed yet, and repeats its stored responses for the others.
  */
 export class SessionBinding {
   readonly search: LeaderSearch
@@ -35,9 +35,12 @@ export class SessionBinding {
   deadline: Deadline | undefined
   session = 0
   generation = 0
-  /** Why the session has ended. */
+  /** The error with which the session ended, or undefined if the session has not ended. */
   end: Error | undefined
-  /** Ends this session after its loss. Until this one is open, it is that of the client's session before. */
+  /**
+   * The background job that closes a lost session at the cluster. Before this session opens, the job is for the
+   * client's previous session. After this session is lost, the job is for this session.
+   */
   farewell: Farewell | undefined
   readonly #settings: SessionSettings
   readonly #holdings: Holdings
@@ -45,7 +48,7 @@ export class SessionBinding {
   readonly #idleResume: IdleResume
   readonly #key: Uint8Array
   #openedSettle = unheard
-  /** The open or resume that is in progress. */
+  /** The pending `session.open` or `session.resume` request, if there is one. */
   #binding: { readonly id: number; readonly sentMs: number; readonly operation: AnyOperation } | undefined
   #takeovers = 0
   #isProofAsked = false
@@ -94,10 +97,10 @@ export class SessionBinding {
     })
   }
 
-  /** Resolves when the cluster has closed the session. */
+  /** Asks the cluster to close the session, and resolves when the cluster has done so. */
   close(error: Error): Promise<void> {
     return new Promise((resolve, reject) => {
-      // A session that was never opened at the cluster has nothing to release there.
+      // If no request to open the session is pending or has succeeded, there is nothing to close at the cluster.
       if (this.status === 'opening' && this.#binding === undefined) resolve()
       else this.requests.add({ op: 'session.close' }, { resolve: () => resolve(this.finish(error)), reject })
     })
@@ -108,11 +111,15 @@ export class SessionBinding {
     else void this.#openAfter(this.farewell, link)
   }
 
-  /** What the lost session holds must be free before this one asks for anything. */
+  /**
+   * Closes the client's previous, lost session at the cluster, and then opens this session. The resources of the lost
+   * session must be free before the new session requests any.
+   */
   async #openAfter(farewell: Farewell, link: Link): Promise<void> {
     await farewell.again()
     if (this.search.leader !== link) return
-    // Without an answer, this leader has had the time to end the session itself.
+    // The previous session is gone even if its close request got no response, because this leader has had enough time
+    // to expire it.
     this.farewell = undefined
     this.#ask(link)
   }
@@ -141,7 +148,8 @@ export class SessionBinding {
   }
 
   #onAnswer(link: Link, answer: Answer): void {
-    // An answer that comes too late is ignored, whatever it grants.
+    // If the response arrives after the session's deadline, the session is lost. The response is ignored, even if it
+    // grants a resource.
     if (this.deadline?.isOverAt(link.heardMs)) {
       this.loseByDeadline()
       return
@@ -170,9 +178,9 @@ export class SessionBinding {
   }
 
   /**
-   * Asks the cluster whether it still has the session, if there was no request for a long time. This is a read and not
-   * a ping: a deposed leader that does not know it answers pings but no reads. A later leader counts the TTL from the
-   * moment when it took over.
+   * Asks the cluster whether it still has the session, after a long time without requests. This uses a read instead of
+   * a ping, because a deposed leader that has not noticed its replacement still answers pings, but no reads. A later
+   * leader counts the session's TTL from the moment when it took over.
    */
   #askForProof(): void {
     if (this.requests.link === undefined || this.#isProofAsked) return
@@ -189,7 +197,8 @@ export class SessionBinding {
       case 'noLeader':
       case 'uncertain':
       case 'draining':
-        // It stays in the table. Send nothing more here: a later request must not overtake it.
+        // The node is not the leader, and the refused request stays pending for the next leader. Close this connection,
+        // so that no later request can overtake the refused one.
         this.search.depose(link, hintOf(answer.detail.leader))
         return
       case 'noSession':
@@ -215,7 +224,8 @@ export class SessionBinding {
   }
 
   #onUnknown(): void {
-    // Closed already, and only the answer was lost.
+    // The cluster does not have the session. If the client was closing the session, the close succeeded and only its
+    // response was lost.
     if (this.requests.isClosing) this.finish(new ClosedError('the session was closed'))
     else this.#lose('expired', 'the cluster has no such session any more')
   }
@@ -320,10 +330,13 @@ export class SessionBinding {
       cause,
       reason === 'deadline' ? this.search.reports() : undefined,
     )
-    // Before the end, at which a connector may open its next session.
+    // After a loss by deadline, create the job that closes the session at the cluster. Do so before `finish`, because a
+    // connector may open its next session at that point, and that session needs the job.
     if (reason === 'deadline') {
       const session = { id: this.session, key: this.#key }
-      // Closing ends no lock-delay early: the work under a lock may still go on.
+      // Delay the close of the lost session by the safety margin plus the lock-delay (the time for which a dead
+      // session's locks stay blocked). Work under a lock may still be running, so the close must not free the locks
+      // early.
       const { marginMs, lockDelayMs, ttlMs: lastsMs } = this.#settings
       this.farewell = new Farewell(this.#settings, session, { beginsMs: marginMs + lockDelayMs, lastsMs })
     }

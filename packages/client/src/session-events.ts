@@ -2,24 +2,35 @@ import type { SessionLostError, TrancaError } from './errors.ts'
 import type { LeaderHint } from './link.ts'
 
 export interface SessionEvents {
-  /** The connection is gone. Nothing is lost yet: requests wait, and everything held stays held. */
+  /**
+   * Emitted when the connection to the leader breaks. The session is not lost yet: requests wait, and all its resources
+   * stay held.
+   */
   uncertain: [error: Error]
-  /** The session is connected again, and all outstanding requests have been sent again. */
+  /** Emitted when the session is connected again, and all outstanding requests have been sent again. */
   resumed: []
-  /** The session now uses this leader. */
+  /** Emitted each time the session is opened or resumed at a leader. The argument identifies that leader. */
   leader: [leader: LeaderHint]
-  /** No answer for a long time: after `remainingMs` the session counts as lost unless the cluster answers before. 0: the machine has slept. */
+  /**
+   * Emitted when the cluster has not responded for a long time. Unless it responds within `remainingMs`, the session is
+   * lost. `remainingMs` is 0 if the machine has just woken from sleep.
+   */
   atRisk: [remainingMs: number]
-  /** A license that was returned without waiting was no longer held, or its answer cannot be read. */
+  /**
+   * Emitted when the background release of a license (`releaseSoon`) fails: the license was no longer held, or the
+   * response cannot be decoded.
+   */
   unreturned: [error: TrancaError, license: { readonly owner: string; readonly grant: number }]
   /**
-   * An administrator took a lock, a record code or permits away from an owner. It does not come if there was no connection at
-   * that moment; the `signal` of what was held fires in both cases.
+   * Emitted when an administrator takes a lock, a record code or semaphore permits away from an owner. The event is not
+   * emitted if the session had no connection at that moment. The `signal` of the lost resource fires in either case.
    */
   taken: [what: Taken]
-  /** Everything that the session held must be treated as lost. Final. */
+  /**
+   * Emitted when the session is lost. Treat everything that the session held as lost. The session cannot be used again.
+   */
   lost: [error: SessionLostError]
-  /** This program closed the session. Final. */
+  /** Emitted when this program has closed the session. The session cannot be used again. */
   closed: []
 }
 
@@ -27,7 +38,7 @@ export interface Taken {
   readonly kind: 'lock' | 'code' | 'semaphore'
   readonly name: string
   readonly owner: string
-  /** What the administrator wrote. */
+  /** The reason that the administrator gave for taking the resource away. */
   readonly reason: string
 }
 

@@ -24,12 +24,12 @@ import { givesBack } from './undo.ts'
 import { KeepRunning, unrefClock, unrefTransport } from './unref.ts'
 
 /**
- * The session of one client process. It keeps itself alive, follows the leader, and makes sure that every request is
- * executed once and answered once, over any number of broken connections.
+ * The session of one client process with the cluster. The session keeps itself alive and reconnects to each new leader.
+ * It ensures that every request is executed once and answered once, however often connections break.
  */
 export class Session extends EventEmitter<SessionEvents> implements Caller {
   readonly namespace: string
-  /** @internal */
+  /** @internal The queue that confirms committed document numbers in the background. */
   readonly confirmations: Confirmations
   readonly #settings: SessionSettings
   readonly #binding: SessionBinding
@@ -41,13 +41,14 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   #closing: Promise<void> | undefined
 
   /**
-   * Begins to open a session; requests may be made at once and wait for it.
+   * Starts to open a session. Requests may be made immediately, and wait until the session is open.
    *
-   * @param before the client's session before: if the cluster may still have that one, it is ended first
+   * @param before the client's previous session; if the cluster may still have that session, it is closed first
    */
   constructor(options: SessionOptions, before?: Session) {
     super()
-    // Each `numbers`, and any work of the program, may listen for the end.
+    // Remove the limit on listeners of the session's abort signal. Every `Numbers` object, and any work of the program,
+    // may listen for the end of the session.
     setMaxListeners(Number.POSITIVE_INFINITY, this.#abort.signal)
     const given = resolveSessionOptions(options)
     const settings = options.unref
@@ -73,7 +74,8 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
       atOnceMax: settings.limits.givingBackMax,
       send: (request) => this.#kept(this.#own(request)),
       onFailure: (error, { owner, grant }) => {
-        // The end of the session has released everything, and has reported it.
+        // Report a failed license release only while the session is open. The end of the session releases all licenses,
+        // and has its own event.
         if (error instanceof TrancaError && this.#binding.end === undefined && !this.#requests.isClosing) {
           this.#tell('unreturned', error, { owner, grant })
         }
@@ -93,38 +95,46 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this.#binding.status
   }
 
-  /** The session's number in the cluster; 0 before it is open. */
+  /** The id of the session in the cluster, or 0 until the session is open. */
   get id(): number {
     return this.#binding.session
   }
 
-  /** How often the session was bound to a connection. */
+  /** The number of times that the session has been bound to a connection, by opening or resuming it. */
   get generation(): number {
     return this.#binding.generation
   }
 
-  /** Node and address of the last known leader. */
+  /** The node id and address of the last known leader. */
   get leader(): LeaderHint | undefined {
     return this.#binding.search.leaderHint
   }
 
-  /** How long the session is still guaranteed if the cluster sends nothing more. 0 after a sleep, until it has answered. */
+  /**
+   * How long the session is still guaranteed to live if no further response arrives from the cluster. After the machine
+   * has slept, the value is 0 until the cluster responds.
+   */
   get remainingMs(): number {
     if (this.#binding.status === 'ended') return 0
     return this.#binding.deadline?.remainingMs ?? 0
   }
 
-  /** For a {@link Caller} that wraps this session. */
+  /**
+   * The record of the locks, licenses and other resources that this session holds. A {@link Caller} that wraps this
+   * session should forward it.
+   */
   get holdings(): Holdings {
     return this.#holdings
   }
 
-  /** Number of requests without an answer. */
+  /** The number of requests that are waiting for a response. */
   get outstandingCount(): number {
     return this.#requests.size
   }
 
-  /** Fires when the session is lost or closed; its reason is the error. */
+  /**
+   * A signal that fires when the session is lost or closed. The signal's reason is the error that ended the session.
+   */
   get signal(): AbortSignal {
     return this.#abort.signal
   }
@@ -149,22 +159,27 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this
   }
 
-  /** A user or thread inside the session. */
+  /** Returns the owner (a user or thread inside the session) with this name. */
   owner(name: string): Owner {
     return new Owner(this, name)
   }
 
-  /** A lock that is held for a time, also beyond this session. The object alone takes nothing. */
+  /**
+   * Creates a handle for a lock that is held for a fixed time, even after this session has ended. Creating the handle
+   * acquires nothing.
+   */
   lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease {
     const { clock, random } = this.#settings
     return new LockLease({ caller: this, clock, random }, names, options)
   }
 
   /**
-   * Gapless numbers that commit together with the rows of the application's database. Call it once for each database. It
-   * creates the table `tranca_numbers` there, and settles the numbers of lost processes while this session lives.
+   * Sets up gapless document numbers that commit together with the rows of the application's database. Call this once
+   * for each database. It creates the table `tranca_numbers` in that database. While this session lives, it also
+   * confirms or rolls back the numbers that crashed or disconnected processes have left open.
    *
-   * @param pool of pg, mysql2, mssql or oracledb; a Knex; a Sequelize. For any other driver: `{ query, onError }`.
+   * @param pool a pool of pg, mysql2, mssql or oracledb, or a Knex or Sequelize instance. For any other driver, pass
+   *   `{ query, onError }`.
    */
   numbers<Pool extends object>(
     pool: NumbersOptions | Pool,
@@ -175,11 +190,13 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   }
 
   /**
-   * Sends any operation of the protocol. The session owns the request object until the answer: do not change it.
+   * Sends any operation of the protocol. Do not modify the request object until the response arrives, because the
+   * session may send it again.
    *
    * @throws RefusedError with the cause as `code`
    * @throws InvalidRequestError, QueueFullError: nothing was sent
-   * @throws AbortedError, DeadlineError: a grant is given back; another command may have been executed
+   * @throws AbortedError, DeadlineError: a resource that the request acquires is released again; any other command may
+   *   have been executed
    * @throws SessionLostError, ClosedError
    */
   request<N extends OperationName>(request: RequestOf<N>, options: CallOptions = {}): Promise<ResultOf<N>> {
@@ -206,7 +223,8 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     const { signal } = options
     const { outstandingMax: most } = this.#settings.limits
     const outstandingMax = givesBack.has(request.op) ? Math.ceil(1.5 * most) : most
-    // After a long pause of the process, the timer may not have run yet.
+    // Check the session's deadline before each call. After a long pause of the process, the deadline may have passed
+    // before its timer could run.
     if (this.#binding.deadline?.isOverAt(this.#settings.clock.now())) this.#binding.loseByDeadline()
     if (this.#binding.end !== undefined) return Promise.reject(needing(request.op, this.#binding.end))
     if (this.#requests.isClosing) return Promise.reject(new ClosedError('the session is being closed'))
@@ -231,12 +249,18 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this.#kept(answer)
   }
 
-  /** Waits for a promise no longer than the options say. */
+  /**
+   * Waits for a promise until the signal or the deadline in the options ends the wait. `what` is the operation name for
+   * the error message.
+   */
   within<T>(promise: Promise<T>, what: string, options: CallOptions): Promise<T> {
     return this.#kept(bounded(promise, what, options, this.#settings.clock, this.#describe))
   }
 
-  /** With `unref`, the process runs on while the program waits for this. */
+  /**
+   * Keeps the Node.js process running until the promise settles. This has an effect only for a session with the option
+   * `unref`.
+   */
   #kept<T>(promise: Promise<T>): Promise<T> {
     return this.#keepRunning?.during(promise) ?? promise
   }
@@ -253,7 +277,9 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this.#givingBack.add(request)
   }
 
-  /** A request of the client itself: it does not count in the limit of requests. */
+  /**
+   * Sends an internal request of the client library. The limit on pending requests is not checked for such a request.
+   */
   #own<N extends OperationName>(request: RequestOf<N>): Promise<ResultOf<N>> {
     if (this.#binding.end !== undefined) return Promise.reject(this.#binding.end)
     if (this.#requests.isClosing) return Promise.reject(new ClosedError('the session is being closed'))
@@ -263,8 +289,9 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   }
 
   /**
-   * Ends the session and releases everything that it holds. Requests without an answer fail with ClosedError. If the
-   * cluster cannot be reached within `deadlineMs` (default 5 s), it ends the session itself when the TTL is over.
+   * Closes the session and releases everything that it holds. Pending requests fail with ClosedError. If the cluster
+   * cannot be reached within `deadlineMs` (default 5 s), the call resolves anyway, and the cluster ends the session
+   * when its TTL expires.
    */
   close(options: CallOptions = {}): Promise<void> {
     this.#closing ??= closeAfterTasks(this, options, () => this.#close(options))
@@ -287,7 +314,10 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   readonly #describe = (): string =>
     this.#requests.link === undefined ? this.#binding.search.describe() : ''
 
-  /** Listeners run at the end of the turn, so that their work or errors cannot come between two steps of ours. */
+  /**
+   * Emits a session event in a deferred callback, so that the code and the errors of listeners cannot interrupt an
+   * internal state change.
+   */
   #tell<K extends keyof SessionEvents>(event: K, ...args: SessionEvents[K]): void {
     const emit = this.emit as (event: K, ...args: SessionEvents[K]) => boolean
     this.#settings.clock.defer(() => {
@@ -302,7 +332,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     if (error instanceof ClosedError) this.#tell('closed')
   }
 
-  /** For `await using`: as {@link close}. */
+  /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }

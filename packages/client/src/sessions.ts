@@ -5,13 +5,17 @@ import type { SessionOptions } from './options.ts'
 import { Session } from './session.ts'
 import { unrefClock } from './unref.ts'
 
-/** The pause after a refused session doubles between these limits. */
+/**
+ * The initial delay before a new attempt, after the cluster has refused to open a session. The delay doubles with each
+ * refusal, up to `PAUSE_MAX_MS`.
+ */
 const PAUSE_MIN_MS = 100
 const PAUSE_MAX_MS = 5_000
 
 /**
- * One session after another. A session looks for the leader until it has found one. A lost session is followed by a new one at
- * once, and a refused one after a pause. The new session opens only after the cluster has ended the lost one.
+ * Keeps a session open by replacing each session that ends. Each session searches for the leader until it finds one. A
+ * lost session is replaced immediately, and a refused session after a delay. The new session opens only after the
+ * cluster has ended the lost one.
  */
 export class Sessions {
   readonly #options: SessionOptions
@@ -22,7 +26,7 @@ export class Sessions {
   #timer: Timer | undefined
   #isStopped = false
 
-  /** @param onSession gets each session before it is open */
+  /** @param onSession called with each new session, before that session is open */
   constructor(options: SessionOptions, onSession: (session: Session) => void) {
     const { clock = systemClock } = options
     this.#options = options
@@ -31,18 +35,18 @@ export class Sessions {
     this.#latest = this.#open()
   }
 
-  /** A lost session stays the latest one until its event `lost`. */
+  /** The most recently created session. A lost session is still returned until it has emitted its `lost` event. */
   get latest(): Session {
     return this.#latest
   }
 
-  /** As {@link latest}, but a lost session is replaced first. */
+  /** Returns the most recent session. Unlike {@link latest}, this method first replaces that session if it is lost. */
   current(): Session {
     if (this.#latest.signal.reason instanceof SessionLostError) this.#replace(this.#latest)
     return this.#latest
   }
 
-  /** No further session begins. */
+  /** Stops the creation of new sessions. The current session is not closed. */
   stop(): void {
     this.#isStopped = true
     if (this.#timer !== undefined) this.#clock.clearTimer(this.#timer)

@@ -5,9 +5,15 @@ import { InvalidRequestError, RefusedError } from './errors.ts'
 import type { AnyRequest, RequestOf, ResultOf } from './operations.ts'
 import { NO_ID, Pending } from './requests.ts'
 
-/** How long draws leave one by one, after a cluster below feature level 7 has served only the first of a request. */
+/**
+ * The time for which number reservations are sent one by one instead of batched, after a cluster below feature level 7
+ * has served only the first reservation of a batch.
+ */
 const PAUSE_MS = 60_000
-/** All fields of a single draw, except `owner` and `confirm`. */
+/**
+ * The fields that must be equal for number reservations to be batched into one request. These are all fields of a
+ * single reservation except `owner` and `confirm`.
+ */
 const TERMS = ['name', 'scope', 'ttlMs', 'spec', 'seedIfAbsent', 'database'] as const
 
 type Reserve = RequestOf<'sequence.reserve'>
@@ -15,17 +21,21 @@ type Reserved = ResultOf<'sequence.reserve'>
 
 interface Ports {
   readonly clock: Clock
-  /** Gives the request its number, and sends it. */
+  /** Assigns a request id to the request, and sends it. */
   send(pending: Pending): void
   undo(pending: Pending, result: Reserved): void
 }
 
 /**
- * The draws of one turn of the event loop. They leave in one write anyway, so those with the same terms can be one request. The
- * cluster serves them in order, as if each had come alone. Each keeps its own signal, deadline and span.
+ * Batches the draws (number reservations for database transactions) of one turn of the event loop. The draws are sent
+ * in one write anyway, so those with equal parameters can share one request. The cluster serves them in order, as if
+ * each had been sent separately. Each draw keeps its own signal, deadline and tracing span.
  */
 export class SharedDraws {
-  /** The draws that wait for the end of the turn, or for the answer to a shared request. */
+  /**
+   * The count of draws (reservations of document numbers) that wait for the end of the event-loop turn, or for the
+   * response to a batched request.
+   */
   size = 0
   readonly #ports: Ports
   #unsent: Pending[] = []
@@ -40,7 +50,7 @@ export class SharedDraws {
     this.size++
   }
 
-  /** Removes the draws that have not left. */
+  /** Removes all unsent number reservations from the queue, and returns those that their callers have not aborted. */
   take(): Pending[] {
     const draws = this.#unsent
     this.#unsent = []
@@ -48,7 +58,12 @@ export class SharedDraws {
     return draws.filter(({ abandoned }) => !abandoned)
   }
 
-  /** @param isConnected false: each draw waits by itself, so that one that is given up meanwhile never leaves */
+  /**
+   * Sends the queued number reservations, batched where possible.
+   *
+   * @param isConnected if false, nothing is batched, so that a reservation that is aborted before the reconnect is
+   *   never sent
+   */
   flush(isConnected: boolean): void {
     const { clock, send } = this.#ports
     const draws = this.take()
@@ -59,7 +74,8 @@ export class SharedDraws {
   #share(draws: readonly Pending[]): Pending {
     const { clock, send, undo } = this.#ports
     const [first, ...others] = draws.map(({ request }) => request as Reserve)
-    // The table counts the shared request as one.
+    // The table of pending requests counts a batched request as one. Add the batch's other reservations to `size`, so
+    // that the limit on pending requests covers them too.
     this.size += others.length
     const sendAlone = (draw: Pending): void => void (draw.abandoned || send(draw))
     const resolve = (answer: unknown): void => {
@@ -77,7 +93,8 @@ export class SharedDraws {
     }
     const reject = (error: Error): void => {
       this.size -= others.length
-      // Nothing was drawn, and the cause may lie in only one of them.
+      // If the batched request was refused or invalid, no number was reserved. The cause may lie in a single
+      // reservation of the batch, so retry each reservation separately.
       if (error instanceof RefusedError || error instanceof InvalidRequestError) draws.forEach(sendAlone)
       else for (const draw of draws) if (!draw.abandoned) draw.reject(error)
     }
@@ -89,12 +106,15 @@ export class SharedDraws {
   }
 }
 
-/** Whether the request asks for one number for a transaction of the application's database. */
+/** Returns true if the request reserves exactly one number for a transaction of the application's database. */
 export function isSingleDraw(request: Reserve): boolean {
   return request.database !== undefined && request.count === undefined && request.others === undefined
 }
 
-/** A draw joins only the last group of its counter, so that it overtakes no other draw of that counter. */
+/**
+ * Groups number reservations that can share one request. A reservation joins only the latest group of its counter, so
+ * that it never overtakes another reservation for that counter.
+ */
 function groupsOf(draws: readonly Pending[]): Pending[][] {
   const groups: Pending[][] = []
   const lastOf = new Map<string, Pending[]>()
@@ -113,7 +133,11 @@ function hasSameTerms(one: Reserve, other: Reserve): boolean {
   return TERMS.every((term) => one[term] === other[term] || isDeepStrictEqual(one[term], other[term]))
 }
 
-/** The fields are not checked yet, so this must not throw for any type. Blanks at the ends do not make another counter. */
+/**
+ * Returns a key for the counter (sequence name, company and branch) of a reservation request. Surrounding spaces are
+ * ignored, because they do not select a different counter. The fields are not validated yet, so this function must not
+ * throw for any type of value.
+ */
 function counterOf({ name, scope }: Reserve): string {
   return [name, scope?.company, scope?.branch]
     .map((part) => (typeof part === 'string' ? part.trim() : ''))

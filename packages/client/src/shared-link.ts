@@ -2,10 +2,13 @@ import { type Answer, Link } from './link.ts'
 import type { AnyOperation } from './operations.ts'
 import type { ConnectSettings } from './options.ts'
 
-/** One call on a connection to a single node. */
+/** One call to a single node, on a connection that other calls may share. */
 interface Call {
   readonly operation: AnyOperation | undefined
-  /** The node has answered hello. Returns the id of the request that it has sent, if any. */
+  /**
+   * Starts the call, once the node has answered `hello`. Returns the id of the request that was sent, or undefined if
+   * the call needs no request.
+   */
   begin(link: Link): number | undefined
   onAnswer(answer: Answer): void
   fail(error: Error): void
@@ -13,18 +16,21 @@ interface Call {
 
 interface SharedLink {
   readonly link: Link
-  /** Each with the id of its request. */
+  /** The calls that share the connection, each with the id of its request once that request is sent. */
   readonly calls: Map<Call, number | undefined>
 }
 
-/** By address, the connections that the running task has dialed. */
+/**
+ * The connections that further calls can still share, by client settings and by address. A connection is listed only
+ * during the synchronous run of code that opened it.
+ */
 const joinable = new WeakMap<ConnectSettings, Map<string, SharedLink>>()
 
 /**
- * Gives the call a new connection, which it shares with the calls that the same task begins for this address. A TLS handshake
- * costs a node more than all their answers.
+ * Runs a call on a new connection to one node. Calls to the same address that start in the same synchronous run of code
+ * share this connection, because a TLS handshake costs the node more than answering all of them.
  *
- * @returns the function that ends the call. The last one closes the connection.
+ * @returns a function that ends the call. The connection is closed when its last call ends.
  */
 export function joinLink(settings: ConnectSettings, address: string, call: Call): () => void {
   const links = joinable.get(settings) ?? new Map<string, SharedLink>()
@@ -56,7 +62,7 @@ function dial({ clock, transport, hello, limits }: ConnectSettings, address: str
         }
       },
       onAnswer: (_link, answer) => {
-        // A refusal without an id is about the connection.
+        // A refusal with the id 0 concerns the whole connection, so it is passed to every call.
         for (const [call, id] of calls) if (answer.id === id || answer.id === 0) call.onAnswer(answer)
       },
       operationOf: (_link, id) => callOf(id)?.operation,

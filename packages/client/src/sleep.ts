@@ -1,9 +1,15 @@
 import type { Clock } from './clock.ts'
 
-/** Smaller steps are corrections of the wall clock. */
+/**
+ * The threshold above which a forward jump of a clock is treated as a sleep of the machine. Smaller jumps are treated
+ * as corrections of the wall clock.
+ */
 const jumpMinMs = 1_000
 
-/** Notices that the machine has slept: the monotonic clock stands still meanwhile, and the others do not. */
+/**
+ * Detects that the machine has slept. During a sleep the monotonic clock stops, but the wall clock and the time since
+ * boot continue.
+ */
 export class Sleep {
   readonly #clock: Clock
   #wallLeadMs: number
@@ -15,14 +21,20 @@ export class Sleep {
     this.#bootLeadMs = this.#leadOf(clock.bootNow?.())
   }
 
-  /** How far the wall clock has run ahead since the last call; 0: not at all, or hardly. */
+  /**
+   * Returns how much more the wall clock has advanced than the monotonic clock since the last call. Returns 0 if the
+   * difference is too small to indicate a sleep of the machine.
+   */
   byWallClock(): number {
     const before = this.#wallLeadMs
     this.#wallLeadMs = this.#leadOf(this.#clock.wallNow?.())
     return jumpOf(this.#wallLeadMs - before)
   }
 
-  /** The same for both clocks. It costs a system call. */
+  /**
+   * Returns how long the machine has slept since the last call, according to the wall clock or the time since boot,
+   * whichever shows more. Reading the time since boot costs a system call.
+   */
   byAnyClock(): number {
     const before = this.#bootLeadMs
     this.#bootLeadMs = this.#leadOf(this.#clock.bootNow?.())

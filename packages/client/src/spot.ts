@@ -1,28 +1,46 @@
 import type { Link } from './link.ts'
 import type { Random } from './random.ts'
 
-/** One address: it has at most one connection besides the leader's, and a time for its next dial. */
+/**
+ * The state of one node address (endpoint) in the search for the leader. It includes the time of the next connection
+ * attempt and at most one connection. The active connection to the leader is stored elsewhere.
+ */
 export interface Spot {
   readonly address: string
-  /** A node has named it. If there are too many, it is forgotten in favor of another. */
+  /**
+   * True if a node reported this address, and false if the address was configured. A reported address may be evicted
+   * when the client has too many addresses.
+   */
   readonly isLearnt: boolean
   link: Link | undefined
-  /** How often it was dialed: a name begins with another of its addresses each time. */
+  /**
+   * The number of connection attempts to this address. For a host name with several IP addresses, it selects a
+   * different first IP address for each attempt.
+   */
   dials: number
   failures: number
-  /** How often its node took a connection and then did not answer hello in time, since the last good leader. */
+  /**
+   * The number of times that the node accepted a connection but did not answer `hello` in time, since the client last
+   * had a working leader.
+   */
   slowAnswers: number
   dueMs: number
   lastError: Error | undefined
-  /** The node that answered here last. */
+  /** The id of the node that last answered at this address. */
   node: number | undefined
-  /** When a standby connection is made; undefined: not decided since the present leader serves. */
+  /**
+   * The time at which a standby connection to this address will be opened. Undefined if none has been scheduled since
+   * the client connected to the current leader.
+   */
   standbyMs: number | undefined
-  /** How often that was in vain, one after the other. */
+  /** The number of consecutive failures to open a standby connection to this address. */
   standbyFailures: number
 }
 
-/** A pause before the next attempt: it doubles with each step from min to max, and has jitter. */
+/**
+ * Returns the backoff delay before the next attempt. The delay starts at `minMs` and doubles with each step, up to
+ * `maxMs`. Jitter reduces it by up to half.
+ */
 export function pauseBefore(step: number, minMs: number, maxMs: number, random: Random): number {
   const fullMs = Math.min(maxMs, minMs * 2 ** Math.min(Math.floor(step), 16))
   return fullMs * (0.5 + random.fraction() / 2)

@@ -5,16 +5,25 @@ import { Pacer } from './pacer.ts'
 import type { Random } from './random.ts'
 import { pauseBefore, type Spot } from './spot.ts'
 
-/** A TLS handshake takes the process some milliseconds, in which its requests wait. */
+/**
+ * The interval between new standby connections in one process. They are spaced out because each TLS handshake blocks
+ * the process for some milliseconds, which delays its requests.
+ */
 const dialIntervalMs = 12
 const dials = new Pacer(dialIntervalMs)
 
-/** The connections to the other members that stay open while a leader serves: one of them may lead next. */
+/**
+ * Manages the standby connections: idle connections to the followers, which stay open because one of these members may
+ * become the next leader.
+ */
 export class Standbys {
-  /** The members' addresses, as the leader said last. */
+  /** The addresses of the cluster's members, as the leader last reported them. */
   members: ReadonlySet<string> = new Set()
   readonly #spots: ReadonlyMap<string, Spot>
-  /** Their `standbyMs` is a turn among the dials of this process. */
+  /**
+   * The endpoints that have already reserved a slot in the process-wide rate limit for standby connections. Their
+   * `standbyMs` is the time of that slot.
+   */
   readonly #paced = new WeakSet<Spot>()
   readonly #clock: Clock
   readonly #limits: Limits
@@ -38,7 +47,10 @@ export class Standbys {
     this.#drop = options.drop
   }
 
-  /** Another leader serves: earlier failures are forgotten. */
+  /**
+   * Resets the schedule and the failure counts of all standby connections. Called when the client has connected to a
+   * new leader.
+   */
   begin(): void {
     for (const spot of this.#spots.values()) {
       spot.standbyMs = undefined
@@ -46,14 +58,20 @@ export class Standbys {
     }
   }
 
-  /** Nobody waits for it, so it may take time: the clients of a member that comes back do not all dial at once. */
+  /**
+   * Schedules the next attempt to open a standby connection, with backoff and jitter. No request waits for this
+   * connection, so the delay can be long. The delay keeps all clients from dialing a restarted member at once.
+   */
   postpone(spot: Spot, nowMs: number): void {
     const { standbyMinMs, standbyMaxMs } = this.#limits
     this.#paced.delete(spot)
     spot.standbyMs = nowMs + pauseBefore(spot.standbyFailures++ / 2, standbyMinMs, standbyMaxMs, this.#random)
   }
 
-  /** Keeps one connection to each other member, and makes those that are missing; returns the time of the next check. */
+  /**
+   * Keeps one standby connection to each follower: opens the missing connections and closes the surplus ones. Returns
+   * the time of the next check.
+   */
   keep(
     leader: Link,
     { nowMs, scoutsUntilMs }: { readonly nowMs: number; readonly scoutsUntilMs: number },
@@ -74,7 +92,8 @@ export class Standbys {
         }
       } else if (!this.#isOfMember(spot)) this.#drop(spot)
       else if (nodes.has(link.node) || nodes.size > standbysMax) {
-        // Its node is connected under another address. If the leader was only slow, this one serves in its next silence.
+        // This connection is surplus, usually because its node is already connected under another address. Keep it for
+        // a short time: if the leader was only slow, the connection is useful when the leader is silent again.
         if (nowMs < scoutsUntilMs) dueMs = Math.min(dueMs, scoutsUntilMs)
         else this.#drop(spot)
       } else {

@@ -9,14 +9,22 @@ import { checkEncodable, type RequestOf } from './operations.ts'
 type Request = RequestOf<'lock.acquire'>
 
 /**
- * How often a grant may show a holder that the client does not know. It may be the grant of a canceled call, which is being
- * given back. If it stays, the program took it with `request`, and nothing would tell of its release.
+ * The limit on attempts to get a non-reentrant lock when the cluster reports that the same owner already holds it, but
+ * the client has no record of that earlier grant. The earlier grant may belong to a canceled call and be released soon,
+ * so a retry can succeed. If the grant persists, the program took the lock with a raw `request`. The call then fails,
+ * because the client would never be notified of that lock's release.
  */
 const unknownHolderMax = 3
-/** The client cannot tell which task holds a plain lock. Like the cluster, it suspects a call that has waited so long. */
+/**
+ * The wait after which a lock call is suspected of being in a deadlock with its own task. The client cannot determine
+ * which task holds a non-reentrant lock taken with `lock()`, so it uses this timeout, as the cluster does.
+ */
 const overdueMs = 10_000
 
-/** A re-entrant call goes straight to the cluster, unless a task of its owner has or wants a name alone. */
+/**
+ * Acquires a lock. A re-entrant call is sent directly to the cluster, unless a task of the same owner holds or awaits
+ * one of the names as non-reentrant. All other calls first pass through the client's local queue.
+ */
 export function takeLock(
   caller: Caller,
   request: Request,
@@ -33,7 +41,11 @@ export function takeLock(
   return send(caller, request, options, undefined, inTurn) as Promise<Lock>
 }
 
-/** A grant that would let two tasks in is given back: then the result is that of `onShared`, which gets the name. */
+/**
+ * Sends a lock request and returns the lock. If the grant would let two tasks of one owner hold a lock that must
+ * exclude them from each other, the grant is released. The function then calls `onShared` with the lock name, and
+ * returns that result.
+ */
 function send<T>(
   caller: Caller,
   request: Request,
@@ -60,7 +72,8 @@ function send<T>(
       isPlain: isAlone && request.scoped !== true,
     })
     if (shared === undefined) return lock
-    // The next request follows it on the same session, and meets whatever it may fail with.
+    // Release the unwanted lock grant without waiting, and ignore errors. The retry of the lock request follows on the
+    // same session, so it would report any such error.
     lock.release().catch(() => undefined)
     return onShared(shared)
   })

@@ -1,16 +1,21 @@
 import type { Link } from './link.ts'
 
 /**
- * Which of two nodes names the later leader. Positive: `one` does; negative: `other` does.
+ * Compares the Raft terms that the nodes on two connections report. The result is positive if `one` reports the later
+ * term, and negative if `other` does.
  *
- * 0 also where nothing can be said: earlier releases name no term, and a restore begins another history of terms.
+ * The result is 0 if the terms are equal or cannot be compared: earlier releases report no term, and a restore of the
+ * cluster starts a new history of terms.
  */
 export function compareTerms(one: Link, other: Link): number {
   if (one.term === undefined || other.term === undefined) return 0
   return one.welcome?.incarnation === other.welcome?.incarnation ? one.term - other.term : 0
 }
 
-/** A majority has elected another leader than the node of `current`, which can commit nothing any more. */
+/**
+ * Returns true if the node on `witness` reports a different leader, with a higher term, than the node on `current`. A
+ * majority has then elected that leader, so the node on `current` can no longer commit anything.
+ */
 export function isReplaced(current: Link, witness: Link): boolean {
   return compareTerms(witness, current) > 0 && witness.leader?.node !== current.node
 }

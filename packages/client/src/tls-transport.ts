@@ -4,26 +4,36 @@ import { connect, createSecureContext, type SecureContext } from 'node:tls'
 import { dialHost } from './dial-host.ts'
 import { parseAddress, type Transport, wireOf } from './transport.ts'
 
-/** How the nodes and this client prove their identity. `ca`, `cert` and `key` are PEM contents. */
+/**
+ * The TLS settings with which the nodes and this client authenticate each other. `ca`, `cert` and `key` are PEM
+ * contents, not file names.
+ */
 export interface TlsOptions {
-  /** Certificates of the accepted authorities for the nodes' certificates. Default: those of the system. */
+  /**
+   * The certificates of the authorities that are trusted to sign the nodes' certificates. Default: the system's
+   * authorities.
+   */
   readonly ca?: string | Buffer | undefined
-  /** The client's own certificate, which contains its role; use it with `key`. */
+  /** The client's certificate, which contains the client's role. Pass it together with `key`. */
   readonly cert?: string | Buffer | undefined
   readonly key?: string | Buffer | undefined
-  /** In place of `ca`, `cert` and `key`: names of files. They are read for each connection, so new ones need no restart. */
+  /**
+   * The path of a PEM file to use instead of `ca`. Likewise, `certFile` and `keyFile` replace `cert` and `key`. The
+   * files are read for each connection, so renewed certificates need no restart.
+   */
   readonly caFile?: string | undefined
   readonly certFile?: string | undefined
   readonly keyFile?: string | undefined
   /**
-   * The name that the nodes' certificates must have. Default: the dialed address. All certificates made by
-   * `tranca cert init` also have the cluster's name.
+   * The name that the nodes' certificates must contain. Default: the host of the dialed address. All certificates made
+   * by `tranca cert init` also contain the cluster's name.
    */
   readonly serverName?: string | undefined
 }
 
 /**
- * TLS 1.3. Refuses a node whose certificate has an unknown authority, has expired, or names another host.
+ * Creates a transport that uses TLS 1.3. It rejects a node whose certificate has an unknown authority, has expired, or
+ * names another host.
  *
  * @throws RangeError for certificates or keys that cannot be used
  */
@@ -53,7 +63,10 @@ export function tlsTransport(options: TlsOptions): Transport {
   }
 }
 
-/** Reads the files at each call, and makes a new context only if they have changed. */
+/**
+ * Returns a function that provides the TLS context. That function reads the certificate files at each call, and creates
+ * a new context only if the files have changed.
+ */
 function contextSource(options: TlsOptions): () => SecureContext {
   let last: { readonly files: string; readonly context: SecureContext } | undefined
   return () => {
@@ -72,7 +85,8 @@ function fileOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): string | unde
   if (path === undefined) return undefined
   if (options[part] !== undefined)
     throw new RangeError(`tls: both ${part} and ${part}File given, expected one`)
-  // An error quotes the name, and a key must not be quoted.
+  // Reject PEM text that was passed instead of a file name. A failure to read the file would quote the name, and so
+  // could leak a private key.
   if (path.includes('-----BEGIN'))
     throw new RangeError(`tls.${part}File: PEM text given, expected a file name`)
   let text: string
@@ -81,7 +95,7 @@ function fileOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): string | unde
   } catch (cause) {
     throw new RangeError(`tls.${part}File cannot be read: ${(cause as Error).message}`, { cause })
   }
-  // Without authorities, those of the system would count.
+  // Reject a file without PEM content. With an empty CA file, Node.js would trust the system's authorities instead.
   if (!text.includes('-----BEGIN'))
     throw new RangeError(`tls.${part}File: ${path} given, expected a PEM file`)
   return text
@@ -102,14 +116,20 @@ function contextOf({ ca, cert, key }: TlsOptions): SecureContext {
   }
 }
 
-/** Details that the system's own message does not give. */
+/**
+ * Replaces a known TLS error with an error whose message explains the problem better. Other errors are returned
+ * unchanged.
+ */
 function explained(error: Error): Error {
   const { code } = error as NodeJS.ErrnoException
   const meaning = code === undefined ? undefined : (meanings[code] ?? timely(code))
   return meaning === undefined ? error : new Error(meaning, { cause: error })
 }
 
-/** If a certificate is refused because of its dates, the certificate may be right and a clock wrong. */
+/**
+ * Returns the message for a certificate that was rejected because of its validity dates, or undefined for other error
+ * codes. The message includes this machine's time, because the certificate may be correct and a clock wrong.
+ */
 function timely(code: string): string | undefined {
   const what = { CERT_NOT_YET_VALID: 'is not valid yet', CERT_HAS_EXPIRED: 'has ended' }[code]
   if (what === undefined) return undefined

@@ -2,7 +2,10 @@ import type { Caller, CallOptions } from './caller.ts'
 import { RefusedError } from './errors.ts'
 import type { Settle } from './requests.ts'
 
-/** What Tranca needs of a tracer. `trace.getTracer('erp')` of `@opentelemetry/api` is one. */
+/**
+ * The part of an OpenTelemetry tracer that the client uses. For example, pass `trace.getTracer('erp')` from
+ * `@opentelemetry/api`.
+ */
 export interface Tracer {
   startSpan(name: string, options: { kind: number; attributes: Record<string, string> }): Span
 }
@@ -13,14 +16,17 @@ export interface Span {
   end(): void
 }
 
-/** SpanKind.CLIENT and SpanStatusCode.ERROR of OpenTelemetry. */
+/** The values of OpenTelemetry's `SpanKind.CLIENT` and `SpanStatusCode.ERROR`. */
 const CLIENT = 2
 const ERROR = 2
 
-/** Marks the options of a request that the library makes by itself. Its span would be a trace without a cause. */
+/**
+ * A key in the call options that marks a background request of the library itself. Such a request gets no tracing span,
+ * because the span would belong to no action of the application.
+ */
 export const isBackground = Symbol('isBackground')
 
-/** The same caller, whose requests make no spans. */
+/** Returns a wrapper around the caller whose requests create no tracing spans. */
 export function inBackground(caller: Caller): Caller {
   const call = caller.call.bind(caller) as unknown as (
     request: object,
@@ -41,8 +47,9 @@ export function inBackground(caller: Caller): Caller {
 }
 
 /**
- * A span from the call to the answer, over all tries and leaders. A refusal is an answer: it is an attribute, and no error.
- * Names of locks and users are not in it.
+ * Starts a tracing span for a request, and returns `settle` wrapped so that it ends the span. The span lasts from the
+ * call to the response, across all retries and leaders. A refusal is recorded as an attribute, not as an error. The
+ * span contains no names of locks or users.
  */
 export function traced(tracer: Tracer | undefined, op: string, settle: Settle): Settle {
   if (tracer === undefined) return settle

@@ -7,39 +7,55 @@ import type { Wire, WireHandlers } from './wire.ts'
 export type { Wire, WireHandlers }
 
 /**
- * The way in which bytes reach a node. `dial` returns at once. Events are reported through the handlers, never from
- * inside `dial`, `write` or `close`. No handler is called after `close`.
+ * The network layer that opens byte connections to nodes. `dial` returns immediately. Events are reported through the
+ * handlers, but never synchronously from inside `dial`, `write` or `close`. No handler is called after `close`.
  */
 export interface Transport {
-  /** Others may read what is sent beyond this machine: no token is sent there. */
+  /**
+   * True if the transport is not encrypted. The client then sends its authentication token only to loopback addresses.
+   */
   readonly isPlain?: boolean
-  /** @param attempt how often the address was dialed before: decides which address of a name is tried first */
+  /**
+   * Starts a connection to a node.
+   *
+   * @param attempt the number of earlier attempts for this address; it selects which IP address of a host name is tried
+   *   first
+   */
   dial(address: string, handlers: WireHandlers, attempt?: number): Wire
 }
 
-/** The port of the service if an address names none. */
+/** The TCP port that is used if a node's address has no port. */
 export const defaultPort = 5555
 
-/** Accepts `host`, `host:port`, `[IPv6]` or `[IPv6]:port`; throws a RangeError that says what is wrong. */
+/**
+ * Parses an address of the form `host`, `host:port`, `[IPv6]` or `[IPv6]:port`. For any other text, throws a RangeError
+ * that explains the problem.
+ */
 export function parseAddress(address: string): Address {
   return parse(address, { defaultPort })
 }
 
-/** True for addresses that only this machine reaches. */
+/** Returns true for a loopback address, which is reachable only from this machine. */
 export function isLoopback(address: string): boolean {
   return isLoopbackAddress(address, { defaultPort })
 }
 
 const lingerMs = 1_000
 
-/** Shared by all connections: its content is used up before the next read of any of them. */
+/**
+ * The read buffer that all connections share. This is safe because the bytes of each read are consumed before the next
+ * read on any connection.
+ */
 const readBuffer = Buffer.allocUnsafeSlow(64 * 1024)
 
-/** Taken now, so that sockets are still freed after the tests of a program have used fake timers. */
+/**
+ * The real `setTimeout`, saved when the module loads, so that sockets are still freed after an application's tests have
+ * installed fake timers.
+ */
 const { setTimeout: setRealTimeout } = globalThis
 const endedSockets = new EndedSockets({ setTimer: (callback, ms) => setRealTimeout(callback, ms).unref() })
 
-/** Plain TCP without Nagle's delay. */
+/** The transport for unencrypted TCP, with Nagle's algorithm disabled. */
 export const tcpTransport: Transport = {
   isPlain: true,
   dial(address, handlers, attempt) {
@@ -54,9 +70,10 @@ function dialTcp(host: string, port: number, handlers: WireHandlers): Wire {
 }
 
 /**
- * A socket of either kind as a wire.
+ * Wraps a TCP or TLS socket in the `Wire` interface.
  *
- * @param connect must pass `onread` on. Without it, each read allocates a buffer and passes through a stream.
+ * @param connect opens the socket, and must pass `onread` in the socket's options. Without that option, each read
+ *   allocates a buffer and passes through a stream.
  */
 export function wireOf(
   connect: (onread: OnReadOpts) => Socket,
@@ -93,10 +110,12 @@ export function wireOf(
     live = false
     handlers.onClose(failure)
   }
-  // Node would first end its own side, which costs a write to a dead peer and an error.
+  // Keep Node.js from closing this side of the socket automatically when the peer closes. That would cost a write to a
+  // dead peer, and cause an error.
   socket.allowHalfOpen = true
   socket.on('end', () => {
-    // A failed handshake still has to report its error, and unsent bytes must not leave later.
+    // Destroy the socket immediately in two cases: a failed handshake must still report its error through the `close`
+    // event, and unsent bytes must not be sent later.
     if (!isOpen || socket.writableLength > 0) return void socket.destroy()
     endedSockets.add(socket.unref())
     onClose()
@@ -117,7 +136,8 @@ export function wireOf(
         socket.destroy()
         return
       }
-      // The other end may never close its side. This must not keep the process running.
+      // Close the socket gracefully, and destroy it after a delay, because the peer may never close its side. Neither
+      // the socket nor the timer may keep the process running.
       socket.end()
       socket.unref()
       setTimeout(() => socket.destroy(), lingerMs).unref()

@@ -3,9 +3,10 @@ import { exclusiveOf, modeField } from './holding/lock-mode.ts'
 import type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
 
 /**
- * The request that releases what an earlier request was granted, when its caller has gone away and the grant was
- * already on its way. It releases nothing that the caller may also hold through an earlier request (`code.reserve` and
- * `license.leaseTake` have no count), and nothing that never returns by design (`sequence.next`).
+ * Returns the requests that release the resources which an aborted request was granted. They are needed if the caller
+ * aborts while the grant is already in flight. Nothing is released for `code.reserve` and `license.leaseTake`: they
+ * keep no count, so the caller may also hold the resource through an earlier request. Nothing is released for
+ * `sequence.next`, whose numbers are never returned.
  */
 export function undoOf(request: AnyRequest, result: unknown): readonly AnyRequest[] {
   switch (request.op) {
@@ -71,7 +72,10 @@ function checkin(owner: string, result: unknown): AnyRequest {
   return { op: 'license.checkin', owner, grant }
 }
 
-/** These give something back. If they were refused for a full table, it would stay taken. */
+/**
+ * The operations that release a resource or end a reservation. They may exceed the normal limit on pending requests,
+ * because rejecting them would leave the resource held.
+ */
 export const givesBack: ReadonlySet<string> = new Set<OperationName>([
   'code.release',
   'code.releaseAll',
@@ -86,7 +90,7 @@ export const givesBack: ReadonlySet<string> = new Set<OperationName>([
   'sequence.settle',
 ])
 
-/** Nothing takes these back. */
+/** The operations whose effect the client cannot undo after the caller has aborted. */
 const final: ReadonlySet<string> = new Set<OperationName>([
   'code.reserve',
   'license.leaseTake',
@@ -102,12 +106,18 @@ const final: ReadonlySet<string> = new Set<OperationName>([
   'sequence.settle',
 ])
 
-/** Whether the caller must wait for the answer once the request is sent, because an error would hide its effect. */
+/**
+ * Returns true if the request cannot be undone. Once such a request is sent, the caller must wait for the response,
+ * because an abort error would hide the request's effect.
+ */
 export function isFinal(request: AnyRequest): boolean {
   return request.op === 'bundle' ? request.parts.some(({ op }) => final.has(op)) : final.has(request.op)
 }
 
-/** Whether the request may stay in a queue of the cluster, so that leaving the queue needs a message. */
+/**
+ * Returns true if the request may wait in a queue of the cluster. To abort such a request, the client must send a
+ * cancelation.
+ */
 export function mayWait(request: AnyRequest): boolean {
   return operations[request.op].waits && 'waitMs' in request && (request.waitMs ?? 0) !== 0
 }

@@ -4,7 +4,10 @@ import type { Transport } from './transport.ts'
 
 const unrefClocks = new WeakMap<Clock, Clock>()
 
-/** Its timers do not keep the process running. Sessions that share a clock also share this one, which a `Pacer` needs. */
+/**
+ * Returns a wrapper of the clock whose timers do not keep the Node.js process running. The same clock always gets the
+ * same wrapper, because the rate limiter `Pacer` groups sessions by their clock object.
+ */
 export function unrefClock(clock: Clock): Clock {
   if (!unrefClocks.has(clock)) unrefClocks.set(clock, withUnrefTimers(clock))
   return unrefClocks.get(clock)!
@@ -26,7 +29,7 @@ function withUnrefTimers(clock: Clock): Clock {
   }
 }
 
-/** Its connections do not keep the process running. */
+/** Returns a wrapper of the transport whose connections do not keep the Node.js process running. */
 export function unrefTransport(transport: Transport): Transport {
   return {
     isPlain: transport.isPlain === true,
@@ -38,7 +41,7 @@ export function unrefTransport(transport: Transport): Transport {
   }
 }
 
-/** Keeps the process running while the program waits for something. */
+/** Keeps the Node.js process from exiting while any promise that was passed to `during` is pending. */
 export class KeepRunning {
   readonly #clock: Clock
   #count = 0

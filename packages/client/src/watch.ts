@@ -4,16 +4,18 @@ import type { RequestOf } from './operations.ts'
 
 export interface WatchOptions {
   readonly namespace: string
-  /** For example `lock.granted`; none = all. */
+  /**
+   * The kinds of event to receive, for example `lock.granted`. If the list is empty or missing, all kinds are received.
+   */
   readonly kinds?: readonly string[]
-  /** Only names with this prefix; default: all. */
+  /** If set, the watch receives only events of locks and other resources whose name starts with this prefix. */
   readonly prefix?: string
-  /** First revision to receive; by default, only new events. */
+  /** The revision of the first event to receive. By default, the watch receives only new events. */
   readonly fromRevision?: number
   readonly signal?: AbortSignal
 }
 
-/** The part of the connection to the leader that a watch needs. */
+/** The methods with which a watch starts and stops itself on the admin client's connection to the leader. */
 export interface WatchHost {
   startWatch(watch: Watch, request: RequestOf<'watch.start'>): void
   stopWatch(watch: Watch): void
@@ -21,16 +23,20 @@ export interface WatchHost {
 }
 
 /**
- * Delivers the cluster's events, each once and in order, over broken connections and changes of leader. If some events
- * were missed and the cluster no longer keeps them, the iteration throws WatchCompactedError (docs/guarantees.md, O23).
+ * Delivers the cluster's events, each once and in order, even across broken connections and changes of leader. If
+ * events were missed and the cluster no longer stores them, the iteration throws WatchCompactedError
+ * (docs/guarantees.md, O23).
  *
- * A slow reader needs a limited amount of memory: meanwhile the watch is stopped at the cluster, and it later continues
- * from the same place.
+ * Memory use is limited for a slow reader: when the buffer is full, the watch is stopped at the cluster, and it later
+ * continues from the same revision.
  */
 export class Watch implements AsyncIterable<Change> {
   readonly #host: WatchHost
   readonly #options: WatchOptions
-  /** First revision not seen yet; unknown until the cluster has named it. */
+  /**
+   * The first event revision that the watch has not received yet. Without `fromRevision`, it is undefined until the
+   * cluster has accepted the watch.
+   */
   #nextRevision: number | undefined
   #buffer: Change[] = []
   #head = 0
@@ -58,14 +64,17 @@ export class Watch implements AsyncIterable<Change> {
     this.start()
   }
 
-  /** First revision that has not been read from the buffer yet: another watch could continue from here. */
+  /**
+   * The first event revision that this watch has not received from the cluster yet. Once you have read all buffered
+   * events, another watch can continue from this revision.
+   */
   get nextRevision(): number | undefined {
     return this.#nextRevision
   }
 
   /**
-   * Resolves when the cluster has accepted the watch, or when it was closed before. It covers everything from then on: wait for
-   * this before you look at the present state.
+   * Resolves when the cluster has accepted the watch, or when the watch is closed before that. The watch delivers every
+   * event from then on. So wait for this promise before you read the current state.
    *
    * @throws RefusedError, WatchCompactedError
    */
@@ -87,19 +96,22 @@ export class Watch implements AsyncIterable<Change> {
     }
   }
 
-  /** Asks the cluster for all events not seen yet. The host calls it for each new leader. */
+  /**
+   * Asks the cluster for all events that this watch has not received yet. The admin client calls this again for each
+   * new leader.
+   */
   start(): void {
     if (this.#end !== undefined || this.#paused) return
     this.#host.startWatch(this, watchRequest(this.#options, this.#nextRevision))
   }
 
-  /** The cluster has accepted: events after `revision` will follow. */
+  /** Called when the cluster has accepted the watch. The events after `revision` will follow. */
   onStarted(revision: number): void {
     this.#nextRevision ??= revision + 1
     this.#settleStart()
   }
 
-  /** The node has sent all events of this watch up to `revision`. */
+  /** Called when the node reports that it has sent all events of this watch up to `revision`. */
   onProgress(revision: number): void {
     if (this.#end !== undefined || this.#paused) return
     this.#nextRevision = Math.max(this.#nextRevision ?? 0, revision + 1)
@@ -122,7 +134,10 @@ export class Watch implements AsyncIterable<Change> {
     }
   }
 
-  /** The node ended the watch, or could not start it from that revision. */
+  /**
+   * Called when the node has ended the watch, or could not start it from the requested revision. The watch restarts,
+   * unless the cluster has deleted the events that it needs.
+   */
   onLost(event: { readonly reason: string; readonly oldest?: number | undefined }): void {
     const from = this.#nextRevision ?? 0
     const gone = event.reason === 'compacted' && (event.oldest === undefined || event.oldest > from)
@@ -130,7 +145,7 @@ export class Watch implements AsyncIterable<Change> {
     else this.start()
   }
 
-  /** No more events will come. Those in the buffer can still be read. */
+  /** Ends the watch with the given error. Events that are already in the buffer can still be read. */
   fail(error: Error | undefined): void {
     this.#finish(error)
   }
@@ -174,7 +189,7 @@ export class Watch implements AsyncIterable<Change> {
     this.start()
   }
 
-  /** For `await using`: as {@link close}. */
+  /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close()
   }

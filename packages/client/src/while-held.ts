@@ -1,4 +1,4 @@
-/** Runs `work` and then always releases what is held. */
+/** Runs `work`, and then always releases the held resource, such as a lock or a license. */
 export async function whileHeld<H extends { release(): Promise<unknown> }, T>(
   held: H,
   work: (held: H) => T | Promise<T>,
@@ -7,7 +7,8 @@ export async function whileHeld<H extends { release(): Promise<unknown> }, T>(
   try {
     result = await work(held)
   } catch (error) {
-    // The caller must see the error of `work`, even if what was held was lost meanwhile.
+    // Ignore an error of the release. The caller must get the error of `work`, even if the resource was lost in the
+    // meantime.
     await held.release().catch(() => undefined)
     throw error
   }

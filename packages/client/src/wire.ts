@@ -1,23 +1,32 @@
 export interface WireHandlers {
-  /** The other machine has taken the connection, but TLS is not agreed yet. Plain TCP does not call it. */
+  /**
+   * Called when the TCP connection is established, before the TLS handshake has finished. A plain TCP transport does
+   * not call it.
+   */
   onReached?(): void
-  /** The connection is established. Nothing is written before. */
+  /** Called when the connection is ready for data. The client writes nothing before this call. */
   onOpen(): void
-  /** Bytes in order, split anywhere. The chunk may be used only during the call. */
+  /**
+   * Called with the received bytes, in order. Chunks may be split at any position. A chunk is valid only during the
+   * call.
+   */
   onData(chunk: Buffer): void
-  /** All waiting bytes have been handed over, after there were more than a socket takes at once. */
+  /** Called when the socket's send buffer has drained after it was full. */
   onDrain(): void
-  /** The connection is gone, or was never made. Called once, as the last event. */
+  /** Called when the connection has closed, or could not be established. It is called once, as the last event. */
   onClose(error: Error | undefined): void
 }
 
 export interface Wire {
-  /** Takes ownership of the bytes: the caller never touches them again. */
+  /** Sends the bytes. The connection takes ownership of the buffer, so the caller must not use the buffer again. */
   write(bytes: Buffer): void
-  /** Bytes that `write` has accepted and the system has not. */
+  /** The number of bytes that `write` has accepted, but that have not been passed to the operating system yet. */
   readonly backlog: number
-  /** Ends the connection: with `gently` after the written bytes have left, otherwise at once. */
+  /**
+   * Closes the connection. With `gently`, the bytes already written are sent first. Without it, the connection closes
+   * immediately.
+   */
   close(gently?: boolean): void
-  /** From now on the connection does not keep the process running. */
+  /** Lets the Node.js process exit even while this connection is open. */
   unref?(): void
 }
