@@ -1,4 +1,5 @@
-// Names of earlier releases. `NodeStorage` has some deprecated methods too.
+// This file keeps the exported names of earlier releases, as deprecated aliases. `NodeStorage` also has some deprecated
+// methods.
 
 import { DurableLog } from './durable-log.ts'
 import type { SuperblockState } from './superblock.ts'
@@ -10,5 +11,5 @@ export const nodeDisk = systemDisk
 export const RaftLog = DurableLog
 /** @deprecated Use `DurableLog`. */
 export type RaftLog = DurableLog
-/** @deprecated The ledger has what members remember of each other. */
+/** @deprecated The data that members record about each other is stored in the ledger, not in the superblock file. */
 export type PeerMemory = NonNullable<SuperblockState['peers']>[string]

@@ -10,30 +10,32 @@ import { isZero } from './wal/layout.ts'
 import { segmentName, segmentOf } from './wal/segment-header.ts'
 
 /*
- *   superblock      who it belongs to, how far the log had got, which ledger is current
- *   log/            segments
- *   ledger-<n>/     rows of the last checkpoint; n grows with each installed snapshot
+ * The layout of a member's data directory:
+ *
+ *   superblock      the cluster and node that own the directory, how far the log reached, and the current ledger folder
+ *   log/            the segment files of the write-ahead log
+ *   ledger-<n>/     the rows of the last checkpoint; n grows with each installed snapshot
  */
 export const logFolder = 'log'
 
-/** Number of a ledger's folder; 0 for other names. */
+/** Returns the number n of a folder named `ledger-<n>`, or 0 for any other name. */
 export function ledgerNumber(name: string): number {
   return /^ledger-[1-9]\d{0,8}$/.test(name) ? Number(name.slice(7)) : 0
 }
 
-/** A directory and the functions that access it. */
+/** The path and identity of a member's data directory, with the disk, key-value stores and limits used to access it. */
 export interface Context {
   readonly directory: string
   readonly clusterId: string
   readonly nodeId: string
-  /** Random id for a new directory; default: random. */
+  /** The unique id to give to a newly created data directory. By default, a random id is generated. */
   readonly directoryId?: string | undefined
   readonly disk: Disk
   readonly stores: Stores
   readonly limits: StorageLimits
 }
 
-/** The start position of a log that was never used. */
+/** The start position of a log that was never used: index 0, term 0 and no members. */
 export const nothing: CheckpointMeta & LogPoint = {
   index: 0,
   term: 0,
@@ -41,7 +43,10 @@ export const nothing: CheckpointMeta & LogPoint = {
   confState: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false },
 }
 
-/** Creates the log and the ledger, and finally the superblock. The directory is valid only from then on. */
+/**
+ * Creates a data directory: first the log and the ledger, and last the superblock (the directory's metadata file). The
+ * directory is valid only once the superblock exists.
+ */
 export async function createDirectory(
   context: Context,
   initial: CheckpointMeta & LogPoint,
@@ -102,7 +107,10 @@ export async function createDirectory(
   }
 }
 
-/** A log that cannot prepare its second segment would stop the node after a few minutes of work. */
+/**
+ * Throws DISK_FULL unless the disk has space for two log segments plus `freeSpaceMin`. A node that cannot preallocate
+ * its second segment would stop after a few minutes of work.
+ */
 async function mustHaveRoom({ directory, disk, limits }: Context): Promise<void> {
   const free = await disk.freeSpace(directory)
   const needed = 2 * limits.segmentSize + limits.freeSpaceMin

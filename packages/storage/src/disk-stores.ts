@@ -5,14 +5,18 @@ import { errorCode, StorageError } from './errors.ts'
 import { packer } from './packer.ts'
 import type { Store, StoreOperation, Stores, StoreView } from './stores.ts'
 
-/** Two handles on one path within one process are refused, as LevelDB does between processes. */
+/**
+ * The paths of the open stores on each disk. Opening such a path again is refused, which imitates LevelDB's lock
+ * between processes.
+ */
 const opened = new WeakMap<Disk, Set<string>>()
 
 type Batch = [string, Buffer | null][]
 
 /**
- * A small ordered store on an injected `Disk`, for tests and simulation, where LevelDB cannot run. Every batch is
- * appended to one file and synced. Like LevelDB, it drops a damaged tail silently, so the layer above must detect this.
+ * Returns a simple ordered key-value store on the given `Disk`, for tests and simulation, where LevelDB cannot run.
+ * Every batch is appended to one file and synced. Like LevelDB, the store silently drops damaged batches at the end of
+ * the file, so the calling code must detect that loss.
  */
 export function diskStores(disk: Disk): Stores {
   return {
@@ -36,7 +40,10 @@ export function diskStores(disk: Disk): Stores {
   }
 }
 
-/** Removes the locks of handles that a crash has killed. */
+/**
+ * Releases the locks of all stores on `disk`. Call it after a simulated crash, in which the open stores were never
+ * closed.
+ */
 export function forgetLocks(disk: Disk): void {
   opened.delete(disk)
 }
@@ -97,7 +104,7 @@ function storeOf(
     if (file === undefined) throw new StorageError('LEDGER_FAILED', 'the store is open for reading only')
     const batch: Batch = operations.map((o) => [o.key, o.type === 'put' ? o.value : null])
     const body = packer.pack(batch)
-    // Write zeros after the batch, so that bytes of an older tail cannot follow it.
+    // Write 8 zero bytes after the batch, so that leftover bytes of an older write cannot be read as the next batch.
     const bytes = Buffer.alloc(8 + body.length + 8)
     bytes.writeUInt32BE(body.length, 0)
     bytes.writeUInt32BE(crc32(body), 4)

@@ -13,11 +13,14 @@ import { Wal } from './wal/wal.ts'
 export interface Append {
   readonly hardState?: HardState | undefined
   readonly entries?: readonly Entry[] | undefined
-  /** A snapshot was installed: the log is emptied and goes on after it. */
+  /** The position of a snapshot that was installed. If set, the log is emptied and continues after this position. */
   readonly snapshot?: LogPoint | undefined
 }
 
-/** `full`: soon entries will be refused, and only hard states fit, unless there is free disk space by the next checkpoint. */
+/**
+ * The state of the durable log. `full` means that the disk has no space for the next log segment. Entries will then
+ * soon be refused, and only hard states will fit, unless disk space is freed before the next checkpoint.
+ */
 export type LogStatus = 'open' | 'full' | 'failed' | 'closed'
 
 export interface RaftLogOptions extends WalOptions {
@@ -34,15 +37,19 @@ interface Waiting {
   readonly done: () => void
   readonly failed: (error: StorageError) => void
   readonly bytes: number
-  /** The index up to which the log will be durable after this append; later truncations lower it. */
+  /**
+   * The index up to which the log is durable once this append is written. The value is lowered if a later append
+   * replaces some of these entries.
+   */
   stable: number
 }
 
 /**
- * The Raft log: a view in memory, which raft-ts reads at once, and a write-ahead log on disk.
+ * The Raft log of a member. It has two parts: a copy in memory, which raft-ts reads synchronously, and a write-ahead
+ * log on disk.
  *
- * `append` changes the view immediately and resolves when the data is on disk. Appends resolve in order. Appends of one
- * turn, and those that wait while the disk is busy, share one write.
+ * `append` changes the copy in memory immediately, and resolves when the data is on disk. Appends resolve in order.
+ * Appends made in the same turn of the event loop, or while the disk is busy, share one write.
  */
 export class DurableLog implements Storage {
   readonly #wal: Wal
@@ -62,11 +69,11 @@ export class DurableLog implements Storage {
   #waiters: { index: number; done: () => void; failed: (error: StorageError) => void }[] = []
   #dropping: Promise<void> = Promise.resolve()
   /**
-   * Up to here nobody needs the log who is being brought up to date. What comes later is kept, as far as `heldBytesMax`
-   * allows.
+   * Returns the index after which members that are catching up from a snapshot still need the log, or infinity if there
+   * are no such members. Compaction keeps the entries after this index, up to `heldBytesMax`.
    */
   neededAfter: () => number = () => Number.POSITIVE_INFINITY
-  /** Durable writes, entries and bytes since the start. */
+  /** The numbers of durable writes, of entries written and of bytes written since the log was opened. */
   readonly counters = { writes: 0, entries: 0, bytes: 0 }
 
   constructor(options: RaftLogOptions, confState: ConfState) {
@@ -83,13 +90,14 @@ export class DurableLog implements Storage {
     return this.#wal.open()
   }
 
-  // --- what raft-ts reads -------------------------------------------------------------------------------
-
   initialState(): { readonly hardState: HardState; readonly confState: ConfState } {
     return { hardState: this.#hardState, confState: this.#confState }
   }
 
-  /** Entries lo..hi-1, cut to `sizeMax` (counted as protobuf, as raft-ts does), at least one. */
+  /**
+   * Returns the entries from index `lo` to `hi - 1`, limited to `sizeMax` bytes (the protobuf size, as raft-ts counts).
+   * The first entry is returned even if it is larger.
+   */
   entries(lo: number, hi: number, sizeMax: number): readonly Entry[] | 'compacted' | 'unavailable' {
     if (lo <= this.#tail.base.index) return 'compacted'
     if (hi > this.#tail.last.index + 1) return 'unavailable'
@@ -108,7 +116,10 @@ export class DurableLog implements Storage {
     return this.#tail.term(index) ?? (index < this.#tail.base.index ? 'compacted' : 'unavailable')
   }
 
-  /** The log up to `index`, where its running checksum is still known. */
+  /**
+   * Returns the index, term and running checksum of the log at `index`, or undefined if the log in memory does not
+   * cover that index.
+   */
   point(index: number): LogPoint | undefined {
     const sum = this.#tail.sum(index)
     return sum === undefined ? undefined : { index, term: this.#tail.term(index)!, sum }
@@ -122,12 +133,13 @@ export class DurableLog implements Storage {
     return this.#tail.last.index
   }
 
-  /** The last checkpoint; its rows travel apart, as a stream. */
+  /**
+   * Returns the last checkpoint as a Raft snapshot without data. The checkpoint's rows are sent separately, as a
+   * stream.
+   */
   snapshot(): RaftSnapshot | 'temporarilyUnavailable' {
     return this.#snapshot ?? 'temporarilyUnavailable'
   }
-
-  // --- state --------------------------------------------------------------------------------------------
 
   get status(): LogStatus {
     return this.#status === 'open' && this.#wal.full ? 'full' : this.#status
@@ -142,14 +154,14 @@ export class DurableLog implements Storage {
   }
 
   /**
-   * Whether a write may block the process if this is faster than a thread. A follower has no other work that could
-   * continue meanwhile; a leader has.
+   * Sets whether a log write may block the event loop when that is faster than using the thread pool. Blocking suits a
+   * follower, which has no other work during the write, but not a leader.
    */
   set mayBlock(mayBlock: boolean) {
     this.#wal.mayBlock = mayBlock
   }
 
-  /** Everything up to here, as the view shows it now, survives a crash. */
+  /** The index up to which the entries that are currently in the log would survive a crash. */
   get lastDurableIndex(): number {
     return this.#durableIndex
   }
@@ -159,7 +171,10 @@ export class DurableLog implements Storage {
     return this.#tail.term(this.#durableIndex) ?? 0
   }
 
-  /** The last entry that a start after a crash would find. While a snapshot is written, this is still the end of the old log. */
+  /**
+   * The index and term of the last entry that a restart after a crash would find. While the installation of a snapshot
+   * is being written, the value is still the end of the old log.
+   */
   get durableEnd(): LogEnd {
     return this.#durableEnd
   }
@@ -178,19 +193,18 @@ export class DurableLog implements Storage {
     }
   }
 
-  /** What `snapshot()` and `initialState()` answer from now on. */
+  /** Sets the snapshot that `snapshot()` returns, and the member configuration that `initialState()` returns. */
   setSnapshot(snapshot: RaftSnapshot): void {
     this.#snapshot = snapshot
     this.#confState = snapshot.confState
   }
 
-  // --- writing ------------------------------------------------------------------------------------------
-
   /**
-   * Makes a hard state, entries and a snapshot's mark durable together, in order with other appends. Entries replace
-   * the log from their first index on. Rejects without any effect with ENTRY_TOO_LARGE, QUEUE_FULL, or DISK_FULL
-   * (status `full`). Rejects with LOG_FAILED or DISK_FULL (status `failed`) if the disk broke its promise; then nothing
-   * is tried again.
+   * Durably writes a hard state, entries and the position of an installed snapshot together, in order with other
+   * appends. The entries replace the log from their first index on.
+   *
+   * A rejection with ENTRY_TOO_LARGE, QUEUE_FULL, or DISK_FULL in the status `full` has no effect on the log. If a disk
+   * write fails, the call rejects with LOG_FAILED or DISK_FULL, the status becomes `failed`, and no write is retried.
    */
   append(append: Append): Promise<void> {
     const refusal = this.#refusal(append)
@@ -217,8 +231,9 @@ export class DurableLog implements Storage {
   }
 
   /**
-   * Entries up to `index` are in a durable checkpoint, so they may be removed, except a tail for slow followers.
-   * Resolves when whole segments before it are removed.
+   * Drops log entries up to `index`, which a durable checkpoint must cover. The most recent of these entries are kept
+   * for slow followers, as `keep` or the limits specify. Resolves when the segment files that hold only dropped entries
+   * are deleted.
    */
   compact(index: number, keep?: { bytes?: number; entries?: number }): Promise<void> {
     if (this.#status !== 'open') return Promise.reject(this.#stopped())
@@ -235,7 +250,7 @@ export class DurableLog implements Storage {
     return this.#dropping
   }
 
-  /** Waits for the requested writes and closes; further calls reject with CLOSED. */
+  /** Waits for the pending writes and closes the log. Later writes reject with CLOSED. */
   async close(): Promise<void> {
     while (this.#flushing !== undefined) await this.#flushing
     await this.#dropping
@@ -282,7 +297,10 @@ export class DurableLog implements Storage {
     return undefined
   }
 
-  /** Changes the view; returns the log before the first entry. */
+  /**
+   * Applies an append to the log in memory. Returns the log position just before the first new entry, or undefined if
+   * there are no entries.
+   */
   #apply(append: Append, entries: readonly Entry[]): LogPoint | undefined {
     if (append.snapshot !== undefined) {
       const end = this.#durableEnd
@@ -299,7 +317,10 @@ export class DurableLog implements Storage {
     return before
   }
 
-  /** Entries that were replaced in the view are no longer durable, even if their own write succeeds. */
+  /**
+   * Lowers the durable index to `index`, also for the pending writes, because the entries after `index` are being
+   * replaced. A successful write of the old entries must not make the new entries count as durable.
+   */
   #lowerStable(index: number): void {
     if (this.#durableIndex > index) this.#setDurable(Math.max(index, this.#tail.base.index))
     for (const waiting of this.#writing) waiting.stable = Math.min(waiting.stable, index)
@@ -338,7 +359,8 @@ export class DurableLog implements Storage {
       while (this.#queue.length > 0 && this.#status === 'open') {
         const { batch, pieces } = this.#take()
         this.#writing = batch
-        // Several writes only if one append is larger than a write may be.
+        // Write the batch. There are several groups, and so several disk writes, only if a single append exceeds the
+        // size limit of one write.
         for (const group of pieces) {
           this.counters.bytes += await this.#wal.write(group)
           this.counters.writes++
@@ -386,7 +408,10 @@ export class DurableLog implements Storage {
     for (const waiter of ready) waiter.done()
   }
 
-  /** The single way to fail: all waiting calls get the error, and nothing is tried again. */
+  /**
+   * Puts the log into the final status `failed`. All waiting calls are rejected with the error, and no write is
+   * retried.
+   */
   #fail(error: unknown): void {
     if (this.#status !== 'open') return
     this.#status = 'failed'

@@ -3,15 +3,21 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { errorCode } from './errors.ts'
 
-/** How a system makes names durable, and what it refuses only for a moment. The rest of the code knows no platform. */
+/**
+ * The platform-specific rules for file names: how to make changes in a folder durable, and which errors are only
+ * temporary. They keep these differences between platforms out of the other code.
+ */
 export interface NameRules {
-  /** Makes names that were created, renamed or removed in this folder survive a power cut. */
+  /** Syncs a folder, so that earlier creations, renames and deletions of files in it survive a power cut. */
   syncFolder(path: string): Promise<void>
-  /** Errors of renaming and removing that pass: another program has the file open. */
+  /**
+   * The error codes of a rename or a deletion that are temporary and worth a retry, because they occur while another
+   * program has the file open.
+   */
   readonly passing: readonly string[]
 }
 
-/** Linux and other systems of its kind: a folder is synced as a file is. */
+/** The file name rules for Linux and other POSIX systems, where a folder is synced with fsync, like a file. */
 export const posixNames: NameRules = {
   async syncFolder(path) {
     const folder = await fs.promises.open(path, 'r')
@@ -25,14 +31,16 @@ export const posixNames: NameRules = {
 }
 
 /**
- * Windows refuses to sync a folder. NTFS writes changes of names into one journal, in their order, and a power cut
- * loses only its end: the last names that were created, renamed or removed since the last sync of a file that is newer
- * than they are. So a new file is synced in the folder: all names before it are durable then.
+ * The file name rules for Windows, which cannot sync a folder. NTFS writes all creations, renames and deletions of
+ * files into one ordered journal, and a power cut loses only the end of that journal. Syncing a file makes all changes
+ * before that file's creation durable. So `syncFolder` creates and syncs a temporary file in the folder.
  *
- * Where the user may not create files in the folder, that end can be lost. What is on the disk is safe without it: the
- * superblock names the segment and the ledger in use, and a start that misses one of them refuses.
+ * If the user may not create files in the folder, a power cut can lose the latest changes of names. No data is then
+ * lost silently: the superblock file names the log segment and the ledger in use, and the node refuses to start if one
+ * of them is missing.
  *
- * A virus scanner or a backup program may have a file open for a moment: then it cannot be renamed or removed.
+ * A virus scanner or a backup program may hold a file open for a moment. Renaming or deleting the file then fails with
+ * one of the errors in `passing`.
  */
 export const windowsNames: NameRules = {
   async syncFolder(path) {

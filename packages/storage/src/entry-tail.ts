@@ -2,19 +2,25 @@ import { StorageError } from './errors.ts'
 import { sumAfter } from './log-sum.ts'
 import type { Entry, IndexTerm, LogPoint } from './types.ts'
 
-/** Extra bytes counted for each entry, besides its data, in memory and in `tailBytesMax`. */
+/**
+ * The bytes that are counted for each log entry in addition to its data, for the memory size of the log and for the
+ * limit `tailBytesMax`.
+ */
 const entryOverhead = 64
 
 /**
- * The log in memory, from the first kept entry to the last.
+ * The Raft log in memory, from the first entry that is not compacted to the last entry.
  *
- * Invariants: entry i of the list has index base.index + 1 + i; `bytes` is the sum over the list; `sums[i]` is the
- * running checksum of the log with entry i.
+ * Invariants: the i-th kept entry has the index `base.index + 1 + i`; `bytes` is the total size of the kept entries;
+ * `#sums[i]` is the running checksum of the log up to and including `#entries[i]`.
  */
 export class EntryTail {
   #entries: Entry[] = []
   #sums: number[] = []
-  /** Slots of the list that are compacted away but not yet cut off, so that compaction costs what it drops. */
+  /**
+   * The number of compacted entries that are still at the start of the array. They are removed in bulk later, so that
+   * the cost of a compaction depends only on the number of entries that it drops.
+   */
   #head = 0
   #base: LogPoint
   #bytes = 0
@@ -54,7 +60,9 @@ export class EntryTail {
     return this.#entries[this.#head + index - this.#base.index - 1]!.term
   }
 
-  /** Running checksum of the log up to `index`, where it is known. */
+  /**
+   * Returns the running checksum of the log up to `index`, or undefined if the log in memory does not cover that index.
+   */
   sum(index: number): number | undefined {
     if (index === this.#base.index) return this.#base.sum
     if (index < this.#base.index || index > this.#base.index + this.count) return undefined
@@ -65,15 +73,16 @@ export class EntryTail {
     return index <= this.#base.index ? undefined : this.#entries[this.#head + index - this.#base.index - 1]
   }
 
-  /** Entries from..to-1, which must be there. */
+  /** Returns the entries from index `from` to `to - 1`. The caller must make sure that all of them are in memory. */
   slice(from: number, to: number): Entry[] {
     const offset = this.#head - this.#base.index - 1
     return this.#entries.slice(from + offset, to + offset)
   }
 
   /**
-   * Appends entries, and replaces existing ones from the first new index on. `before` is the log before the first
-   * entry. If the first entry lies before the base (its own base was truncated later), the base moves back to it.
+   * Appends entries, and drops any existing entries from the first new index on. `before` is the log position just
+   * before the first new entry. If the new entries also replace the entry at `base` (the position before the first kept
+   * entry), the log in memory is emptied and `base` moves back to `before`.
    */
   append(entries: readonly Entry[], before?: LogPoint): void {
     const first = entries[0]
@@ -106,7 +115,10 @@ export class EntryTail {
     this.#base = { index: base.index, term: base.term, sum: base.sum }
   }
 
-  /** Removes entries up to `index`, oldest first, while more than the limits of the tail would remain. */
+  /**
+   * Drops entries up to `index`, oldest first. Stops early when at most `keep.entries` entries remain and dropping one
+   * more would leave less than `keep.bytes`.
+   */
   compact(index: number, keep: { bytes: number; entries: number }): void {
     let { index: at, term, sum } = this.#base
     while (at < index && this.count > 0) {

@@ -1,9 +1,9 @@
 import { type Sentence, SentenceError } from '@tranca/tool/sentences'
 import { say } from './texts.ts'
 
-/** Every error code of this package. Codes are stable; messages may change. */
+/** All error codes of the storage package. The codes are stable; the message texts may change. */
 export const storageErrorCodes = [
-  // Refusals to open: the directory is not in the expected state.
+  // The codes for a refusal to open a data directory that is not in the expected state.
   'LOG_DAMAGED',
   'LOG_SHORT',
   'LEDGER_DAMAGED',
@@ -14,7 +14,7 @@ export const storageErrorCodes = [
   'UNKNOWN_VERSION',
   'LOCKED',
   'NOT_PERMITTED',
-  // Failures during operation.
+  // The codes for failures while the storage is in use.
   'LOG_FAILED',
   'LEDGER_FAILED',
   'DISK_FULL',
@@ -32,7 +32,7 @@ export const storageErrorCodes = [
 ] as const
 export type StorageErrorCode = (typeof storageErrorCodes)[number]
 
-/** The disk broke a promise, or a call came too late. */
+/** The error of a storage operation, for example a failed disk write, damaged data, or a call after `close`. */
 export class StorageError extends SentenceError {
   readonly code: StorageErrorCode
 
@@ -45,20 +45,20 @@ export class StorageError extends SentenceError {
 
 export interface RefusalPlace {
   readonly file?: string
-  /** Byte within the file. */
+  /** The byte offset within the file at which the problem was found. */
   readonly offset?: number
-  /** Log index or record number that was being read. */
+  /** The log index or record number that was being read when the problem was found. */
   readonly index?: number
 }
 
 /**
- * The directory cannot be opened without the danger of a silent loss. The message names the file, the expected and the
- * found value, and what to do.
+ * The error for a data directory that cannot be opened without the risk of silently losing data. The message names the
+ * file, the expected and the found value, and what the administrator should do.
  */
 export class StorageRefusal extends StorageError {
   readonly place: RefusalPlace
   readonly advice: string
-  /** The message without its place and advice. */
+  /** The description of the problem alone, without the file position and the advice that the full message adds. */
   readonly finding: string
 
   constructor(
@@ -105,12 +105,15 @@ function adviceFor(code: StorageErrorCode): Sentence | string {
   }
 }
 
-/** A call failed, and what the disk holds now is not known. It is no lack of room, and says nothing about what was sent. */
+/**
+ * Returns true if the error means that a disk operation has failed, so that the content of the disk is unknown. Returns
+ * false for a full disk, and for damage in received data.
+ */
 export function isDiskFailure(error: unknown): error is StorageError {
   return error instanceof StorageError && (error.code === 'IO' || error.code === 'LEDGER_FAILED')
 }
 
-/** The code of an error of this package, or of Node's, or `undefined`. */
+/** Returns the `code` of a storage error or a Node.js error, or undefined if the value has no such code. */
 export function errorCode(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined
   return typeof error.code === 'string' ? error.code : undefined

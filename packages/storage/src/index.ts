@@ -1,6 +1,7 @@
 /**
- * The data of a node on disk: the Raft log in its own write-ahead log, the ledger's rows in LevelDB, and a superblock
- * that records how far the log had got. It recovers everything that was acknowledged, or refuses.
+ * This package stores a node's data on disk: the Raft log in a write-ahead log, the ledger's rows in LevelDB, and a
+ * metadata file (the superblock) that records how far the log has reached. Opening a directory either recovers all
+ * acknowledged data or fails.
  *
  * @example
  * const storage = await openNodeStorage({ directory: 'data/node-1', clusterId: 'erp', nodeId: '1' })

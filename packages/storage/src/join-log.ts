@@ -3,7 +3,11 @@ import type { SuperblockState } from './superblock.ts'
 import type { LedgerMeta } from './types.ts'
 import type { LogState } from './wal/read-log.ts'
 
-/** Checks that log and ledger belong together. Returns true if the installation of a snapshot must be finished. */
+/**
+ * Checks that the Raft log and the ledger's checkpoint belong together, and throws a `StorageRefusal` if they do not.
+ * Returns true if a crash interrupted the installation of a snapshot, so that the log must still be reset to the
+ * snapshot's position.
+ */
 export function joinLog(
   log: LogState,
   superblock: SuperblockState,

@@ -5,20 +5,23 @@ import { StorageRefusal } from './errors.ts'
 import { packer } from './packer.ts'
 
 /*
- * In the store:  'm'         -> the checkpoint's meta
- *                'r' + key   -> a row
- *   value := version u8, crc u32 (of key bytes, then value bytes), value (msgpack)
+ * The layout of the ledger in the key-value store:
+ *
+ *   'm'         -> the metadata of the checkpoint
+ *   'r' + key   -> one row of the ledger
+ *
+ *   value := version u8, crc u32 (of the key bytes, then the value bytes), value (msgpack)
  */
 export const metaKey = 'm'
 export const rowPrefix = 'r'
-/** First key after all rows. */
+/** The exclusive upper bound for a scan of all row keys, which begin with 'r'. */
 export const rowsEnd = 's'
 const rowVersion = 1
 const headerSize = 5
 
 /**
- * Puts a version and a checksum around a value. It throws nothing, because the values were checked when they were
- * created.
+ * Encodes a row's value as MessagePack, with a version byte and a checksum in front. The function does not throw,
+ * because the values were validated when they were created.
  */
 export function encodeRow(storeKey: string, value: unknown): Buffer {
   const body = packer.pack(value)
@@ -30,8 +33,8 @@ export function encodeRow(storeKey: string, value: unknown): Buffer {
 }
 
 /**
- * The value of the row that describes a checkpoint, or what is wrong with it. Each checkpoint writes this row anew, so it
- * has the format of the whole checkpoint.
+ * Decodes the row that holds a checkpoint's metadata. Returns its value, or a text that describes the damage. Every
+ * checkpoint rewrites this row, so the row's version byte gives the format of the whole checkpoint.
  *
  * @throws StorageRefusal UNKNOWN_VERSION
  */
@@ -44,7 +47,7 @@ export function decodeMeta(bytes: Buffer, file: string): { value: unknown } | st
   return decodeRow(metaKey, bytes)
 }
 
-/** The value, or a description of its error. */
+/** Decodes a stored row. Returns its value, or a text that describes why the bytes are invalid. */
 export function decodeRow(storeKey: string, bytes: Buffer): { value: unknown } | string {
   if (bytes.length < headerSize) return `only ${bytes.length} bytes`
   if (bytes[0] !== rowVersion) return `of format ${bytes[0]}, this version knows format ${rowVersion}`
@@ -61,13 +64,16 @@ function hasChecksum(storeKey: string, bytes: Buffer): boolean {
 }
 
 const lanes = 4
-/** A `Map` grows by copying all its entries at once, which stops a member with a million rows for half a second. */
+/**
+ * The number of `Map`s over which the row keys are spread. A single `Map` grows by copying all its entries at once,
+ * which blocks a member with a million rows for half a second.
+ */
 const slotMaps = 256
 
 /**
- * A hash over all rows that does not depend on their order: the sum of each row's hash (SHA-256 cut to 128 bits, added
- * in four lanes). So a changed row costs only the work for that row. It remembers 16 bytes per row to subtract the old
- * hash.
+ * A hash over all rows of the ledger that does not depend on their order. It is the sum of the hashes of the rows
+ * (SHA-256 cut to 128 bits, added as four 32-bit lanes). So changing a row needs work only for that row. The class
+ * keeps each row's hash (16 bytes), to subtract it when the row changes.
  */
 export class RowHashes {
   readonly #slots: Map<string, number>[] = []
@@ -80,7 +86,7 @@ export class RowHashes {
     return this.#used - this.#free.length
   }
 
-  /** 32 hexadecimal digits. */
+  /** The hash over all rows, as 32 hexadecimal digits. */
   get digest(): string {
     return [...this.#sum].map((lane) => lane.toString(16).padStart(8, '0')).join('')
   }
@@ -133,7 +139,10 @@ export class RowHashes {
 
 let scratch = Buffer.allocUnsafe(64 * 1024)
 
-/** SHA-256 over the key's length, key and value; one character a byte, which is twice as fast as a buffer. */
+/**
+ * Returns the SHA-256 of the key's length, the key and the value. The result is a string with one character per byte,
+ * which is twice as fast as returning a buffer.
+ */
 function hashOf(storeKey: string, bytes: Buffer): string {
   const most = 4 + storeKey.length * 3 + bytes.length
   if (most > scratch.length) scratch = Buffer.allocUnsafe(most * 2)

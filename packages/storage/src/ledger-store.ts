@@ -8,9 +8,15 @@ import type { Change, CheckpointMeta, LedgerMeta, LogPoint, Row } from './types.
 
 export interface PreparedCheckpoint {
   readonly meta: LedgerMeta
-  /** Hash over all rows at `meta.index`, equal on every node. It is known before the write. */
+  /**
+   * The hash over all ledger rows at `meta.index`, which must be equal on every node. It is available before the
+   * checkpoint is written.
+   */
   readonly digest: string
-  /** One atomic, durable batch. Checkpoints are written in the order in which they were prepared. */
+  /**
+   * Writes the checkpoint as one atomic, durable batch. Checkpoints are written in the order in which they were
+   * prepared.
+   */
   write(): Promise<void>
 }
 
@@ -22,8 +28,8 @@ interface Unwritten {
 /**
  * The ledger's rows on disk, as of the last checkpoint.
  *
- * Invariant: what the store holds and the meta in it were written in one batch; the meta carries the hash
- * over all rows, which a start computes again from what it reads.
+ * Invariant: the changed rows and the metadata of a checkpoint are written in one atomic batch. The metadata contains
+ * the hash over all rows, and each start of the node recomputes that hash from the rows that it reads.
  */
 export class LedgerStore {
   readonly path: string
@@ -34,7 +40,10 @@ export class LedgerStore {
   #status: 'open' | 'failed' | 'closed' = 'open'
   #failure: StorageError | undefined
   #preparing: Promise<unknown> = Promise.resolve()
-  /** Prepared but not written, oldest first: a later checkpoint includes them. */
+  /**
+   * The checkpoints that are prepared but not written yet, oldest first. Writing a checkpoint also writes the changes
+   * of all earlier ones.
+   */
   #unwritten: Unwritten[] = []
   #writing: Promise<void> = Promise.resolve()
 
@@ -53,8 +62,8 @@ export class LedgerStore {
   }
 
   /**
-   * Creates an empty store with a first checkpoint, and replaces the rest of an interrupted creation. Refuses with
-   * SUPERBLOCK_DAMAGED if it finds a ledger with data.
+   * Creates an empty ledger store with a first checkpoint, and overwrites any remains of an interrupted creation.
+   * Throws SUPERBLOCK_DAMAGED if the path already holds a ledger with a later checkpoint.
    */
   static async create(
     stores: Stores,
@@ -62,7 +71,8 @@ export class LedgerStore {
     limits: StorageLimits,
     meta: CheckpointMeta & LogPoint,
   ): Promise<LedgerStore> {
-    // Open it before removing anything: the store's lock keeps other processes away.
+    // Try to open an existing store before deleting anything, because the store's lock is what detects another process
+    // that uses it.
     const store = await stores.open(path, { create: true }).catch(async (error: unknown) => {
       const refusal = refusalFrom(error, path)
       if (refusal.code !== 'LEDGER_DAMAGED') throw refusal
@@ -92,8 +102,9 @@ export class LedgerStore {
   }
 
   /**
-   * Opens the store, reads every row, and compares count and hash with the checkpoint's. Refuses with LEDGER_DAMAGED,
-   * LOCKED or DISK_FULL. After a refusal, discard the rows that were already handed out.
+   * Opens the ledger store, passes every row to `onRow`, and compares the count and hash of the rows with the
+   * checkpoint's metadata. Throws LEDGER_DAMAGED, LOCKED or DISK_FULL. After an error, the caller must discard the rows
+   * that `onRow` has received.
    */
   static async load(
     stores: Stores,
@@ -116,7 +127,7 @@ export class LedgerStore {
     }
   }
 
-  /** The last durable checkpoint. */
+  /** The metadata of the last durable checkpoint. */
   get meta(): LedgerMeta {
     return this.#meta
   }
@@ -134,8 +145,8 @@ export class LedgerStore {
   }
 
   /**
-   * Takes changed rows and computes the digest, without writing. It encodes in slices, so that other work can run in
-   * between; the values must not change meanwhile.
+   * Prepares a checkpoint: encodes the changed rows and computes the hash over all rows, without writing. The encoding
+   * yields to the event loop at intervals, so the caller must not modify the values until the promise resolves.
    */
   prepare(changes: readonly Change[], meta: CheckpointMeta & LogPoint): Promise<PreparedCheckpoint> {
     const prepared = this.#preparing.then(() => this.#prepare(changes, meta))
@@ -143,7 +154,7 @@ export class LedgerStore {
     return prepared
   }
 
-  /** A consistent view of the last checkpoint that was written. */
+  /** Returns a consistent, read-only view of the last checkpoint that was written. */
   view(): StoreView {
     this.#check()
     return this.#store.view()
@@ -200,7 +211,7 @@ export class LedgerStore {
   async #write(own: Unwritten, meta: LedgerMeta): Promise<void> {
     this.#check()
     const count = this.#unwritten.indexOf(own) + 1
-    // A later checkpoint has already included this one.
+    // Skip the write if a later checkpoint has already written this checkpoint's changes.
     if (count === 0) return
     const batch = this.#unwritten.splice(0, count)
     try {
@@ -226,7 +237,10 @@ export class LedgerStore {
   }
 }
 
-/** Reads and checks all rows of a store. */
+/**
+ * Reads all rows of a ledger store, passes them to `onRow`, and checks their checksums, their count and their total
+ * hash.
+ */
 export async function readLedger(
   store: Store,
   path: string,
@@ -240,7 +254,7 @@ export async function readLedger(
     const found = decodeMeta(bytes, path)
     if (typeof found === 'string') throw damaged(`the description of the checkpoint ${found}`)
     const stored = found.value as Omit<LedgerMeta, 'sum'> & { readonly sum?: number }
-    // Format 1 has no running checksum.
+    // Default the log's running checksum (`sum`) to 0, because a checkpoint in directory format 1 does not store it.
     const meta = { ...stored, sum: stored.sum ?? 0 }
     const hashes = new RowHashes()
     for await (const piece of view.range(rowPrefix, rowsEnd)) {
@@ -273,7 +287,7 @@ function refusalFrom(error: unknown, file: string): StorageError {
       return new StorageRefusal('LOCKED', text, { file, cause: error })
     case 'DISK_FULL':
       return new StorageRefusal('DISK_FULL', text, { file, cause: error })
-    // A call of the disk that failed says nothing about what is stored.
+    // Pass on a failed disk operation unchanged, because it does not show that the stored ledger is damaged.
     case 'IO':
     case 'CRASHED':
       return error as StorageError

@@ -12,13 +12,16 @@ const piece = 500
 
 type Database = Level<string, Buffer>
 
-/** LevelDB. Relative paths are taken from `root`, as in `systemDisk(root)`. */
+/**
+ * Returns the `Stores` implementation that uses LevelDB. Relative paths are resolved against `root`, as in
+ * `systemDisk(root)`.
+ */
 export function levelStores(root = '.'): Stores {
   return {
     open: (path, { create }) => openLevel(resolve(root, path), create),
     remove: systemDisk(root).remove,
     async inspect(path) {
-      // LevelDB cannot open a store without writing, so a copy is opened.
+      // LevelDB cannot open a store without writing to it, so open a temporary copy.
       const folder = await mkdtemp(join(tmpdir(), 'tranca-inspect-'))
       const removeCopy = () => systemDisk(root).remove(folder)
       try {
@@ -57,12 +60,16 @@ async function openLevel(location: string, create: boolean, closed?: () => Promi
   }
 }
 
-/** Of a log's first record: checksum, length and kind, then the batch's sequence number (eight bytes, lowest first). */
+/**
+ * The offset at which the first sequence number in a LevelDB log file ends. The file begins with a record header of 7
+ * bytes (checksum, length and type), followed by the sequence number (8 bytes, little-endian).
+ */
 const firstSequenceEnd = 7 + 8
 
 /**
- * LevelDB aborts the process when the file of its log holds a manifest: its records are well-formed, but the
- * sequence number that it takes from them is beyond the highest, 2^56 - 1, which none of its own can be.
+ * Throws LEDGER_DAMAGED if a LevelDB `.log` file has content that is not a log, such as a manifest. LevelDB would abort
+ * the whole process on such a file. The records of a manifest are well-formed, but the sequence number read from them
+ * exceeds the maximum of 2^56 - 1, which never happens in a real log.
  */
 async function refuseForeignLogs(location: string): Promise<void> {
   const names = await readdir(location).catch((): string[] => [])

@@ -3,10 +3,12 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { StorageError } from './errors.ts'
 
-/** Of a table's end: two handles and padding, and eight bytes that say that it is one. */
+/**
+ * The size in bytes of the footer of a LevelDB table file: two block handles, padding, and a magic number of 8 bytes.
+ */
 const footerSize = 48
 const magic = Buffer.from('57fb808b247547db', 'hex')
-/** Behind each block: how it is packed, and its checksum. */
+/** The size in bytes of the trailer after each block of a LevelDB table: the compression type and the checksum. */
 const trailerSize = 5
 
 interface Block {
@@ -15,9 +17,10 @@ interface Block {
 }
 
 /**
- * LevelDB uses the blocks of a table without checking their checksums, and aborts the process if a key in a block is
- * too short. Then nobody could see the reason, and systemd would restart the node again and again. So the blocks are
- * checked first. A start reads all rows anyway, which takes much longer.
+ * Verifies the block checksums of all LevelDB table files in `location`, and throws LEDGER_DAMAGED if one is wrong.
+ * LevelDB itself does not verify them, and aborts the process if a key in a block is too short. The administrator would
+ * then see no reason, and systemd would restart the node again and again. The check is cheap compared with reading all
+ * rows, which every start does.
  */
 export async function refuseDamagedTables(location: string): Promise<void> {
   const names = await readdir(location).catch((): string[] => [])
@@ -51,7 +54,10 @@ function isWhole(bytes: Buffer, { offset, length }: Block): boolean {
   return masked(crc32c(bytes.subarray(offset, end))) === bytes.readUInt32LE(end)
 }
 
-/** The blocks that an index names: each entry shares the beginning of its key with the one before, and has a handle. */
+/**
+ * Returns the positions of the blocks that an index block of a LevelDB table lists. Each index entry has a key, which
+ * shares a prefix with the previous key, and a block handle (offset and length) as its value.
+ */
 function blocksIn(bytes: Buffer, { offset, length }: Block): Block[] {
   const stored = bytes.subarray(offset, offset + length)
   const entries = bytes[offset + length] === snappy ? unpack(stored) : stored
@@ -67,10 +73,10 @@ function blocksIn(bytes: Buffer, { offset, length }: Block): Block[] {
   return blocks
 }
 
-/** How a block is packed: 0 not at all, 1 as snappy has it. */
+/** The compression type of a LevelDB block that is compressed with Snappy. Type 0 means no compression. */
 const snappy = 1
 
-/** Only a block with a correct checksum is unpacked. */
+/** Decompresses a Snappy block. The input is not validated, so pass only a block whose checksum is correct. */
 function unpack(packed: Buffer): Buffer {
   const [size, start] = varint(packed, 0)
   const out = Buffer.alloc(size)
@@ -99,7 +105,7 @@ function unpack(packed: Buffer): Buffer {
       back = packed.readUIntLE(at, size)
       at += size
     }
-    // It may overlap with what it makes.
+    // Copy byte by byte, because the source range of a Snappy back-reference may overlap the bytes that it produces.
     for (let i = 0; i < count; i++, to++) out[to] = out[to - back]!
   }
   return out
@@ -111,7 +117,10 @@ function handle(bytes: Buffer, from: number): [block: Block, next: number] {
   return [{ offset, length }, next]
 }
 
-/** A number of at most 32 bits, as LevelDB packs it, and where the next byte is. */
+/**
+ * Decodes the LevelDB varint at offset `from`. Returns the value and the offset of the next byte. The value is
+ * `Number.MAX_SAFE_INTEGER` if the varint is malformed.
+ */
 function varint(bytes: Buffer, from: number): [value: number, next: number] {
   let value = 0
   for (let at = from, factor = 1; at < from + 10 && at < bytes.length; at++, factor *= 128) {
@@ -122,7 +131,7 @@ function varint(bytes: Buffer, from: number): [value: number, next: number] {
   return [Number.MAX_SAFE_INTEGER, bytes.length]
 }
 
-/** As LevelDB stores a checksum: turned, and shifted by a constant. */
+/** Returns a CRC in the masked form in which LevelDB stores it: rotated right by 15 bits, plus a constant. */
 function masked(crc: number): number {
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
 }

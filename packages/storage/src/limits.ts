@@ -1,26 +1,37 @@
-/** Limits of this package; sizes in bytes. Each can be set when a directory is opened. */
+/** The limits of the storage package. Sizes are in bytes. Each limit can be set when a data directory is opened. */
 export interface StorageLimits {
-  /** A log segment, filled with zeros before use. Fixed for a segment once written. */
+  /**
+   * The size of a segment file of the log, which is filled with zeros before use. An existing segment keeps its size.
+   */
   readonly segmentSize: number
-  /** One write to the log, which is one group commit. An entry must fit. */
+  /** The size limit for one write to the log (one group commit). Every single entry must fit into this size. */
   readonly frameSizeMax: number
-  /** Space at the end of a segment for hard states, for the time when no further segment can be prepared. */
+  /**
+   * The space at the end of a log segment that only hard states may use, and only when the next segment cannot be
+   * created.
+   */
   readonly reserveSize: number
-  /** Free space left for other programs; with less, the log counts as full. Default: two segments. */
+  /**
+   * The disk space that must stay free for other programs. If creating the next log segment would leave less, the log
+   * counts as full. The default is the size of two segments.
+   */
   readonly freeSpaceMin: number
-  /** Entries kept before a checkpoint for slow followers. */
+  /** The bytes of log entries that are kept for slow followers although a checkpoint already covers them. */
   readonly tailBytesMax: number
   readonly tailEntriesMax: number
-  /** The same for members that are being brought up to date with a snapshot: they need all that follows it. */
+  /**
+   * The limit on the bytes of log entries that compaction keeps for members that are catching up from a snapshot. Such
+   * a member needs all entries after its snapshot.
+   */
   readonly heldBytesMax: number
-  /** Appends waiting for the disk. */
+  /** The limit on the total bytes of the log appends that wait to be written to disk. */
   readonly queueBytesMax: number
   readonly queueLengthMax: number
-  /** A piece of a snapshot's stream. */
+  /** The maximum size of one chunk of a snapshot that is streamed to another member. */
   readonly chunkSize: number
-  /** A row, key and value, in a checkpoint or snapshot. */
+  /** The size limit for one ledger row (key plus value) in a checkpoint or snapshot. */
   readonly rowSizeMax: number
-  /** Rows handled before other work can run. */
+  /** The number of rows that a checkpoint encodes before it yields to the event loop. */
   readonly rowsPerTurn: number
 }
 
@@ -39,10 +50,13 @@ export const defaultLimits: StorageLimits = {
   rowsPerTurn: 500,
 }
 
-/** Cluster and node names, bytes of UTF-8. */
+/** The maximum length of a cluster id or node id, in bytes of UTF-8. */
 export const idSizeMax = 256
 
-/** Fills in defaults and shrinks what depends on a small segment, so that tests may use tiny ones. */
+/**
+ * Fills in the default limits, and reduces the limits that depend on the segment size, so that tests can use very small
+ * segments.
+ */
 export function resolveLimits(given: Partial<StorageLimits> = {}): StorageLimits {
   const limits = { ...defaultLimits, ...given }
   if (!Number.isInteger(limits.segmentSize) || limits.segmentSize < 4096 || limits.segmentSize % 512 !== 0) {

@@ -3,13 +3,17 @@ import { format1Mark, unknownSum } from './format.ts'
 import type { Entry } from './types.ts'
 import { entryTypes } from './types.ts'
 
-/** Odd, so that a product modulo 2^32 can be reversed: two different sums stay different over equal entries. */
+/**
+ * The multiplier in the running checksum of the log. It is odd, so that multiplication modulo 2^32 is reversible: two
+ * different checksums stay different when the same entries are appended.
+ */
 const spread = 0x9e3779b1
 
 /**
- * The running checksum of a log: computed from `sum` before the entry and from the entry's term, type and data. Two
- * logs with equal index, term and sum have the same entries up to there. With equal index and term but different sums,
- * they are two histories of one cluster. Random bytes in the first entry of each term make every history unique.
+ * Returns the running checksum of a log after `entry`, computed from the previous checksum `sum` and the entry's term,
+ * type and data. Two logs with equal index, term and checksum have the same entries up to that index. Two logs with
+ * equal index and term but different checksums are diverged histories of one cluster. The first entry of each term
+ * contains random bytes, which make every history unique.
  */
 export function sumAfter(sum: number, entry: Pick<Entry, 'term' | 'type' | 'data'>): number {
   if (sum === unknownSum && keepsSumUnknown(entry)) return sum
@@ -18,7 +22,11 @@ export function sumAfter(sum: number, entry: Pick<Entry, 'term' | 'type' | 'data
   return entry.data.length === 0 ? before : crc32(entry.data, before)
 }
 
-/** A term begins with a normal entry that has data, so the first leader of a later version ends the converted part. */
+/**
+ * Returns true if the log's running checksum keeps the placeholder value `unknownSum` after this entry. This holds for
+ * a configuration change, an empty entry, and an entry converted from directory format 1. Each term begins with a
+ * normal entry that has data, so real checksums begin with the first leader that runs a newer release.
+ */
 function keepsSumUnknown({ type, data }: Pick<Entry, 'type' | 'data'>): boolean {
   return type !== 'normal' || data.length === 0 || data[0] === format1Mark
 }

@@ -4,7 +4,10 @@ import { StorageError } from './errors.ts'
 
 const sectorSize = 512
 
-/** The next call; `mutates` is false for reads. */
+/**
+ * The description of one operation on the simulated disk, as the hooks `before` and `schedule` receive it. `mutates` is
+ * false for reads.
+ */
 export interface DiskCall {
   readonly number: number
   readonly operation:
@@ -25,21 +28,25 @@ export interface DiskCall {
 }
 
 export interface MemoryDiskOptions {
-  /** Bytes of all files together. */
+  /** The capacity of the simulated disk: the limit on the total bytes of all files. */
   readonly capacity?: number
   /**
-   * Random numbers from 0 up to 1, which decide what a crash leaves behind. Without them, a crash loses everything that
-   * may be lost.
+   * A source of random numbers from 0 up to 1, which decide which unsynced data survives a simulated crash. Without it,
+   * a crash loses all data that is not durable.
    */
   readonly random?: () => number
   /**
-   * Changes of names are kept in one order, as NTFS does: a crash loses the last ones. `syncDirectory` does nothing then;
-   * a sync of a file keeps all names up to the last change of its own.
+   * If true, the disk imitates NTFS: all creations, renames and deletions of files are kept in one order, and a crash
+   * loses only the latest ones. `syncDirectory` then has no effect. Instead, syncing a file makes all such changes
+   * durable, up to the last change of that file's own name.
    */
   readonly namesInOrder?: boolean
-  /** Runs when a call may finish: a simulator puts its own latency here. Default: a microtask. */
+  /**
+   * A hook that decides when a disk operation completes, by calling `finish`. A simulator adds its latency in this
+   * hook. By default, the operation completes in a microtask.
+   */
   readonly schedule?: (call: DiskCall, finish: () => void) => void
-  /** Called before each call; if it throws, the call fails with that error. */
+  /** A hook that runs before each disk operation. If the hook throws, the operation fails with that error. */
   readonly before?: (call: DiskCall) => void
 }
 
@@ -48,7 +55,10 @@ interface Inode {
   durable: Buffer
 }
 
-/** All names after a change, and the files whose own names it changed. */
+/**
+ * The state of all file and folder names after one creation, rename or deletion. `changed` holds the files that got a
+ * new name in that operation.
+ */
 interface NameChange {
   readonly names: ReadonlyMap<string, Inode>
   readonly folders: ReadonlySet<string>
@@ -62,19 +72,23 @@ interface InFlight {
 }
 
 /**
- * A disk in memory. `crash` removes everything that was not synced.
+ * A simulated disk in memory, on which `crash` discards data that was not synced.
  *
- * Each file has its current bytes and its durable bytes; each name is current, durable, or both. A crash restores the
- * durable state. A write that was in progress is lost, kept, or torn at sectors of 512 bytes, as `random` decides.
+ * Each file has its current bytes and its durable bytes; each file name is current, durable, or both. A crash restores
+ * the durable state. A write that was in progress is lost, kept, or kept only in some of its 512-byte sectors, as
+ * `random` decides.
  */
 export class MemoryDisk implements Disk {
-  /** Calls that changed something so far; `crashAt` is compared with it. */
+  /** The number of mutating disk operations so far. The simulated power fails when this number reaches `crashAt`. */
   mutations = 0
-  /** Power fails during this mutating call, counted from 1; this call and all later ones reject with CRASHED. */
+  /**
+   * The number (counted from 1) of the mutating disk operation during which the simulated power fails. That operation
+   * and all later ones reject with CRASHED.
+   */
   crashAt = Number.POSITIVE_INFINITY
   capacity: number
   before: ((call: DiskCall) => void) | undefined
-  /** A folder that cannot be renamed, as if another disk were mounted there. */
+  /** The path of a folder that cannot be renamed, to simulate a mount point. */
   fixed: string | undefined
   #calls = 0
   #names = new Map<string, Inode>()
@@ -85,7 +99,10 @@ export class MemoryDisk implements Disk {
   #down = false
   readonly #random: (() => number) | undefined
   readonly #schedule: (call: DiskCall, finish: () => void) => void
-  /** With `namesInOrder`: the names after each change since the last sync, the durable ones first. */
+  /**
+   * The history of the file names, used only with `namesInOrder`. The first item is the durable state, and each further
+   * item is the state after a change that a crash may still undo.
+   */
   #changes: NameChange[] | undefined
 
   constructor(options: MemoryDiskOptions = {}) {
@@ -96,7 +113,10 @@ export class MemoryDisk implements Disk {
     this.#schedule = options.schedule ?? ((_call, finish) => queueMicrotask(finish))
   }
 
-  /** Power fails and returns: everything that was not durable is gone, and open files are closed. */
+  /**
+   * Simulates a power failure and a restart: data that was not durable may be lost, and open file handles become
+   * invalid.
+   */
   crash(): void {
     for (const write of this.#inFlight) this.#tear(write)
     this.#inFlight.clear()
@@ -110,12 +130,15 @@ export class MemoryDisk implements Disk {
     this.crashAt = Number.POSITIVE_INFINITY
   }
 
-  /** The bytes of each file as they are now. */
+  /** Returns a copy of the current bytes of every file, by path, including bytes that are not durable yet. */
   files(): Map<string, Buffer> {
     return new Map([...this.#names].map(([path, inode]) => [path, Buffer.from(inode.current)]))
   }
 
-  /** Places a durable file without any faults: for tests of damage and of old copies. */
+  /**
+   * Puts a durable file on the disk, or deletes the file if `bytes` is undefined, without any simulated fault. Tests
+   * use this method to set up damaged files and old copies.
+   */
   plant(path: string, bytes: Uint8Array | undefined): void {
     this.#names.delete(path)
     this.#durableNames.delete(path)
@@ -128,7 +151,7 @@ export class MemoryDisk implements Disk {
     if (this.#changes !== undefined) this.#changes = [this.#changeBy(new Set())]
   }
 
-  /** Another disk with the same durable content. */
+  /** Returns a new simulated disk with a copy of this disk's durable content. */
   clone(options: MemoryDiskOptions = {}): MemoryDisk {
     const copy = new MemoryDisk(options)
     copy.fixed = this.fixed
@@ -213,7 +236,8 @@ export class MemoryDisk implements Disk {
         this.#names.set(to, inode)
         return
       }
-      // A folder moves with everything in it, durable and not; its own name is taken as durable at once.
+      // Move the folder with all its content, whether durable or not. The simulation treats the folder's new name as
+      // durable at once.
       for (const folder of [...this.#folders]) {
         const target = moved(folder)
         if (target === undefined) continue
@@ -289,7 +313,8 @@ export class MemoryDisk implements Disk {
       })
       this.#inFlight.delete(write)
     } catch (error) {
-      // After a power failure `crash` still has to decide what the disk kept of it.
+      // After a simulated power failure, keep the write in the in-flight set, because `crash` must still decide which
+      // of its sectors reached the disk.
       if (!this.#down) this.#inFlight.delete(write)
       throw error
     }
@@ -314,7 +339,7 @@ export class MemoryDisk implements Disk {
     const before = this.#changes?.at(-1)
     if (before === undefined) return
     const named = new Map([...before.names].map(([path, inode]) => [inode, path]))
-    // A folder that moves changes no name of what is in it.
+    // Compare only the last part of each path, because moving a folder does not count as renaming the files in it.
     const ownName = (path: string | undefined) => path?.slice(path.lastIndexOf('/'))
     const moved = [...this.#names].filter(([path, inode]) => named.get(inode) !== path)
     const changed = new Set(
@@ -351,7 +376,8 @@ export class MemoryDisk implements Disk {
       const next = Math.min(end, (Math.floor(at / sectorSize) + 1) * sectorSize)
       if (fate > 0.75 || random() < 0.5) {
         const piece = write.data.subarray(at - write.position, next - write.position)
-        // A write never makes a file longer unless it is kept: sizes are metadata.
+        // Keep the sector only if it lies within the file's durable size. An interrupted write never makes a file
+        // longer, because the size is metadata.
         if (next <= write.inode.durable.length) piece.copy(write.inode.durable, at)
       }
       at = next
@@ -364,7 +390,7 @@ export class MemoryDisk implements Disk {
     }
     for (const [path, inode] of this.#names)
       if (parentOf(path) === folder) this.#durableNames.set(path, inode)
-    // Folders that were removed take their files with them.
+    // Make the deletion of subfolders durable too: drop the durable names of the files that were in them.
     for (const path of [...this.#durableNames.keys()]) {
       if (path.startsWith(`${folder}/`) && !this.#names.has(path) && !this.#folders.has(parentOf(path))) {
         this.#durableNames.delete(path)

@@ -11,26 +11,36 @@ import type { Joined, Superblock, SuperblockState } from './superblock.ts'
 import type { Change, CheckpointMeta, HardState, LedgerMeta, RaftSnapshot, Row } from './types.ts'
 
 export interface Recovered {
-  /** Entries of the log that must be applied again after the checkpoint, once they are known to be committed. */
+  /**
+   * The index of the first log entry after the checkpoint. The entries from `fromIndex` to `toIndex` must be applied
+   * again, once they are known to be committed.
+   */
   readonly fromIndex: number
   readonly toIndex: number
-  /** A last write that a crash cut off, or a repaired copy of the superblock: for the node's log. */
+  /**
+   * Messages for the node's diagnostic log about repairs made during the start, such as dropping a write that a crash
+   * interrupted, or repairing a copy of the superblock (the metadata file).
+   */
   readonly notes: readonly string[]
 }
 
 export interface IncomingSnapshot {
   readonly meta: LedgerMeta
-  /** Chunks in the order in which they were sent. Throws SNAPSHOT_DAMAGED. */
+  /**
+   * Stores the next chunk of the snapshot. Pass the chunks in the order in which they were sent. Throws
+   * SNAPSHOT_DAMAGED for a damaged or misplaced chunk.
+   */
   write(chunk: Buffer): Promise<void>
   /**
-   * All data has arrived: checks the count and the hash, and reads everything back before it is used. `finish` then
-   * does not repeat this and returns no rows. Throws SNAPSHOT_DAMAGED; the snapshot is dropped.
+   * Checks the count and hash of the received rows, and reads all rows back from disk and returns them. Call it after
+   * the last chunk. A later `finish` skips these steps and returns no rows. If the check fails, the method throws
+   * SNAPSHOT_DAMAGED and discards the snapshot.
    */
   verify(): Promise<Row[]>
   /**
-   * Checks the count and the hash, makes it the current ledger, and lets the log begin after it, with `hardState` if
-   * given. A crash before this resolves leaves the old state or the new one. Request no append between this call and
-   * its end.
+   * Installs the received snapshot: checks the count and hash of its rows, makes it the current ledger, and resets the
+   * log to begin after it. `hardState`, if given, is written with the reset. A crash during the call leaves either the
+   * old state or the new one. Do not append to the log until the promise settles.
    */
   finish(options?: {
     hardState?: HardState
@@ -39,24 +49,30 @@ export interface IncomingSnapshot {
   abort(): Promise<void>
 }
 
-/** The open directory of one node. */
+/** The open data directory of one node, with its Raft log, its ledger checkpoint and its metadata. */
 export class NodeStorage {
   readonly log: DurableLog
-  /** This start has created the directory. */
+  /** True if the data directory was created during this start of the node. */
   readonly isNew: boolean
-  /** How often this directory was started, including this time. */
+  /** The number of times that a node has started with this data directory, including the current start. */
   readonly starts: number
   readonly recovered: Recovered
-  /** The loaded rows of the ledger; empty if `onRow` received them. Call `releaseRows` after restoring them. */
+  /**
+   * The ledger rows that were loaded from the checkpoint. The list is empty if the option `onRow` received the rows.
+   * Call `releaseRows` after restoring the ledger, to free the memory.
+   */
   rows: Row[]
   readonly #context: Context
   readonly #superblock: Superblock
   #ledger: LedgerStore
   #exclusive: Promise<unknown> = Promise.resolve()
   #receiving = false
-  /** The disk failed under a snapshot that was being received. */
+  /**
+   * The disk error that occurred while a received snapshot was being stored, if any. After such an error, the storage
+   * counts as failed.
+   */
   #failedReceiving: StorageError | undefined
-  /** Discards the snapshot that is being received. */
+  /** The function that discards the snapshot that is being received, or undefined if there is no such snapshot. */
   #discard: (() => Promise<void>) | undefined
   #closed: Promise<void> | undefined
 
@@ -79,7 +95,7 @@ export class NodeStorage {
     this.rows = parts.rows
   }
 
-  /** Of the last durable checkpoint. */
+  /** The metadata of the last durable checkpoint. */
   get meta(): LedgerMeta {
     return this.#ledger.meta
   }
@@ -88,7 +104,9 @@ export class NodeStorage {
     return this.#superblock.state.rejoining
   }
 
-  /** Members whose logs are proved to be another history than this node's log. */
+  /**
+   * The members whose logs are proven to have diverged from this node's log: they hold another history of the cluster.
+   */
   get forks(): SuperblockState['forks'] {
     return this.#superblock.state.forks
   }
@@ -102,7 +120,10 @@ export class NodeStorage {
     return this.failure === undefined ? this.log.status : 'failed'
   }
 
-  /** The failure of the log, the ledger, a snapshot or the superblock, after which the node must stop. */
+  /**
+   * The error with which writing the log, the ledger, a snapshot or the metadata file has failed, if any. After such an
+   * error, the node must stop.
+   */
   get failure(): StorageError | undefined {
     return (
       this.log.failure ??
@@ -117,9 +138,10 @@ export class NodeStorage {
   }
 
   /**
-   * Takes changed rows. The digest at `meta.index` is known at once, for the comparison with other members. `write`
-   * makes it the durable checkpoint and cuts the log before it. Checkpoints are written in the order in which they were
-   * prepared; one that is never written is included in the next.
+   * Prepares a checkpoint from the changed rows. The result has the hash of all rows at `meta.index` before anything is
+   * written, for comparison with other members. The result's `write` makes the checkpoint durable and compacts the log
+   * before it. Checkpoints are written in the order in which they were prepared. The changes of a checkpoint that is
+   * never written are included in the next one.
    */
   async prepareCheckpoint(changes: readonly Change[], meta: CheckpointMeta): Promise<PreparedCheckpoint> {
     const ledger = this.#ledger
@@ -146,8 +168,8 @@ export class NodeStorage {
   }
 
   /**
-   * One at a time; throws SNAPSHOT_IN_PROGRESS. After a failure of the disk, this one and all later ones write nothing any
-   * more.
+   * Starts to receive a snapshot into a new ledger folder. Throws SNAPSHOT_IN_PROGRESS if another snapshot is being
+   * received. After a disk failure, neither this snapshot nor a later one writes anything more.
    */
   async receiveSnapshot(meta: LedgerMeta): Promise<IncomingSnapshot> {
     if (this.#closed !== undefined) throw new StorageError('CLOSED', 'the directory is closed')
@@ -168,7 +190,10 @@ export class NodeStorage {
       end()
       throw error
     })
-    /** Read back and ready to become the current ledger. */
+    /**
+     * The ledger store built from the snapshot. It is set once the store has been read back and is ready to become the
+     * current ledger.
+     */
     let next: LedgerStore | undefined
     const discard = async () => {
       await next?.close().catch(() => {})
@@ -176,7 +201,8 @@ export class NodeStorage {
     }
     this.#discard = discard
     const check = () => {
-      // Whoever closes the directory drops the snapshot: nothing may refer to it from then on.
+      // Refuse calls after the snapshot has ended or the directory was closed. Closing the directory discards the
+      // snapshot, so the snapshot must not be installed afterward.
       if (over || this.#closed !== undefined)
         throw new StorageError('CLOSED', 'the snapshot is finished or aborted')
     }
@@ -235,17 +261,26 @@ export class NodeStorage {
     await this.#superblock.update({ forks: forks.map(({ id, index }) => ({ id, index })) })
   }
 
-  /** Keeps what this node has learned about other incarnations of its cluster. */
+  /**
+   * Durably stores what this node has learned about other incarnations of its cluster. An incarnation is the life of
+   * the cluster between two restores.
+   */
   async rememberIncarnations(facts: Pick<SuperblockState, 'supersededBy' | 'oldServedMs'>): Promise<void> {
     await this.#superblock.update(facts)
   }
 
-  /** From this start on, numbered `at`, the node takes part without a vote. */
+  /**
+   * Durably records that the node takes part in the cluster without a vote. `joined.at` is the value of the node's
+   * start counter from which this applies.
+   */
   async beginToJoin(joined: Joined): Promise<void> {
     await this.#superblock.update({ rejoining: true, joined, starts: joined.at })
   }
 
-  /** The node has caught up and may vote again. `starts`: the number of this start. */
+  /**
+   * Durably records that the node has caught up and may vote again. `starts` is the value to store in the counter of
+   * the node's starts.
+   */
   async endToJoin(starts: number): Promise<void> {
     await this.#superblock.update({ rejoining: false, starts })
   }
@@ -256,30 +291,37 @@ export class NodeStorage {
     await (rejoining ? this.beginToJoin({ at: starts, as: 'less' }) : this.endToJoin(starts))
   }
 
-  /** @deprecated The ledger has what members remember of each other. */
+  /** @deprecated The data that members record about each other is stored in the ledger, not in the superblock file. */
   get peers(): NonNullable<SuperblockState['peers']> {
     return this.#superblock.state.peers ?? {}
   }
 
-  /** @deprecated See {@link peers}. Rejects with LIMIT if the superblock is full. */
+  /**
+   * @deprecated The ledger stores the data about other members; see {@link peers}. Rejects with LIMIT if the data does
+   *   not fit into the superblock (the metadata file).
+   */
   async rememberPeer(id: string, { starts, lastIndex }: NodeStorage['peers'][string]): Promise<void> {
     await this.#superblock.update({ peers: { ...this.peers, [id]: { starts, lastIndex } } })
   }
 
-  /** @deprecated See {@link peers}. */
+  /** @deprecated The ledger stores the data about other members; see {@link peers}. */
   async forgetPeer(id: string): Promise<void> {
     const { [id]: _gone, ...peers } = this.peers
     await this.#superblock.update({ peers })
   }
 
-  /** The directories that found the cluster together with this one; set before the founding. */
+  /**
+   * Durably stores the node ids and data directory ids of the members with which this node creates the cluster. Call it
+   * before the cluster is created.
+   */
   async rememberFounding(founding: SuperblockState['founding']): Promise<void> {
     await this.#superblock.update({ founding })
   }
 
   /**
-   * Begins a new or restored cluster: its first rows become the ledger, and the log begins after `meta.index`. Only for
-   * an empty directory. A crash leaves the directory empty or founded.
+   * Initializes an empty data directory for a new or restored cluster: `changes` become the ledger's first rows, and
+   * the log begins after `meta.index`. Throws if the directory is not empty. A crash leaves the directory either empty
+   * or fully initialized.
    */
   async found(changes: readonly Change[], meta: CheckpointMeta, hardState?: HardState): Promise<LedgerMeta> {
     if (this.#ledger.meta.index !== 0 || this.log.lastIndex() !== 0) {
@@ -298,7 +340,10 @@ export class NodeStorage {
     return this.#ledger.meta
   }
 
-  /** Finishes the requested work, records a clean stop, and releases the lock. Never throws after a failure. */
+  /**
+   * Finishes the pending writes, records a clean shutdown, and releases the lock on the data directory. An earlier
+   * storage failure does not make this method throw.
+   */
   close(): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed
@@ -312,14 +357,16 @@ export class NodeStorage {
       await this.#superblock.update({ log: this.log.evidence, clean: true }).catch(() => {})
     }
     await this.#superblock.close().catch(() => {})
-    // This comes last, because it holds the lock.
+    // Close the ledger last, because its LevelDB lock protects the whole data directory.
     await this.#ledger.close().catch(() => {})
   }
 
   async #writeCheckpoint(ledger: LedgerStore, prepared: PreparedCheckpoint): Promise<void> {
-    // A snapshot installed meanwhile is newer than anything prepared before it.
+    // Skip the checkpoint if a snapshot has replaced the ledger since the checkpoint was prepared, because the snapshot
+    // is newer.
     if (ledger !== this.#ledger) return
-    // The ledger on disk must never be ahead of the log.
+    // Wait until the log is durable up to the checkpoint's index, because the ledger on disk must never be ahead of the
+    // log.
     await this.log.whenDurable(prepared.meta.index)
     await prepared.write()
     const { meta } = ledger
@@ -343,7 +390,7 @@ export class NodeStorage {
       ...(hardState === undefined ? {} : { hardState }),
     })
     this.log.setSnapshot(snapshotOf(next.meta))
-    // The next start removes the rest.
+    // Close and delete the old ledger. Errors are ignored, because the next start deletes any leftover ledger folder.
     await before
       .close()
       .then(() => stores.remove(before.path))
@@ -351,7 +398,10 @@ export class NodeStorage {
     await this.log.compact(index)
   }
 
-  /** The disk may have lost what a failed call should have written, and would report success the next time. */
+  /**
+   * Runs `write` unless the storage has already failed, and records a disk failure as final. A retry would be unsafe:
+   * the disk may have lost the data of the failed call, and still report success for the next call.
+   */
   async #unlessFailed<T>(write: () => Promise<T>): Promise<T> {
     if (this.failure !== undefined) throw this.failure
     try {
@@ -369,7 +419,7 @@ export class NodeStorage {
   }
 }
 
-/** A checkpoint in the form of raft-ts; the rows are sent separately. */
+/** Converts a checkpoint's metadata into a raft-ts snapshot without data. The checkpoint's rows are sent separately. */
 export function snapshotOf(meta: LedgerMeta): RaftSnapshot {
   return { index: meta.index, term: meta.term, confState: meta.confState, data: Buffer.alloc(0) }
 }

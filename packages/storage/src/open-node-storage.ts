@@ -27,30 +27,36 @@ export interface OpenNodeStorageOptions {
   readonly directory: string
   readonly clusterId: string
   readonly nodeId: string
-  /** A unique id for a new directory. Default: random. */
+  /** The unique id to give to a newly created data directory. By default, a random id is generated. */
   readonly directoryId?: string
-  /** Default: the machine's disk. */
+  /** The file access to use. The default is the machine's real disk. */
   readonly disk?: Disk
-  /** Default: LevelDB. */
+  /** The key-value store implementation for the ledger's rows. The default is LevelDB. */
   readonly stores?: Stores
   readonly limits?: Partial<StorageLimits>
   /**
-   * The start of a new node's log and its members; ignored if the directory exists. Founding members all begin after
-   * the same index above 0. So a later member cannot replay the log from its start, which does not name the founders,
-   * and gets a snapshot instead. Default: index 0 without members.
+   * The log position and the members with which a new data directory begins. The option is ignored if the directory
+   * exists. The default is index 0 without members.
+   *
+   * All founding members of a cluster begin after the same index above 0. So a member that joins later gets a snapshot,
+   * which lists the founding members, instead of replaying a log that does not list them.
    */
   readonly initial?: IndexTerm & { readonly confState: ConfState }
-  /** Receives the ledger's rows during reading. Without it they are collected in `rows`. */
+  /**
+   * A callback that receives each ledger row while the checkpoint is read. Without it, the rows are collected in
+   * `NodeStorage.rows`.
+   */
   readonly onRow?: (row: Row) => void
   /**
-   * Gets each entry of a directory of format 1, which is converted before it opens. Members agree on the running checksums
-   * of their logs only if the data of these entries begins with `format1Mark`. Default: the entries stay as they are.
+   * Converts each log entry when a data directory of format 1 is upgraded, before it is opened. The members' running
+   * log checksums agree only if the data of the converted entries begins with `format1Mark`. By default, the entries
+   * are kept unchanged.
    */
   readonly convertEntry?: (entry: Entry) => Entry
 }
 
 /**
- * Opens or creates a node's directory. It recovers everything that was acknowledged, or refuses with a `StorageRefusal`
+ * Opens or creates a node's data directory. The function recovers all acknowledged data, or throws a `StorageRefusal`
  * whose message says what was found and what to do.
  */
 export async function openNodeStorage(options: OpenNodeStorageOptions): Promise<NodeStorage> {
@@ -93,7 +99,10 @@ async function openOrCreate(context: Context, options: OpenNodeStorageOptions): 
   return openExisting(context, created, { isNew, notes }, rows, onRow)
 }
 
-/** Returns a note for the node's log. */
+/**
+ * Converts a data directory of an older format to the current format. Returns a message about the conversion for the
+ * node's diagnostic log.
+ */
 async function upgrade(
   context: Context,
   { convertEntry = (entry) => entry }: OpenNodeStorageOptions,
@@ -115,7 +124,8 @@ async function openExisting(
   const { directory, disk, stores, limits } = context
   const seen = await mustReadSuperblock(context)
   const ledgerPath = `${directory}/${seen.state.ledger.folder}`
-  // The ledger's own lock protects the whole directory: nothing else is touched before the lock is held.
+  // Open the ledger first, because its LevelDB lock protects the whole data directory. The other files are changed only
+  // after the lock is held.
   const ledger = created ?? (await LedgerStore.load(stores, ledgerPath, limits, onRow))
   let superblock: Superblock | undefined
   try {
@@ -143,7 +153,8 @@ async function openExisting(
     const last = behind ? ledger.meta.index : read.tail.last.index
     const hardState = {
       ...read.hardState,
-      // A crash may have kept a commit index and not all of its entries, or a checkpoint and not its commit.
+      // Clamp the stored commit index between the checkpoint's index and the end of the log. After a crash, the disk
+      // may have a commit index without all of its entries, or a checkpoint without the matching commit index.
       commit: Math.max(Math.min(read.hardState.commit, last), ledger.meta.index),
     }
     const opened = superblock

@@ -1,4 +1,7 @@
 import { Packr } from 'msgpackr'
 
-/** Plain MessagePack: no records, so that equal values are equal bytes on every node. */
+/**
+ * The MessagePack encoder for stored data. The record extension of msgpackr is turned off, so that equal values give
+ * equal bytes on every node.
+ */
 export const packer = new Packr({ useRecords: false, variableMapSize: true })

@@ -8,10 +8,11 @@ const GIVE_ALL =
   "Give everything in it to the user that runs the node ('chown -R {user} {directory:arg}'), or run the node as the owner; the data is not damaged, and there is nothing to repair"
 
 /**
- * Finds an error in the chain of causes that says that this user has no permission, and returns a refusal. Nothing is
- * damaged in this case, so nothing may be repaired: a repair would set good data aside.
+ * Returns a NOT_PERMITTED refusal if `error` or one of its causes is a permission error or reports a read-only file
+ * system. Returns undefined otherwise. Such an error must not be treated as damage, because a repair would move good
+ * data aside.
  *
- * @param remedy default: what helps a node that starts
+ * @param remedy the advice for a permission error; the default is the advice for a node that fails to start
  */
 export function permissionRefusal(
   error: unknown,
@@ -44,12 +45,19 @@ export function permissionRefusal(
   return undefined
 }
 
-/** For commands that replace a directory: as root, they give the new one to the owner of the old one. */
+/**
+ * Turns a permission error into a refusal that advises running the command as root, and returns other errors unchanged.
+ * It is meant for commands that replace a data directory: run as root, they give the new directory to the owner of the
+ * old one.
+ */
 export function asRootOnly(error: unknown, directory: string): unknown {
   return permissionRefusal(error, directory, say('runAsRoot')) ?? error
 }
 
-/** The user of this process: a name, or a number without a name. */
+/**
+ * Returns the name of the operating system user that runs this process, or the numeric user id if that user has no
+ * name.
+ */
 export function userName(): string {
   try {
     return userInfo().username

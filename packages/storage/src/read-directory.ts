@@ -12,31 +12,38 @@ import type { Entry, LedgerMeta, Row } from './types.ts'
 import { ownerOf } from './wal/layout.ts'
 import { readLog } from './wal/read-log.ts'
 
-/** The state from which a start would begin: the last checkpoint, and the log's entries after it. */
+/** The content of a data directory from which a node would start: the last checkpoint, and the log entries after it. */
 export interface DirectoryContents {
   readonly clusterId: string
   readonly nodeId: string
-  /** The node was stopped cleanly. */
+  /** True if the node was shut down cleanly. */
   readonly clean: boolean
-  /** The later incarnation of the cluster that the node has met. */
+  /**
+   * The id of a newer incarnation of the cluster (one created by a later restore), if the node has had contact with
+   * one.
+   */
   readonly supersededBy?: string
   readonly checkpoint: LedgerMeta
   readonly rows: readonly Row[]
-  /** All entries after the checkpoint, committed or not. */
+  /** All log entries after the checkpoint, committed or not. */
   readonly entries: readonly Entry[]
-  /** The node knows that entries up to here are committed; at least the checkpoint's index. */
+  /** The commit index that the node had stored. It is at least the checkpoint's index. */
   readonly commit: number
   /** The last Raft term that the node had seen. */
   readonly term: number
-  /** The member for which it voted in that term; 0: none. */
+  /** The id of the member that the node voted for in its last term, or 0 if it did not vote. */
   readonly vote?: number
-  /** In format 1, the checkpoint's sum is `unknownSum`, and the entries are not converted. */
+  /**
+   * The format version of the data directory. For format 1, the checkpoint's `sum` is `unknownSum`, and the entries are
+   * returned unconverted.
+   */
   readonly format?: Format
 }
 
 /**
- * Reads a stopped node's directory without changing anything, and returns the content that `verifyDirectory` only
- * checks. Refuses with the same `StorageRefusal` as a start, and with LOCKED if the directory changed meanwhile.
+ * Reads and returns the content of a stopped node's data directory, without changing anything. (`verifyDirectory` only
+ * checks the content.) Throws the same `StorageRefusal` as a start of the node would, and LOCKED if the directory
+ * changed during the read.
  */
 export async function readDirectory(
   disk: Disk,

@@ -15,15 +15,20 @@ import { mustBelongTo, readSuperblock } from './superblock.ts'
 import { systemDisk } from './system-disk.ts'
 
 export interface ResetOptions extends Omit<OpenNodeStorageOptions, 'onRow' | 'initial'> {
-  /** The number of starts that other members remember, if known: the new directory begins above it. */
+  /**
+   * The count of this node's starts that the other members have recorded, if known. The new data directory continues
+   * counting above this number.
+   */
   readonly startsAtLeast?: number
 }
 
 /**
- * Sets a damaged directory aside and replaces it with an empty one marked as `rejoining`: the node takes part without a
- * vote until it has caught up. Nothing is deleted. Refuses with LOCKED while a process uses the directory, and with
- * WRONG_CLUSTER, WRONG_NODE or UNKNOWN_VERSION if it is not damaged but somebody else's. A crash at any moment leaves the
- * old directory or the new one. Where another disk is mounted at the directory, only its content moves, to a folder in it.
+ * Moves a damaged data directory aside and replaces it with an empty one, flagged as `rejoining`: the node then takes
+ * part without a vote until it has caught up. Nothing is deleted. A crash at any moment leaves either the old directory
+ * or the new one. If the directory is a mount point, its content is moved into a subfolder instead.
+ *
+ * Throws LOCKED while a process uses the directory. Throws WRONG_CLUSTER, WRONG_NODE or UNKNOWN_VERSION if the
+ * directory is not damaged, but belongs to another cluster, node or release.
  */
 export async function resetForRejoin(options: ResetOptions): Promise<{ setAside?: string; starts: number }> {
   try {
@@ -37,9 +42,11 @@ async function reset(options: ResetOptions): Promise<{ setAside?: string; starts
   const disk = options.disk ?? systemDisk('.')
   const stores = options.stores ?? levelStores('.')
   const { directory } = options
-  // A crash in a repair, and then another one: what is complete may wait for its place, and is all that there is.
+  // First finish any directory replacement that a crash interrupted. The new directory of that attempt may be the only
+  // one left, and must not be deleted as a leftover.
   await finishReplacement(disk, directory)
-  // If the superblock cannot be read either, only the others know the number.
+  // Read the old count of starts from the superblock (the metadata file). If that file is damaged too, only the other
+  // members have the count (see `startsAtLeast`).
   const old = await readSuperblock(disk, directory).catch((error: unknown) => {
     if (['CRASHED', 'UNKNOWN_VERSION'].includes(errorCode(error) ?? '')) throw error
     if (permissionRefusal(error, directory) !== undefined) throw error

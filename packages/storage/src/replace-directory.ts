@@ -6,15 +6,23 @@ import type { Stores } from './stores.ts'
 import { readSuperblock, superblockName } from './superblock.ts'
 import { say } from './texts.ts'
 
-/** Where a new directory is made. */
+/** The paths that are used to replace a data directory with a new one. */
 export interface Replacement {
   readonly directory: string
   readonly kind: keyof typeof besideNames | 'before-upgrade'
-  /** What is made here is never used if it stays unfinished. */
+  /**
+   * The path at which the new data directory is built. A directory that stays incomplete at this path is never used.
+   */
   readonly unfinished: string
-  /** A directory with this name is complete: a start may take it. */
+  /**
+   * The path of the new data directory once it is complete. After a crash, a starting node may move it from this path
+   * into place.
+   */
   readonly fresh: string
-  /** The old content goes to this folder; undefined: the old directory itself gets another name. */
+  /**
+   * The subfolder of the data directory into which the old content is moved. Undefined if the whole old directory is
+   * renamed instead.
+   */
   readonly inside: string | undefined
 }
 
@@ -26,9 +34,10 @@ const NEW = '.new'
 const insideName = /^(damaged|before-restore|before-upgrade)-\d+\.(new|unfinished)$/
 
 /**
- * Chooses the names, and removes the remains of an interrupted attempt, which were never in use.
+ * Chooses the paths for replacing a data directory, and deletes the leftovers of an interrupted attempt, which were
+ * never in use.
  *
- * @param kind how the old directory is called afterwards
+ * @param kind the reason for the replacement, which becomes part of the old directory's new name
  */
 export async function planReplacement(
   disk: Disk,
@@ -36,7 +45,8 @@ export async function planReplacement(
   directory: string,
   kind: Replacement['kind'],
 ): Promise<Replacement> {
-  // A service converts its directory by itself, and may have no rights beside it.
+  // Use subfolders of the data directory if that directory cannot be renamed, and for every format upgrade. The service
+  // does the upgrade itself, and may have no write permission in the parent folder.
   if (kind === 'before-upgrade' || (await disk.isFixed(directory))) {
     await removeRemains(disk, stores, directory, await disk.list(directory))
     const inside = await freeName(disk, `${directory}/${kind}`)
@@ -54,7 +64,7 @@ export async function planReplacement(
   return replacement
 }
 
-/** Removes what was made for a replacement. */
+/** Deletes the new directory, complete or not, that was built for a replacement. */
 export async function discard(disk: Disk, stores: Stores, { fresh, unfinished }: Replacement): Promise<void> {
   await removeAll(disk, stores, new Set([fresh, unfinished]))
 }
@@ -67,8 +77,9 @@ async function removeAll(disk: Disk, stores: Stores, paths: Iterable<string>): P
 }
 
 /**
- * Removes what a crash left of replacements inside of a directory, and a restored one that waits beside it: a start would
- * take that whenever the directory is missing, also years later.
+ * Deletes the leftovers of interrupted replacements: temporary subfolders of the data directory, and a restored
+ * directory next to it. If the restored directory were kept, a starting node would use it whenever the data directory
+ * is missing, even years later.
  */
 export async function removeRemains(
   disk: Disk,
@@ -83,10 +94,12 @@ export async function removeRemains(
 }
 
 /**
- * Replaces a directory with the complete one at `fresh`, and returns where the old one is now, if there was one. A crash
- * leaves the old directory or the new one; `finishReplacement` of a start handles the moment in between. After an error,
- * the old one is in its place, and the new one is gone: a start would take it whenever the directory is missing, also
- * years later.
+ * Replaces a data directory with the complete new one at `replacement.fresh`. Returns the path to which the old
+ * directory was moved, or undefined if there was none.
+ *
+ * A crash leaves either the old directory or the new one; if the crash happens between the renames, the next start
+ * completes the swap with `finishReplacement`. After an error, the old directory is put back and the new one is
+ * deleted. If it were kept, a starting node would use it whenever the data directory is missing, even years later.
  *
  * @throws StorageRefusal LOCKED if a process has begun to use the directory meanwhile
  */
@@ -122,7 +135,8 @@ async function undo(
 ): Promise<void> {
   const { directory, inside } = replacement
   if (inside !== undefined) {
-    // Some of the content may have moved: the next start, or the next repair, goes on.
+    // Do not undo the replacement once the old superblock (the metadata file) has been moved away. Other content may
+    // have moved too, so the next start or the next repair completes the replacement.
     if (!(await disk.exists(`${directory}/${superblockName}`))) return
     if ((await disk.exists(inside)) && (await disk.list(inside)).length === 0) await disk.remove(inside)
   }
@@ -130,12 +144,16 @@ async function undo(
   await discard(disk, stores, replacement)
 }
 
-/** Finishes a replacement that a crash interrupted: the new directory is complete and only needs its place. */
+/**
+ * Finishes a replacement of the data directory that a crash interrupted, by moving the complete new directory into
+ * place.
+ */
 export async function finishReplacement(disk: Disk, directory: string): Promise<void> {
   if (!(await disk.exists(directory))) {
     for (const { fresh } of [besideNames['before-restore'], besideNames.damaged]) {
       const waiting = `${directory}.${fresh}`
-      // It may even have been in use: a power cut can take back the last change of a name.
+      // Accept any replacement directory that has a superblock (the metadata file). A node may even have used that
+      // directory already, because a power cut can undo the last rename.
       if ((await readSuperblock(disk, waiting)) === undefined) continue
       await disk.rename(waiting, directory)
       await disk.syncDirectory(parentOf(directory))
@@ -153,7 +171,11 @@ export async function finishReplacement(disk: Disk, directory: string): Promise<
   }
 }
 
-/** Each step can be repeated, so a start can go on after a crash at any moment. Returns `aside` if there was anything. */
+/**
+ * Moves the old content of `directory` into `aside`, and the content of `fresh` into `directory`. Each step can be
+ * repeated, so the next start can continue after a crash at any moment. Returns `aside`, or undefined if there was no
+ * old content.
+ */
 async function replaceContent(
   disk: Disk,
   directory: string,
@@ -167,9 +189,11 @@ async function replaceContent(
   const parts = async (folder: string) =>
     (await disk.list(folder)).filter((name) => name === logFolder || ledgerNumber(name) > 0)
   await disk.makeDirectory(aside)
-  // From here on the old one is not used any more: a start goes on with the new one.
+  // Move the old superblock (the metadata file) away first. After this step the old content is never used again: a
+  // start after a crash continues with the new content.
   if (await disk.exists(`${directory}/${superblockName}`)) await move(directory, aside, [superblockName])
-  // The new log comes first: until it is there, all parts in the directory are old.
+  // The new log folder is the first new item to be moved in. So while it is still in `fresh`, all log and ledger
+  // folders in `directory` are old, and are moved aside.
   if (await disk.exists(`${fresh}/${logFolder}`)) {
     await move(directory, aside, await parts(directory))
     await move(fresh, directory, [logFolder])
@@ -182,7 +206,10 @@ async function replaceContent(
   return undefined
 }
 
-/** Tries every ledger in the directory: without a superblock, nobody knows which one is in use. */
+/**
+ * Throws LOCKED if a process uses the data directory. The function tries the lock of every ledger folder, because the
+ * metadata file that names the current folder may be missing or damaged.
+ */
 export async function refuseIfLocked(disk: Disk, stores: Stores, directory: string): Promise<void> {
   const names = await disk.list(directory).catch((error: unknown) => {
     if (errorCode(error) === 'NOT_FOUND') return []

@@ -14,15 +14,15 @@ import { systemDisk } from './system-disk.ts'
 import type { Change, CheckpointMeta } from './types.ts'
 
 export interface RestoreOptions extends Omit<OpenNodeStorageOptions, 'onRow' | 'initial'> {
-  /** The initial state; the log begins after `meta.index`. */
+  /** The ledger rows with which the restored directory begins. The log begins after `meta.index`. */
   readonly rows: readonly Change[]
   readonly meta: CheckpointMeta
 }
 
 /**
- * Sets a node's existing directory aside and replaces it with a new one that begins with the given state. Nothing is
- * deleted. Refuses with WRONG_CLUSTER for the directory of another cluster, with LOCKED while a process uses it, and with
- * DISK_FULL. A crash at any moment leaves the old directory or the new one.
+ * Moves a node's existing data directory aside and replaces it with a new one that begins with the given state. Nothing
+ * is deleted. A crash at any moment leaves either the old directory or the new one. Throws WRONG_CLUSTER for the
+ * directory of another cluster, LOCKED while a process uses the directory, and DISK_FULL.
  */
 export async function restoreDirectory(options: RestoreOptions): Promise<{ setAside?: string }> {
   try {
@@ -37,7 +37,9 @@ async function restore(options: RestoreOptions): Promise<{ setAside?: string }> 
   const disk = options.disk ?? systemDisk('.')
   const stores = options.stores ?? levelStores('.')
   await finishReplacement(disk, directory)
-  // One that cannot be read is nobody's. Another member of this cluster begins anew in any case.
+  // Read the old superblock (the metadata file) to check that the directory belongs to this cluster. The check is
+  // skipped if the file is damaged. The node id is not checked, because every member of the cluster starts anew after a
+  // restore.
   const old = await readSuperblock(disk, directory).catch((error: unknown) => {
     if (permissionRefusal(error, directory) !== undefined) throw error
     return undefined

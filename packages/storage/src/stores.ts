@@ -3,11 +3,14 @@
  * Keys are ordered by their UTF-8 bytes.
  */
 export interface Stores {
-  /** Opens a store and locks it against others. Throws LOCKED, or LEDGER_DAMAGED when it cannot be read. */
+  /**
+   * Opens a key-value store and locks it against other processes. Throws LOCKED if the store is in use, or
+   * LEDGER_DAMAGED if it cannot be read.
+   */
   open(path: string, options: { create: boolean }): Promise<Store>
-  /** Removes a store that is closed. */
+  /** Deletes the files of a key-value store. The store must be closed. */
   remove(path: string): Promise<void>
-  /** Opens it only for reading: the content of the path does not change. */
+  /** Opens a key-value store for reading only, without changing any file under `path`. */
   inspect(path: string): Promise<Store>
 }
 
@@ -17,16 +20,16 @@ export type StoreOperation =
 
 export interface Store {
   get(key: string): Promise<Buffer | undefined>
-  /** All or none; durable when resolved. */
+  /** Writes all `operations` atomically. They are durable when the promise resolves. */
   write(operations: readonly StoreOperation[]): Promise<void>
-  /** The current state of the store, unaffected by later writes. */
+  /** Returns a read-only view of the current state of the store, which later writes do not affect. */
   view(): StoreView
   close(): Promise<void>
 }
 
 export interface StoreView {
   get(key: string): Promise<Buffer | undefined>
-  /** Keys from `from` up to but not including `to`, in pieces. */
+  /** Yields, in batches, the key-value pairs whose keys are at least `from` and less than `to`. */
   range(from: string, to: string): AsyncIterable<readonly (readonly [string, Buffer])[]>
   close(): Promise<void>
 }

@@ -9,8 +9,9 @@ import { say } from './texts.ts'
 import type { LogEvidence } from './wal/read-log.ts'
 
 /**
- * Since which start a directory takes part without a vote, and why: it was created empty (`new`), it was emptied by a
- * repair (`repaired`), or it has less than others remember (`less`).
+ * The record of when and why a node began to take part without a vote. `at` is the value of the node's start counter at
+ * that time. `as` is the reason: its data directory was created empty (`new`), was emptied by a repair (`repaired`), or
+ * has less data than the other members have recorded for it (`less`).
  */
 export interface Joined {
   readonly at: number
@@ -20,42 +21,64 @@ export interface Joined {
 export interface SuperblockState {
   readonly clusterId: string
   readonly nodeId: string
-  /** Random for each new directory: after a wipe, it is a different one. */
+  /**
+   * The random id that a data directory gets when it is created. A directory that was wiped and created again has a
+   * different id.
+   */
   readonly directoryId: string
-  /** Raised durably at each start, before anything else. */
+  /**
+   * The number of times that a node has started with this data directory. Each start increments it durably, before it
+   * writes anything else.
+   */
   readonly starts: number
-  /** The node lost its disk and takes part without a vote until it has caught up. */
+  /** True while a node that has lost data takes part without a vote, until it has caught up. */
   readonly rejoining: boolean
-  /** Data about the last time it began to join; `at` 0: never. */
+  /** When and why the node last began to take part without a vote. `at` is 0 if that has never happened. */
   readonly joined: Joined
-  /** The directories that founded the cluster together with this one, by node; empty if it did not found it. */
+  /**
+   * The pairs of node id and data directory id of the members with which this node created the cluster. The list is
+   * empty if this directory was not one of the founders.
+   */
   readonly founding: readonly (readonly [number, string])[]
   readonly log: LogEvidence
-  /** The ledger's folder, and the snapshot or first state from which it was created. */
+  /**
+   * The folder of the current ledger, and the log position of the snapshot or initial state from which that folder was
+   * created.
+   */
   readonly ledger: {
     readonly folder: string
     readonly baseIndex: number
     readonly baseTerm: number
     readonly baseSum: number
   }
-  /** Index of the last checkpoint that was known to be durable. */
+  /** The log index of the last checkpoint that is known to be durable. */
   readonly checkpoint: number
-  /** Members whose logs are another history: they differ from this index on, or earlier. */
+  /**
+   * The members whose logs have diverged from this node's log. The log of member `id` differs at `index`, and possibly
+   * earlier.
+   */
   readonly forks: readonly { readonly id: number; readonly index: number }[]
-  /** The later incarnation of the cluster that this node has met: it must not start again with this directory. */
+  /**
+   * The id of a newer incarnation of the cluster (one created by a later restore) with which this node has had contact.
+   * If set, the node must not start again with this data directory.
+   */
   readonly supersededBy?: string
-  /** The wall clock at which an earlier incarnation of the cluster served last, as far as this node has heard. */
+  /**
+   * The latest wall-clock time, as far as reported to this node, at which members from before a restore were still
+   * serving clients.
+   */
   readonly oldServedMs?: number
-  /** @deprecated No node reads it. */
+  /** @deprecated No node reads this field. The data about other members is stored in the ledger. */
   readonly peers?: Readonly<Record<string, { readonly starts: number; readonly lastIndex: number }>>
-  /** The node was stopped in order. */
+  /** True if the node was shut down cleanly. */
   readonly clean: boolean
 }
 
 /*
- * Two copies of one slot in a file of fixed size. Every update writes the first copy and then the second, each durably,
- * and only then is it done. So after a crash at most one copy is bad, and the other is the newest state that was ever
- * promised. And one damaged copy never hides a newer state.
+ * The superblock is the metadata file of a data directory. It has a fixed size, and holds two copies (slots) of the
+ * same state. Every update durably writes the first copy and then the second, and is complete only after both. So a
+ * crash damages at most one copy, and the other copy has at least the last completed update. Later damage to one copy
+ * cannot lose a completed update either.
  *
  *   slot := magic u32, crc u32 (of all that follows), version u32, sequence u48, length u32, state (msgpack)
  */
@@ -82,7 +105,10 @@ export class Superblock {
     return new Superblock(file, found.state, found.sequence)
   }
 
-  /** Writes a first superblock; the file appears whole or not at all. */
+  /**
+   * Creates the superblock (the metadata file) of a new data directory. The file is written under a temporary name and
+   * then renamed, so it appears complete or not at all.
+   */
   static async create(disk: Disk, directory: string, state: SuperblockState): Promise<SuperblockFound> {
     const path = `${directory}/${superblockName}`
     await disk.preallocate(`${path}.new`, 2 * slotSize)
@@ -99,7 +125,7 @@ export class Superblock {
     return { state, sequence: 1, format: currentFormat, problems: [] }
   }
 
-  /** The state after all requested updates. */
+  /** The stored metadata with all requested updates applied, including updates that are not durable yet. */
   get state(): SuperblockState {
     return this.#state
   }
@@ -109,8 +135,9 @@ export class Superblock {
   }
 
   /**
-   * Updates run in order; resolves when both copies are durable. A failure to write is final; a state that
-   * does not fit rejects with LIMIT and changes nothing.
+   * Applies `change` to the stored metadata, and resolves when both copies in the file are durable. Updates are written
+   * in order. After a failed write, all later updates reject too. If the new state is too large for the file, the call
+   * rejects with LIMIT and changes nothing.
    */
   update(change: Partial<SuperblockState>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
@@ -152,13 +179,22 @@ export class Superblock {
 export interface SuperblockFound {
   readonly state: SuperblockState
   readonly sequence: number
-  /** Of the whole directory. `state` has today's fields in any case. */
+  /**
+   * The format version of the whole data directory. `state` always has the fields of the current format, even for an
+   * older directory.
+   */
   readonly format: Format
-  /** A damaged or older copy; the next update repairs it. */
+  /**
+   * The problems found in one of the two copies in the superblock file: the copy is damaged, or older than the other.
+   * The next update repairs the copy.
+   */
   readonly problems: readonly { offset: number; text: string }[]
 }
 
-/** Reads the newest good copy; `undefined` if there is no superblock. Refuses if both copies are bad. */
+/**
+ * Reads a data directory's superblock (its metadata file), and returns the newer valid one of the two copies in the
+ * file. Returns undefined if the file does not exist. Throws if both copies are damaged.
+ */
 export async function readSuperblock(disk: Disk, directory: string): Promise<SuperblockFound | undefined> {
   const file = `${directory}/${superblockName}`
   let bytes: Buffer
@@ -202,7 +238,10 @@ export async function readSuperblock(disk: Disk, directory: string): Promise<Sup
   return { ...best, problems }
 }
 
-/** @throws StorageRefusal WRONG_CLUSTER, WRONG_NODE */
+/**
+ * Checks that a data directory belongs to the cluster and the node given in `owner`.
+ * @throws StorageRefusal WRONG_CLUSTER, WRONG_NODE
+ */
 export function mustBelongTo(
   owner: Pick<SuperblockState, 'clusterId' | 'nodeId'>,
   { clusterId, nodeId }: SuperblockState,

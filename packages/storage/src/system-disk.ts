@@ -8,17 +8,20 @@ import { errorCode, StorageError } from './errors.ts'
 import { say } from './texts.ts'
 
 /**
- * A write that blocked the process for longer than this was slow, so the next ones use a thread. On a busy machine, one
- * write in a hundred takes this long only because the process had to wait for its turn, so this is soon tried again.
+ * The time limit for a synchronous write. After a write that has blocked the process for longer, the next `slowWrites`
+ * writes use the thread pool. Then synchronous writes are tried again, because on a busy machine one write in a hundred
+ * is this slow only because the process had to wait for the CPU.
  */
 const blockedMsMax = 4
 const slowWrites = 32
-/** Larger writes take long on any disk. */
+/**
+ * The size limit for a synchronous write. A larger write always uses the thread pool, because it is slow on any disk.
+ */
 const blockingSizeMax = 64 * 1024
 
 const zeros = Buffer.alloc(1024 * 1024)
 
-/** The machine's own disk. Relative paths are taken from `root`. */
+/** Returns the `Disk` that uses the machine's real file system. Relative paths are resolved against `root`. */
 export function systemDisk(root = '.', names: NameRules = ownNames): Disk {
   const at = (path: string) => resolve(root, path)
   const { syncFolder } = names
@@ -26,7 +29,7 @@ export function systemDisk(root = '.', names: NameRules = ownNames): Disk {
     async open(path, { durable, create, isPrivate }) {
       const { O_RDWR, O_CREAT, O_DSYNC } = fs.constants
       const flags = O_RDWR | (create ? O_CREAT : 0) | (durable ? (O_DSYNC ?? 0) : 0)
-      // On systems without O_DSYNC, a sync after each write has the same effect.
+      // On systems without O_DSYNC, sync after each write to get the same durability.
       const syncEach = durable && O_DSYNC === undefined
       const mode = isPrivate ? MODE_SECRET : 0o640
       const file = await guarded(path, () => openFile(at(path), flags, mode))
@@ -48,7 +51,7 @@ export function systemDisk(root = '.', names: NameRules = ownNames): Disk {
     async makeDirectory(path) {
       const made = await guarded(path, () => fs.promises.mkdir(at(path), { recursive: true }))
       if (made === undefined) return
-      // Each folder above the first that was made has a new name in it.
+      // Sync the parent of every folder that was just created, so that the new folders survive a crash.
       for (let folder = at(path); folder.length >= made.length; folder = dirname(folder)) {
         await guarded(path, () => syncFolder(dirname(folder)))
       }
@@ -70,7 +73,7 @@ class NodeFile implements DiskFile {
   readonly #path: string
   readonly #descriptor: number
   readonly #syncEach: boolean
-  /** Number of writes through a thread after a slow one. */
+  /** The number of writes that must still use the thread pool, because a recent synchronous write was slow. */
   #unblocked = 0
 
   constructor(path: string, descriptor: number, syncEach: boolean) {
@@ -79,7 +82,8 @@ class NodeFile implements DiskFile {
     this.#syncEach = syncEach
   }
 
-  // Callbacks rather than fs/promises: this is the one call on the path of every request.
+  // This method uses `fs` callbacks instead of `fs/promises` for speed, because it is the one disk call that every
+  // request waits for.
   write(data: Uint8Array, position: number, mayBlock = false): Promise<void> {
     if (mayBlock && !this.#syncEach && data.length <= blockingSizeMax) {
       if (this.#unblocked === 0) return this.#writeHere(data, position)
@@ -99,7 +103,10 @@ class NodeFile implements DiskFile {
     })
   }
 
-  /** Avoids the way to a thread and back, which is a large part of a fast disk's time. */
+  /**
+   * Writes synchronously, blocking the event loop. This avoids the round trip to the thread pool, which is a large part
+   * of the write time on a fast disk.
+   */
   #writeHere(data: Uint8Array, position: number): Promise<void> {
     const startedMs = performance.now()
     try {
@@ -167,17 +174,24 @@ async function fillWithZeros(path: string, size: number): Promise<void> {
 async function isFixed(path: string): Promise<boolean> {
   const found = await fs.promises.lstat(path).catch(() => undefined)
   if (found === undefined) return false
-  // A service of Windows may use only the folders that were opened to its account: a new one beside them is closed to it.
+  // A symbolic link must not be renamed, and neither must a data folder on Windows. A Windows service may use only the
+  // folders that its account was granted, so it could not access a new folder next to the old one.
   if (found.isSymbolicLink() || process.platform === 'win32') return true
   const place = await fs.promises.realpath(path)
-  // Only Linux has this list. A line's fifth field is the folder, with spaces as \040.
+  // Read the list of mount points, which only Linux has. The fifth field of each line is the mount point, with spaces
+  // escaped as \040.
   const mounts = await fs.promises.readFile('/proc/self/mountinfo', 'utf8').catch(() => '')
   const plain = (field = '') =>
     field.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)))
   return mounts.split('\n').some((line) => plain(line.split(' ')[4]) === place)
 }
 
-/** @param passing further errors that pass by themselves; see {@link NameRules} */
+/**
+ * Runs a file system call, retries it for a limited time after a temporary error, and converts a final error into a
+ * `StorageError`.
+ *
+ * @param passing the error codes that are temporary, besides "too many open files"; see {@link NameRules}
+ */
 async function guarded<T>(path: string, call: () => Promise<T>, passing: readonly string[] = []): Promise<T> {
   const startedMs = performance.now()
   for (;;) {
@@ -185,7 +199,8 @@ async function guarded<T>(path: string, call: () => Promise<T>, passing: readonl
       return await call()
     } catch (error) {
       const code = errorCode(error) ?? ''
-      // Too many files are open, in this process or on the machine. This passes, and nothing has been done yet.
+      // These codes mean that too many files are open, in this process or on the machine. The condition is temporary
+      // and the call has had no effect yet, so the call can be retried.
       const isFull = ['EMFILE', 'ENFILE'].includes(code)
       const waitMs = isFull ? descriptorWaitMs : passing.includes(code) ? heldFileWaitMs : 0
       if (performance.now() - startedMs >= waitMs) throw wrap(error, path)

@@ -1,6 +1,6 @@
 import { catalog } from '@tranca/tool/sentences'
 
-/** Why a backup or a directory is refused. */
+/** The English texts of the messages that explain why a backup or a data directory is refused. */
 const en = {
   backupExists: '{path} exists already; nothing was written. Choose another name',
   notBackup: 'this file is not a backup of Tranca',

@@ -8,24 +8,28 @@ import type { SuperblockState } from './superblock.ts'
 import type { Entry } from './types.ts'
 
 export interface Upgrade {
-  /** The superblock of the directory, which is of format 1. */
+  /** The content of the superblock (the metadata file) of the format 1 directory, before the conversion. */
   readonly before: SuperblockState
   readonly convertEntry: (entry: Entry) => Entry
-  /** Opens a directory of today's format. */
+  /** Opens a data directory of the current format. */
   readonly open: (context: Context) => Promise<NodeStorage>
 }
 
-/** Entries in one append. Each has at most a mebibyte, so they fit into the log's queue. */
+/**
+ * The number of converted entries that are written in one append. Each entry has at most 1 MiB, so one append fits into
+ * the log's write queue.
+ */
 const APPEND_ENTRIES = 200
 
 /**
- * Converts a directory of format 1: the same rows, entries, term, vote and commit index in today's format. The new content
- * is written into a folder of the directory and then changes places with the old content, which is kept. A crash at any
- * moment leaves the old content or the new one. Returns the folder with the old content.
+ * Converts a data directory from format 1 to the current format, with the same rows, entries, term, vote and commit
+ * index. The new content is written into a subfolder, and is then swapped with the old content, which is kept. A crash
+ * at any moment leaves either the old content or the new one. Returns the folder that holds the old content.
  */
 export async function upgradeDirectory(context: Context, upgrade: Upgrade): Promise<string | undefined> {
   const { directory, disk, stores, limits } = context
-  // The ledger's lock keeps the earlier version, and a second start of this one, away from the directory.
+  // Open the old ledger only to hold its lock. The lock keeps other processes, of the old release or of this one, out
+  // of the directory during the conversion.
   const lock = await LedgerStore.load(
     stores,
     `${directory}/${upgrade.before.ledger.folder}`,

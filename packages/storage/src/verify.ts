@@ -16,11 +16,14 @@ import { readLog } from './wal/read-log.ts'
 import { segmentName, segmentOf } from './wal/segment-header.ts'
 
 export interface Finding {
-  /** `error`: the node would refuse to start. `warning`: it would start and repair it. `note`: nothing is wrong. */
+  /**
+   * The severity of the finding. With `error`, the node would refuse to start. With `warning`, the node would start and
+   * repair the problem. With `note`, nothing is wrong.
+   */
   readonly severity: 'error' | 'warning' | 'note'
   readonly file: string
   readonly offset?: number
-  /** Log record. */
+  /** The number of the write-ahead log record that the finding concerns. */
   readonly index?: number
   readonly text: string
 }
@@ -30,7 +33,7 @@ export interface VerifySummary {
   readonly nodeId?: string
   readonly starts?: number
   readonly rejoining?: boolean
-  /** The node was stopped in order. */
+  /** True if the node was shut down cleanly. */
   readonly clean?: boolean
   readonly log?: {
     readonly firstIndex: number
@@ -46,21 +49,22 @@ export interface VerifySummary {
     readonly term: number
     readonly rows: number
     readonly digest: string
-    /** The hash over the rows matches the stored hash. */
+    /** Always true: the checkpoint is reported only if the hash computed over its rows matches the stored hash. */
     readonly hashMatches: true
   }
 }
 
 export interface VerifyReport {
-  /** There is no finding of severity `error`. */
+  /** True if no finding has the severity `error`. */
   readonly ok: boolean
   readonly findings: readonly Finding[]
   readonly summary: VerifySummary
 }
 
 /**
- * Checks a node's directory without changing anything, and reports what a start would find. Stop the node first,
- * because unfinished writes look like damage. LevelDB is read from a temporary copy.
+ * Checks a node's data directory without changing anything, and reports the problems that a start of the node would
+ * find. Stop the node first, because unfinished writes look like damage. The LevelDB store is read from a temporary
+ * copy.
  */
 export async function verifyDirectory(
   disk: Disk,
@@ -171,7 +175,10 @@ async function verifyLedger(
   }
 }
 
-/** Without a superblock, only the log itself shows where it ends. */
+/**
+ * Estimates the end of the log for a directory whose superblock (the metadata file) is missing or damaged: the last
+ * segment file that is not all zeros counts as the one in use. Returns undefined if no segment was ever written.
+ */
 async function guessEvidence(disk: Disk, directory: string): Promise<LogEvidence | undefined> {
   const segments = (await disk.list(directory)).map(segmentOf).filter((segment) => segment !== undefined)
   for (const segment of segments.reverse()) {
@@ -188,8 +195,8 @@ async function newestLedger(disk: Disk, directory: string): Promise<string | und
 }
 
 /**
- * Somebody without rights, or a full disk for temporary copies, says nothing about the data: whoever took that for damage
- * would set good data aside.
+ * Throws if the error is caused by missing permissions, or by a lack of disk space for the temporary copy. Such an
+ * error must not be reported as damage, because an administrator might then replace a directory that has good data.
  */
 function mustBeAboutData(error: unknown, directory: string): void {
   if (['ENOSPC', 'EDQUOT', 'DISK_FULL'].includes(errorCode(error) ?? '')) throw error

@@ -5,21 +5,23 @@ import { say } from '../texts.ts'
 import type { LedgerMeta } from '../types.ts'
 
 /*
+ * The format of a backup file:
+ *
  *   file  := magic (8 bytes), version u32, frame*
- *   frame := crc u32 (of all that follows), kind u8, length u32, body
+ *   frame := crc u32 (of the rest of the frame), kind u8, length u32, body
  *
- *   kinds:  1 head      what the backup is (msgpack), first and once
- *           2 rows      a chunk of the checkpoint's rows, as a snapshot sends them
- *           3 entries   log entries after the checkpoint (msgpack): [term, type, data]*, in the order of their indexes
- *           4 end       SHA-256 of all bytes before this frame, last and once
+ *   kinds:  1 head      the description of the backup (msgpack); exactly one, the first frame
+ *           2 rows      a chunk of the checkpoint's rows, in the format of a snapshot chunk
+ *           3 entries   log entries after the checkpoint (msgpack): [term, type, data]*, in index order
+ *           4 end       SHA-256 of all bytes before this frame; exactly one, the last frame
  *
- * So a file that was cut has no end frame, and every changed byte breaks a checksum.
+ * So a truncated file has no end frame, and every changed byte breaks a checksum.
  */
 export const magic = Buffer.from('TRANCABK')
 export const backupVersion = 1
 export const preludeSize = magic.length + 4
 export const frameHeadSize = 9
-/** Of a frame's body. */
+/** The size limit, in bytes, for the body of one frame in a backup file. */
 export const frameSizeMax = 64 * 1024 * 1024
 
 export const FrameKind = { head: 1, rows: 2, entries: 3, end: 4 } as const
@@ -29,14 +31,14 @@ export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind]
 export interface BackupHead {
   readonly clusterId: string
   readonly incarnation: string
-  /** The member that wrote it. */
+  /** The id of the member that wrote the backup. */
   readonly nodeId: string
   readonly nodeName: string
-  /** Version of the software that wrote it. */
+  /** The version of the software that wrote the backup. */
   readonly software: string
   readonly takenMs: number
   readonly checkpoint: LedgerMeta
-  /** Last entry that it includes; all of them are committed. */
+  /** The index of the last log entry in the backup. All entries in a backup are committed. */
   readonly index: number
   readonly term: number
 }

@@ -20,15 +20,18 @@ import {
   preludeSize,
 } from './format.ts'
 
-/** Receives the contents of a backup during reading. Without it, the contents are only checked. */
+/**
+ * The callbacks that receive the rows and log entries of a backup while it is read. Without a sink, the parser only
+ * validates the backup.
+ */
 export interface BackupSink {
   row(row: Row): void
   entry(entry: Entry): void
 }
 
 /**
- * Reads a backup's bytes as they arrive and checks all of them: a checksum for each frame, one for the whole file, the
- * count and hash of the rows, and that no entry is missing.
+ * Parses the bytes of a backup as they arrive, and validates them. It checks the checksum of each frame and of the
+ * whole file, the count and hash of the rows, and that no log entry is missing.
  */
 export class BackupParser {
   readonly #sink: BackupSink | undefined
@@ -48,12 +51,15 @@ export class BackupParser {
     this.#sink = sink
   }
 
-  /** Bytes taken so far. */
+  /** The number of backup bytes that the parser has received so far. */
   get size(): number {
     return this.#size
   }
 
-  /** @throws StorageError BACKUP_DAMAGED, UNKNOWN_VERSION */
+  /**
+   * Parses and validates the next bytes of the backup.
+   * @throws StorageError BACKUP_DAMAGED, UNKNOWN_VERSION
+   */
   take(bytes: Uint8Array): void {
     this.#size += bytes.length
     this.#held.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
@@ -62,7 +68,9 @@ export class BackupParser {
     while (this.#takeFrame());
   }
 
-  /** All bytes have been read. */
+  /**
+   * Returns the description of the backup. Call this method after the last byte; it throws if the backup is incomplete.
+   */
   end(): BackupHead {
     if (!this.#begun) throw damagedBackup(`it has ${this.#size} bytes only`)
     if (!this.#ended || this.#head === undefined)
@@ -74,7 +82,8 @@ export class BackupParser {
     if (this.#heldSize < preludeSize) return false
     const view = this.#view()
     if (!view.subarray(0, magic.length).equals(magic)) {
-      // People keep the two files together, and mix them up.
+      // Detect a recovery file (the saved configuration, without data) to give a specific error message. Users keep
+      // that file next to the backup and confuse the two.
       const isRecoveryFile = view.includes('"tranca recovery file"')
       throw new StorageError('BACKUP_DAMAGED', say(isRecoveryFile ? 'recoveryFile' : 'notBackup'))
     }
@@ -138,7 +147,8 @@ export class BackupParser {
   }
 
   #takeRows(chunk: Buffer): void {
-    // The chunk's rows may be views of it, and it is a view of what came.
+    // Copy the chunk, because it points into the caller's input buffer, and the row reader may keep references to its
+    // bytes.
     for (const [key, value] of this.#rows.rows(Buffer.from(chunk))) {
       this.#hashes.set(key, value)
       const row = decodeRow(key, value)

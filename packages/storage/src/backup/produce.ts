@@ -5,10 +5,16 @@ import type { OutgoingSnapshot } from '../snapshot/send.ts'
 import type { Entry } from '../types.ts'
 import { type BackupHead, FrameKind, frame, prelude } from './format.ts'
 
-/** Bytes of entries in one frame. */
+/**
+ * The target size, in bytes of entry data, of one frame of log entries in a backup. A frame ends with the entry that
+ * reaches this size.
+ */
 const entriesSizeMax = 256 * 1024
 
-/** The bytes of a backup's file, in pieces: the last checkpoint, and the committed entries after it. */
+/**
+ * Yields the bytes of a backup file, piece by piece. The backup contains the last checkpoint and the committed log
+ * entries after it.
+ */
 export async function* backupBytes(
   head: BackupHead,
   snapshot: OutgoingSnapshot,

@@ -12,7 +12,10 @@ export interface BackupContents {
   readonly entries: readonly Entry[]
 }
 
-/** Checks a backup file from its first byte to its last. */
+/**
+ * Reads and validates a whole backup file, and returns its description. `sink`, if given, receives the rows and log
+ * entries.
+ */
 export async function readBackupFile(disk: Disk, path: string, sink?: BackupSink): Promise<BackupHead> {
   const parser = new BackupParser(sink)
   const size = await disk.size(path)
@@ -23,12 +26,15 @@ export async function readBackupFile(disk: Disk, path: string, sink?: BackupSink
     return parser.end()
   } catch (error) {
     if (!(error instanceof StorageError)) throw error
-    // With several sources, the reader must know which one is wrong.
+    // Add the file's path to the error message, so that a user who gave several sources sees which one is bad.
     throw new StorageError(error.code, `${path}: ${error.message}`, { cause: error })
   }
 }
 
-/** @throws StorageError BACKUP_DAMAGED, UNKNOWN_VERSION, NOT_FOUND: nothing of a damaged file is handed out */
+/**
+ * Reads a whole backup file into memory. No content of a damaged file is returned.
+ * @throws StorageError BACKUP_DAMAGED, UNKNOWN_VERSION, NOT_FOUND
+ */
 export async function readBackup(disk: Disk, path: string): Promise<BackupContents> {
   const rows: Row[] = []
   const entries: Entry[] = []

@@ -12,8 +12,9 @@ export interface WrittenBackup {
 }
 
 /**
- * Writes a backup into a file that only its owner can read. The bytes are checked as they arrive and read back from the
- * disk. Only then does the file get its final name, so a file with that name is complete.
+ * Writes a backup into a file that only the file's owner can read. The bytes are validated as they arrive, and again by
+ * reading them back from the disk. Only then is the file renamed to `path`, so a file with that name is always
+ * complete.
  *
  * @throws StorageError BACKUP_EXISTS, BACKUP_DAMAGED, DISK_FULL, IO
  */
@@ -46,7 +47,7 @@ export async function writeBackup(
     await disk.syncDirectory(parentOf(path))
     return { head, size: parser.size }
   } catch (error) {
-    // Report the original error, not a later failure of the cleanup.
+    // Delete the incomplete file. A failure of the deletion is ignored, so that the caller gets the original error.
     await disk.remove(unfinished).catch(() => {})
     throw error
   }

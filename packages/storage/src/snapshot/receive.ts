@@ -10,8 +10,8 @@ import { ChunkReader } from './stream.ts'
 const batchSizeMax = 1024 * 1024
 
 /**
- * Builds a ledger store from a stream, beside the current one. Nothing refers to it until it is complete and was read
- * back.
+ * Builds a new ledger store from the chunks of a received snapshot, next to the current store. The new store is not
+ * used until it is complete and has been read back from disk.
  */
 export class SnapshotBuilder {
   readonly path: string
@@ -52,7 +52,10 @@ export class SnapshotBuilder {
     if (this.#batchSize >= batchSizeMax) await this.#flush()
   }
 
-  /** Completes the store and reads all of it back; it is closed when this throws SNAPSHOT_DAMAGED. */
+  /**
+   * Checks the count and hash of the received rows, writes the checkpoint's metadata, and reopens the store to read all
+   * rows back. Throws SNAPSHOT_DAMAGED if the rows do not match; the caller must then call `abort`.
+   */
   async complete(onRow: (row: Row) => void): Promise<LedgerStore> {
     const { rows, digest } = this.#hashes
     if (this.#reader.unfinished > 0 || rows !== this.meta.rows || digest !== this.meta.digest) {

@@ -6,12 +6,20 @@ import type { StorageLimits } from '../limits.ts'
 import type { LedgerMeta } from '../types.ts'
 import { ChunkWriter } from './stream.ts'
 
-/** Sends the last checkpoint as a stream, while the work on the ledger continues. */
+/**
+ * A read-only view of the last checkpoint, which can be sent as a stream of chunks while the ledger continues to
+ * change.
+ */
 export interface OutgoingSnapshot {
   readonly meta: LedgerMeta
-  /** At most `limits.chunkSize` bytes each, numbered and checksummed. Can be walked once more from the start. */
+  /**
+   * Returns the snapshot's rows as numbered, checksummed chunks of at most `limits.chunkSize` bytes. Each call starts
+   * again at the first chunk.
+   */
   chunks(): AsyncIterable<Buffer>
-  /** Must be called, because an open snapshot keeps old rows on the disk. */
+  /**
+   * Releases the snapshot. Always call this method, because an open snapshot keeps old versions of rows on the disk.
+   */
   close(): Promise<void>
 }
 

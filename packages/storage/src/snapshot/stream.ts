@@ -3,14 +3,16 @@ import { crc32 } from 'node:zlib'
 import { StorageError } from '../errors.ts'
 
 /*
- *   chunk   := crc u32 (of all that follows), number u32 (from 0), bytes of the stream
+ * The format in which a snapshot's rows are sent. The rows form one byte stream, which is cut into chunks:
+ *
+ *   chunk   := crc u32 (of the rest of the chunk), number u32 (from 0), bytes of the stream
  *   stream  := row*
- *   row     := key length u32, value length u32, key (UTF-8), value as it lies in the store
+ *   row     := key length u32, value length u32, key (UTF-8), value (the bytes in the key-value store)
  */
 const chunkHeaderSize = 8
 const rowHeaderSize = 8
 
-/** Cuts rows into chunks. A row may be longer than a chunk. */
+/** Encodes ledger rows into the chunks of a snapshot. One row may span several chunks. */
 export class ChunkWriter {
   readonly #size: number
   #chunk: Buffer
@@ -52,7 +54,10 @@ export class ChunkWriter {
   }
 }
 
-/** Joins the chunks into rows again. Throws SNAPSHOT_DAMAGED if a chunk is damaged, missing or out of order. */
+/**
+ * Decodes the chunks of a snapshot into ledger rows. Throws SNAPSHOT_DAMAGED if a chunk is damaged, missing or out of
+ * order.
+ */
 export class ChunkReader {
   readonly #rowSizeMax: number
   #number = 0
@@ -63,7 +68,7 @@ export class ChunkReader {
     this.#rowSizeMax = rowSizeMax
   }
 
-  /** Bytes of a row that is not complete yet. */
+  /** The number of buffered bytes that belong to a row whose end has not arrived yet. */
   get unfinished(): number {
     return this.#length
   }
@@ -97,13 +102,17 @@ export class ChunkReader {
     return rows
   }
 
-  // Chunks of a long row are joined once, when its end has come.
+  // Returns the size of the first buffered row, or 0 if the row's header is incomplete. The reader waits for that many
+  // bytes, so that the chunks of a long row are concatenated only once.
   #wanted(): number {
     const first = this.#parts[0]!
     return first.length < rowHeaderSize ? 0 : this.#rowSize(first, 0)
   }
 
-  /** Refuses a row that is too long as soon as its length is known: no memory is used for it. */
+  /**
+   * Returns the size of the row that begins at offset `at`, from the row's header. Throws if the size exceeds the
+   * limit, so that an oversized row is never buffered.
+   */
   #rowSize(bytes: Buffer, at: number): number {
     const size = rowHeaderSize + bytes.readUInt32BE(at) + bytes.readUInt32BE(at + 4)
     if (size > this.#rowSizeMax + rowHeaderSize) throw damaged(`a row of ${size} bytes`)

@@ -23,8 +23,11 @@ type FrameItem =
   | { readonly kind: 'entries'; readonly before: LogPoint; readonly entries: readonly Entry[] }
 
 /**
- * What lies at a place of a segment: a frame, nothing yet (`end`), a write that a crash cut off so that
- * nobody can have been told of it (`torn`), or bytes that were written and are not what was written.
+ * The result of reading at one offset of a log segment:
+ * - `frame`: a valid frame (the data of one write).
+ * - `end`: nothing was written at this offset yet.
+ * - `torn`: a write that a crash interrupted, and that was therefore never acknowledged.
+ * - `damaged`: the bytes differ from those that were written.
  */
 export type FrameFinding =
   | {
@@ -37,7 +40,10 @@ export type FrameFinding =
   | { readonly kind: 'torn'; readonly text: string }
   | { readonly kind: 'damaged'; readonly offset: number; readonly text: string }
 
-/** Reads the frame that begins at the first possible place from `offset` on. */
+/**
+ * Reads and validates the frame (the data of one log write) that begins at the first aligned position at or after
+ * `offset`.
+ */
 export function readFrame(
   segment: Buffer,
   offset: number,
@@ -78,7 +84,10 @@ export function readFrame(
   return { kind: 'frame', items, end, chain: bodyCrc }
 }
 
-/** The first sector of the range that is still all zeros although its marker should be there. */
+/**
+ * Returns the offset of the first sector after `from` and before `end` that is all zeros, or undefined if there is
+ * none. Such a sector was never written, because every written sector begins with a non-zero marker.
+ */
 function unwrittenSector(segment: Buffer, from: number, end: number): number | undefined {
   for (let at = from - (from % sectorSize) + sectorSize; at < end; at += sectorSize) {
     if (isZero(segment.subarray(at, Math.min(at + sectorSize, end)))) return at
@@ -86,7 +95,10 @@ function unwrittenSector(segment: Buffer, from: number, end: number): number | u
   return undefined
 }
 
-/** Walks the items of a frame whose checksum holds; anything odd is a mistake of the writer, not of the disk. */
+/**
+ * Parses the items (entries, hard states and snapshot positions) in one frame of the write-ahead log. The frame's
+ * checksum is already verified, so a malformed item is a bug in the writer, not disk damage.
+ */
 class ItemReader {
   readonly #segment: Buffer
   readonly #end: number

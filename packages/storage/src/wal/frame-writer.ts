@@ -14,12 +14,18 @@ import {
   writeU48,
 } from './layout.ts'
 
-/** What one append asks for. The mark comes first (it empties the log), the hard state next. */
+/**
+ * The data that one append, or one part of a large append, writes to the write-ahead log. `mark` is the position of an
+ * installed snapshot; it is written before the entries, because it empties the log.
+ */
 export interface WalPiece {
   readonly mark: LogPoint | undefined
   readonly hardState: HardState | undefined
   readonly entries: readonly Entry[]
-  /** The log before the first entry, and up to the last; absent without entries. */
+  /**
+   * The range of the log that this write covers: the position just before its first entry, and the position of its last
+   * entry. Undefined if the write has no entries.
+   */
   readonly span: { readonly before: LogPoint; readonly last: LogPoint } | undefined
 }
 
@@ -33,26 +39,28 @@ const typeByte: Record<EntryType, number> = Object.fromEntries(
   entryTypes.map((type, byte) => [type, byte]),
 ) as Record<EntryType, number>
 
-/** Bytes that a piece takes at most in a segment, markers and gaps included. */
+/** Returns an upper bound for the bytes that `piece` takes in a log segment, including sector markers and padding. */
 export function pieceBound(piece: WalPiece): number {
   let bytes = 3 * itemSize + piece.entries.length * entryHeaderSize
   for (let i = 0; i < piece.entries.length; i++) bytes += piece.entries[i]!.data.length
   return boundOf(bytes)
 }
 
-/** Bytes that one entry takes at most in a segment. */
+/** Returns an upper bound for the bytes that an entry with `size` bytes of data takes in a log segment. */
 export function entryBound(size: number): number {
   return boundOf(size + entryHeaderSize)
 }
 
-// A sector holds 508 bytes behind its marker, and a fixed part that does not fit leaves less than its size unused.
+// Returns `bytes` plus the worst-case overhead of the sector layout. Each 512-byte sector loses 4 bytes to its marker,
+// and less than `itemSize` bytes to padding when a fixed-size header does not fit at its end.
 function boundOf(bytes: number): number {
   return bytes + Math.ceil(bytes / (sectorSize - markerSize - itemSize)) * (markerSize + itemSize) + 64
 }
 
 /**
- * Lays pieces out as one frame, copying each entry's bytes once. Holds one buffer that grows to the largest
- * write seen; `bytes` is valid until the next call.
+ * Encodes appends as one frame (one write) of the write-ahead log, copying each entry's bytes only once. The writer
+ * reuses one buffer, which grows to the largest write so far. So the returned `bytes` are valid only until the next
+ * call.
  */
 export class FrameWriter {
   #buffer = Buffer.alloc(64 * 1024)
@@ -60,8 +68,8 @@ export class FrameWriter {
   #at = 0
 
   /**
-   * Encodes at the first possible place from `offset` on. `prefix` (a segment's header sector) is put in
-   * front, then `offset` is where it begins.
+   * Encodes `pieces` as one frame that begins at the first aligned position at or after `offset` in the segment. If
+   * `prefix` (the segment's header sector) is given, the prefix is placed at `offset` and the frame follows it.
    */
   encode(pieces: readonly WalPiece[], offset: number, place: FramePlace, prefix?: Buffer) {
     let bound = 2 * sectorSize + (prefix?.length ?? 0)
@@ -69,7 +77,8 @@ export class FrameWriter {
     if (this.#buffer.length < bound) this.#buffer = Buffer.alloc(Math.ceil(bound / 65536) * 65536)
 
     const begin = frameStart(offset + (prefix?.length ?? 0))
-    // A write that enters a new sector brings the sector's marker with it.
+    // Choose the offset at which the disk write begins. If the frame is the first data in its sector, the write also
+    // includes the marker at the start of that sector.
     const from =
       prefix !== undefined ? offset : begin % sectorSize === markerSize ? begin - markerSize : begin
     this.#base = from
@@ -112,7 +121,8 @@ export class FrameWriter {
       this.#entries(piece.entries, piece.span.before)
       items++
     }
-    // A frame holds whole or not at all, so only the newest hard state in it counts.
+    // Write only the newest hard state of the frame, with the last piece. A frame is recovered completely or not at
+    // all, so its older hard states are never needed.
     const hardState = last ? newestHardState(all) : undefined
     if (hardState !== undefined) {
       const at = this.#reserve(itemSize)
@@ -143,7 +153,10 @@ export class FrameWriter {
     }
   }
 
-  /** Room for a fixed part within one sector; returns its place in the buffer. */
+  /**
+   * Reserves `size` zeroed bytes that do not cross a sector boundary, skipping to the next sector if necessary. Returns
+   * their offset in the buffer.
+   */
   #reserve(size: number): number {
     const within = this.#at % sectorSize
     if (within === 0) this.#startSector()

@@ -1,24 +1,24 @@
 import { crc32 } from 'node:zlib'
 
 /*
- * A segment is a file of fixed size, filled with zeros before its first use:
+ * The layout of the write-ahead log. A segment is a file of fixed size, filled with zeros before its first use:
  *
  *   sector 0      segment header
  *   sector 1..    frames, one per write
  *
- * Each sector of 512 bytes begins with a marker of four bytes, none of them zero. So a sector that a crash
- * kept from being written is told from one that was written and damaged since: the first is all zeros where
- * a marker (or a frame's header) must be, and one changed byte cannot make it so. That difference decides
- * whether a bad last record is a write that nobody was told of, or a broken promise.
+ * Each sector of 512 bytes begins with a marker of four bytes, none of them zero. So the reader can distinguish a
+ * sector that was never written, because of a crash, from one that was damaged after the write. An unwritten sector is
+ * all zeros where a marker (or a frame's header) must be, and one changed byte cannot have that effect. This decides
+ * whether a bad last frame is an unacknowledged write, which is dropped, or a loss of acknowledged data.
  *
  *   frame   := header item* ; begins at a multiple of 4, its header lies within one sector
  *   header  := magic u32, header crc u32, body crc u32, length u32, record u48, items u16,
  *              segment u32, chain u32
- *   item    := hard state | mark | entries ; fixed parts lie within one sector, gaps are zero
+ *   item    := hard state | mark (snapshot position) | entries ; fixed parts lie within one sector, gaps are zero
  *
- * `record` counts frames from 1 without a gap, across segments; `chain` is the body crc of the frame before,
- * so that a frame that was left over, swapped or put back is not taken for a live one. The body crc covers
- * the bytes as they lie on disk, markers included, and starts from `chain`.
+ * `record` numbers the frames from 1 without a gap, across segments. `chain` is the body crc of the previous frame, so
+ * that a leftover, swapped or restored old frame is not accepted as valid. The body crc covers the bytes as they are on
+ * disk, markers included, and uses `chain` as its initial value.
  */
 export const sectorSize = 512
 export const markerSize = 4
@@ -28,13 +28,19 @@ export const frameHeaderSize = 32
 export const segmentMagic = 0x54724c6f
 export const walVersion = 1
 export const segmentHeaderSize = 72
-/** Where the first frame of a segment begins: behind the marker of the second sector. */
+/** The offset of the first frame in a log segment: after the header sector and the marker of the second sector. */
 export const firstFrameOffset = sectorSize + markerSize
 
 export const itemKind = { hardState: 1, mark: 2, entries: 3 } as const
-/** The fixed part of every item, so that a reader finds its place before it knows the kind. */
+/**
+ * The size in bytes of the fixed part of an item in a log frame. It is the same for all kinds of items, so that the
+ * reader can locate an item before it has read the kind.
+ */
 export const itemSize = 24
-/** Format 1 has no running checksum, which is the last field of both. */
+/**
+ * The sizes in bytes of a segment header and of a log item in directory format 1. Both are smaller than in format 2,
+ * because they lack the last field, the running checksum.
+ */
 export const format1Sizes = { segmentHeader: 68, item: 20 } as const
 export const entryHeaderSize = 12
 
@@ -49,7 +55,10 @@ export function readU48(buffer: Buffer, offset: number): number {
   return buffer.readUInt16BE(offset) * 0x1_0000_0000 + buffer.readUInt32BE(offset + 2)
 }
 
-/** Whose log it is, so that a segment of another node or cluster is not taken for one's own. */
+/**
+ * Returns the checksum of the cluster id and node id that each segment header stores, so that a log segment of another
+ * node or cluster is detected.
+ */
 export function ownerOf(clusterId: string, nodeId: string): number {
   return crc32(Buffer.from(`${clusterId}\0${nodeId}`))
 }
@@ -64,7 +73,10 @@ export function isZero(bytes: Buffer): boolean {
   return true
 }
 
-/** Where a frame may begin at or after this offset of a segment. */
+/**
+ * Returns the first offset at or after `offset` at which a frame may begin in a log segment. A frame begins at a
+ * multiple of 4, after the sector's marker, and its header must fit into one sector.
+ */
 export function frameStart(offset: number): number {
   const aligned = (offset + 3) & ~3
   const within = aligned % sectorSize

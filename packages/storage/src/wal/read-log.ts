@@ -8,12 +8,15 @@ import { firstFrameOffset, isZero, sectorSize, walVersion } from './layout.ts'
 import type { SegmentHeader } from './segment-header.ts'
 import { decodeSegmentHeader, segmentName, segmentOf } from './segment-header.ts'
 
-/** How far the log had got when the superblock was last written: a lower bound, kept outside of the log. */
+/**
+ * The record of how far the log had reached when the superblock (the metadata file) was last written. It is a lower
+ * bound, stored outside of the log so that a truncated log can be detected.
+ */
 export interface LogEvidence {
-  /** The segment that was being written. Segments behind it were only prepared. */
+  /** The number of the log segment that was being written. Segments with higher numbers were only preallocated. */
   readonly segment: number
   readonly segmentSize: number
-  /** Frames that were durable. */
+  /** The number of log frames (one per write) that were durable, counted across all segments. */
   readonly record: number
   readonly lastIndex: number
   readonly lastTerm: number
@@ -23,7 +26,7 @@ export interface LogEvidence {
 export interface SegmentInfo {
   readonly segment: number
   readonly size: number
-  /** The log's last entry when the segment was begun. */
+  /** The position of the log's last entry at the time when this segment was started. */
   readonly base: LogPoint
 }
 
@@ -31,32 +34,43 @@ export interface LogState {
   readonly tail: EntryTail
   readonly hardState: HardState
   readonly segments: readonly SegmentInfo[]
-  /** Number of the last frame, and its body crc. */
+  /** The number of the last valid frame (one write) in the log. `chain` is the CRC of that frame's body. */
   readonly record: number
   readonly chain: number
-  /** Where the next frame goes in the last segment; 0 when its header is yet to be written. */
+  /**
+   * The offset in the last segment at which the next frame is written, or 0 if the segment's header is not written yet.
+   */
   readonly position: number
-  /** The last segment has bytes behind its end, left by a write that a crash cut off. */
+  /**
+   * True if the last segment has non-zero bytes after its last valid frame, left by a write that a crash interrupted.
+   */
   readonly dirty: boolean
-  /** Segments behind the active one, prepared and never used. */
+  /** The numbers of the segment files after the active one, which were preallocated but never used. */
   readonly leftovers: readonly number[]
-  /** What the cut-off write looked like. */
+  /** The description of the incomplete last write, if a crash interrupted one. */
   readonly torn?: string
 }
 
 export interface ReadLogOptions {
   readonly disk: Disk
   readonly directory: string
-  /** Left out by who only looks and knows no owner. */
+  /**
+   * The expected owner (see `ownerOf`) in each segment header. A caller that only inspects the log and lacks the
+   * cluster and node ids omits it, and the owner is then not checked.
+   */
   readonly owner?: number
   readonly evidence: LogEvidence
-  /** Default: today's. In format 1 every running checksum is 0. */
+  /**
+   * The format version of the data directory; the default is the current format. In format 1, every running checksum is
+   * read as 0.
+   */
   readonly format?: Format
 }
 
 /**
- * Reads the whole log and decides whether it is all that was promised. Refuses with LOG_DAMAGED when bytes
- * are not what was written, LOG_SHORT when the log ends before what the superblock has seen.
+ * Reads the whole write-ahead log and checks that no acknowledged write is missing. Throws LOG_DAMAGED if bytes differ
+ * from those that were written. Throws LOG_SHORT if the log ends before the position that the superblock (the metadata
+ * file) has recorded.
  */
 export async function readLog(options: ReadLogOptions): Promise<LogState> {
   const { disk, directory, evidence } = options
@@ -87,8 +101,9 @@ export async function readLog(options: ReadLogOptions): Promise<LogState> {
 }
 
 /**
- * Evidence goes ahead of the first write into a segment. So one behind it that was written all the same says
- * that the superblock is older than the log; without this the log would end too early, and nobody would know.
+ * Throws LOG_DAMAGED if `segment`, which follows the segment recorded as active, has been written. The superblock (the
+ * metadata file) records each segment before the first write into it. So a written later segment means that the
+ * superblock is an old copy. Without this check, the end of the log would be lost silently.
  */
 async function mustBeUnused(
   disk: Disk,
@@ -202,7 +217,10 @@ class LogReader {
     this.#segments.push(info)
   }
 
-  /** The header repeats how the log stood; it must agree with what the segments before it said. */
+  /**
+   * Checks a segment's header, which repeats the state of the log at the start of the segment, against the earlier
+   * segments. For the first segment, takes the initial state from the header instead.
+   */
   #join(header: SegmentHeader, segment: number, file: string): void {
     const refuse = (text: string) => new StorageRefusal('LOG_DAMAGED', text, { file, offset: 0 })
     if (header.segment !== segment) throw refuse(`the file holds segment ${header.segment}`)
@@ -297,7 +315,10 @@ class LogReader {
   }
 }
 
-/** Zeros what a cut-off write left behind, so that it can never be read as something else. */
+/**
+ * Overwrites with zeros the bytes that an interrupted write has left after the end of the log, so that they can never
+ * be misread as log data.
+ */
 export async function cleanEnd(disk: Disk, directory: string, state: LogState): Promise<void> {
   if (!state.dirty) return
   const { segment, size } = state.segments.at(-1)!

@@ -13,15 +13,15 @@ import {
   writeU48,
 } from './layout.ts'
 
-/** The first sector of a segment: how the log stood when the segment was begun. */
+/** The content of the first sector of a log segment: the state of the log at the time when the segment was started. */
 export interface SegmentHeader {
   readonly segment: number
   readonly size: number
-  /** Number of the segment's first frame. */
+  /** The record number of the segment's first frame. Frames (one per write) are numbered across all segments. */
   readonly firstRecord: number
-  /** The log's last entry before this segment. */
+  /** The position of the log's last entry before this segment. */
   readonly base: LogPoint
-  /** Body crc of the frame before the first. */
+  /** The body CRC of the last frame before this segment. The segment's first frame must refer to this CRC. */
   readonly chain: number
   readonly owner: number
   readonly hardState: HardState
@@ -29,7 +29,10 @@ export interface SegmentHeader {
 
 export type SegmentHeaderFinding =
   | { readonly kind: 'header'; readonly header: SegmentHeader }
-  /** Prepared and never used, or its first write was cut off. */
+  /**
+   * The segment header is all zeros: the segment was preallocated but never used, or a crash interrupted its first
+   * write.
+   */
   | { readonly kind: 'unused' }
   | { readonly kind: 'damaged'; readonly text: string }
   | { readonly kind: 'unknownVersion'; readonly version: number }

@@ -14,13 +14,16 @@ export interface WalOptions {
   readonly owner: number
   readonly limits: StorageLimits
   readonly state: LogState
-  /** Makes evidence durable in the superblock: before the first write into each segment. */
+  /**
+   * Durably records the active segment and the end of the log in the superblock (the metadata file). It is called
+   * before the first write into each new segment.
+   */
   readonly witness: (evidence: LogEvidence) => Promise<void>
 }
 
 /**
- * Writes frames: one call, one durable write. Calls must not overlap. While one segment is written, the next
- * is filled with zeros in the background.
+ * The writer of the write-ahead log. Each `write` call makes one durable disk write, and calls must not overlap. While
+ * one segment file is in use, the next one is filled with zeros in the background.
  */
 export class Wal {
   readonly #options: WalOptions
@@ -33,15 +36,21 @@ export class Wal {
   #last: LogPoint
   #hardState: HardState
   #next: Promise<StorageError | undefined> | undefined
-  /** Only one attempt at a time: a second one would empty the file, which may be in use by then. */
+  /**
+   * True while the next segment file is being preallocated. Only one attempt may run at a time, because a second
+   * attempt would erase the file, which may be in use by then.
+   */
   #isPreparing = false
   #prepared: { segment: number; size: number } | undefined
   #closing: Promise<void>[] = []
-  /** What the superblock says is being written; during a change of segments ahead of `#segments`. */
+  /**
+   * The segment that the superblock (the metadata file) records as being written. During a switch to the next segment,
+   * this field changes before `#segments` does.
+   */
   #active: { readonly segment: number; readonly size: number }
-  /** The next segment could not be prepared because the disk is full. */
+  /** True if the next log segment could not be preallocated because the disk is full. */
   full = false
-  /** See {@link DiskFile.write}. */
+  /** True if a log write may block the event loop instead of using the thread pool; see {@link DiskFile.write}. */
   mayBlock = false
 
   constructor(options: WalOptions) {
@@ -75,20 +84,23 @@ export class Wal {
     return this.#segments.reduce((sum, info) => sum + info.size, this.#prepared?.size ?? 0)
   }
 
-  /** Opens the active segment and begins to prepare the next. */
+  /** Opens the active log segment, and starts to preallocate the next one in the background. */
   async open(): Promise<void> {
     const active = this.#segments.at(-1)!
     this.#file = await this.#options.disk.open(this.#path(active.segment), { durable: true })
     this.#prepare()
   }
 
-  /** Whether so many bytes still fit into the active segment, when there will be no next one. */
+  /**
+   * Returns true if `bytes` more bytes fit into the active log segment. With `useReserve`, the space that is reserved
+   * for hard states at the end of the segment counts as available.
+   */
   fits(bytes: number, useReserve: boolean): boolean {
     const reserve = useReserve ? 0 : this.#options.limits.reserveSize
     return this.#position + sectorSize + bytes + reserve <= this.#segments.at(-1)!.size
   }
 
-  /** Makes the pieces durable as one frame; resolves with the count of bytes written. */
+  /** Durably writes `pieces` to the log as one frame. Resolves with the number of bytes written. */
   async write(pieces: readonly WalPiece[]): Promise<number> {
     let bound = 2 * sectorSize
     for (let i = 0; i < pieces.length; i++) bound += pieceBound(pieces[i]!)
@@ -107,17 +119,18 @@ export class Wal {
     return frame.bytes.length
   }
 
-  /** Removes the segments that hold nothing after `index`. */
+  /** Deletes the old segment files that are not needed for the entries after `index`. */
   async dropUntil(index: number): Promise<void> {
     let dropped = 0
     while (this.#isWritten(this.#segments[1]) && this.#segments[1]!.base.index <= index) {
       const segment = this.#segments.shift()!.segment
-      // Oldest first, one by one: a crash in between leaves a log without a hole.
+      // Delete the segments one by one, oldest first, so that a crash in between leaves no gap in the log.
       await this.#options.disk.remove(this.#path(segment))
       dropped++
     }
     if (dropped > 0) await this.#options.disk.syncDirectory(this.#options.directory)
-    // Somebody may have made room since, in time.
+    // If the disk was full, try again to preallocate the next segment. Space may have been freed before the active
+    // segment has run out.
     if (this.full && !this.#isPreparing) this.#prepare()
   }
 
@@ -129,7 +142,10 @@ export class Wal {
     await file?.close()
   }
 
-  /** How the log stood when a segment was begun is known from the first write into it on. */
+  /**
+   * Returns true if the segment has received its first write. Only then is its header on disk, with the state of the
+   * log at the start of the segment.
+   */
   #isWritten(info: SegmentInfo | undefined): boolean {
     return info !== undefined && (info !== this.#segments.at(-1) || this.#position > 0)
   }
@@ -161,7 +177,8 @@ export class Wal {
     }
     const next = this.#prepared!
     this.#prepared = undefined
-    // First the evidence, then the write: from now on the segment is one that must be there.
+    // Record the new segment in the superblock (the metadata file) before the first write into it. After that, the node
+    // refuses to start if the segment is missing.
     this.#active = next
     await this.#options.witness(this.evidence)
     const before = this.#file
@@ -185,7 +202,7 @@ export class Wal {
         },
         async (error: unknown) => {
           this.full = errorCode(error) === 'DISK_FULL'
-          // What was filled so far is given back: others need the space more.
+          // Delete the partly filled segment file, to give its disk space back to other uses.
           await disk.remove(this.#path(segment)).catch(() => {})
           if (error instanceof StorageError) return error
           return new StorageError('LOG_FAILED', String(error), { cause: error })
