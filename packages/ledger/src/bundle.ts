@@ -16,12 +16,14 @@ import { sequenceReserve } from './sequence/reserve.ts'
 import { checkSameForm } from './sequence/spec.ts'
 import type { State } from './state.ts'
 
-// bundle: a license, locks and a number in one step, all or none, under one fencing token. First every part
-// is looked at and may refuse, then all are taken. So that the looks tell the truth together, a
-// semaphore and the counter of a sequence may be named once; check-outs, which can meet at one product
-// without naming it, are taken first and given back if a later one finds nothing left.
+// The operation `bundle` takes a license, locks and a number in one step, all or none, under one fencing token. First
+// `look` checks every part of the bundle, and any part may refuse. Then `take` executes all parts.
+//
+// The separate checks are only valid together if the parts do not compete, so a bundle may name a semaphore or the
+// counter of a sequence only once. Two license check-outs can use the same product without naming it. So check-outs are
+// executed first, and are undone if a later one finds no unit left.
 
-/** What a bundle can have. */
+/** The operations that can be a part of a bundle (several operations that are executed as one). */
 const operations: { readonly [N in BundlePart['op']]: SessionCommand<N> } = {
   'license.checkout': licenseCheckout,
   'lock.acquire': lockAcquire,
@@ -64,7 +66,8 @@ export const bundle: SessionCommand<'bundle'> = {
         const part = parts[at]!
         const operation = operationOf(part)
         const request = requestOf(part, owner)
-        // Again: what was taken before it may have changed what it finds.
+        // Check this part of the bundle (several operations executed as one) again, because the parts executed before
+        // it may have changed the result of the check.
         const found = operation.look(state, session, request)
         const isCheckout = part.op === 'license.checkout'
         const kept = found.ok && isCheckout ? state.licenses.grants.keptBefore(found as Asked) : undefined
@@ -87,7 +90,10 @@ function operationOf({ op }: BundlePart): AnyCommand {
   return operations[op] as AnyCommand
 }
 
-/** The part as the request that it stands for. */
+/**
+ * Converts a part of a bundle (several operations executed as one) to a complete request, with the bundle's owner, no
+ * wait and priority 0.
+ */
 function requestOf(part: BundlePart, owner: string): object {
   return { ...part, owner, waitMs: 0, priority: 0 }
 }
@@ -96,7 +102,10 @@ function rank(part: BundlePart): number {
   return part.op === 'license.checkout' ? 0 : 1
 }
 
-/** All parts together have the limit of one request. */
+/**
+ * Checks that the lock names of all parts of a bundle (several operations executed as one) together stay within the
+ * limit for one lock request.
+ */
 function checkLines(core: Core, parts: readonly BundlePart[]): Refusal | undefined {
   if (core.level < LOCK_LINES_LEVEL) return undefined
   let lines = 0
@@ -107,7 +116,8 @@ function checkLines(core: Core, parts: readonly BundlePart[]): Refusal | undefin
 function checkDistinct({ level }: Core, parts: readonly BundlePart[]): Refusal | undefined {
   const seen = new Set<string>()
   for (const part of parts) {
-    // What is free for each of two parts of one owner is free for both.
+    // Two parts of a bundle (several operations executed as one) may name the same lock. Both have the same owner, so a
+    // lock that is free for each part alone is also free for both together.
     if (part.op === 'lock.acquire' && level >= LOCK_LINES_LEVEL) continue
     for (const name of namesOf(part)) {
       if (seen.has(name)) return invalid('parts', name.slice(name.indexOf('\0') + 1), expect('distinctParts'))
@@ -117,7 +127,10 @@ function checkDistinct({ level }: Core, parts: readonly BundlePart[]): Refusal |
   return undefined
 }
 
-/** Each part is looked at by itself; new names must fit together. */
+/**
+ * Checks that the locks, semaphores and counters of all parts of a bundle (several operations executed as one) together
+ * fit within the limit `namesMax`. The check of a single part counts only its own names.
+ */
 function checkRoom(
   { locks, semaphores, sequences, core }: State,
   namespace: string,
@@ -131,7 +144,10 @@ function checkRoom(
   return most + names > namesMax ? refuse('namesExceeded', { max: namesMax }) : undefined
 }
 
-/** The first part defines a new sequence, so those after it must want the same. */
+/**
+ * Checks that all parts of a bundle (several operations executed as one) that name the same sequence ask for the same
+ * number format. The first of these parts defines the sequence if it is new.
+ */
 function checkForms(parts: readonly BundlePart[]): Refusal | undefined {
   const specs = new Map<string, SequenceSpec>()
   for (const [at, part] of parts.entries()) {

@@ -77,8 +77,8 @@ import { userSet } from './user/set.ts'
 import { policySet } from './user/set-policy.ts'
 
 /**
- * The commands that clients may send. If an operation of the protocol is missing here, the code does not
- * compile.
+ * The handlers of all commands that clients may send, by operation name. If a command of the protocol is missing from
+ * this table, the code does not compile.
  */
 export const commands: Commands = {
   'session.open': sessionOpen,

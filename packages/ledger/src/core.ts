@@ -10,98 +10,149 @@ import type { Result } from './result.ts'
 import { type Row, type RowKey, Rows } from './rows.ts'
 import { Timers } from './timers.ts'
 
-/** Where answers of waiting requests and events go, while a command is applied. */
+/**
+ * The callbacks through which the ledger sends events and the answers of waiting requests, while it applies a command.
+ */
 export interface Sink {
-  /** The answer of a request that was waiting. */
+  /** Receives the answer of a request that was waiting. */
   answer(session: number, id: number, result: Result): void
   event(event: LedgerEvent): void
-  /** A request has ended without its lock. This is no event: it has no revision, and no client hears of it. */
+  /**
+   * Receives a report that a lock request has ended without getting its lock. The report is not an event: it has no
+   * revision, and it is sent to no client.
+   */
   lockMissed?(miss: LockMiss): void
 }
 
-/** Members of an older version forget the wall clock with such an entry, and all must write the same rows. */
+/**
+ * From this feature level on, the ledger keeps the last wall clock time when a log entry carries none. Below it, the
+ * time is reset to 0, because members of an older version do that, and all members must write the same rows.
+ */
 const KEEPS_WALL_LEVEL = 3
 
-/** A member that was removed, and when. */
+/** The id of a member that was removed from the cluster, and the wall clock time of the removal. */
 export type Removal = { readonly id: number; readonly wallMs: number }
 
 /**
- * The part of the log that a restore may have lost: entries after `index`, in which any number may have been
- * issued.
+ * The description of the part of the log that a restore from a backup may have lost: the entries after `index`. Any
+ * number may have been issued in these entries.
  */
 export type Loss = {
-  /** Where the restored state ended. */
+  /** The log index of the last entry in the restored state. */
   readonly index: number
   readonly wallMs: number
-  /** Who restored it. */
+  /** The name of the administrator who restored the cluster. Empty if the cluster detected the loss itself. */
   readonly by: string
-  /** Namespaces of which it was accepted that numbers may go on, in order: new counters begin there again. */
+  /**
+   * The sorted namespaces for which an administrator has accepted that numbering continues after the restore. New
+   * counters may begin in these namespaces again.
+   */
   readonly accepted: readonly string[]
-  /** Nobody restored it: the cluster found that it was set back. `proof` is `less` or `ahead`, as in the history. */
+  /**
+   * Present if no restore was run, and the cluster itself detected that it had started from old data. `proof` is `less`
+   * if members have less data than before, or `ahead` if a client or member has seen a later state. `witness` names
+   * these members or that client.
+   */
   readonly setBack?: { readonly proof: string; readonly witness: string }
-  /** Every namespace is accepted, also one that begins later. */
+  /**
+   * True if an administrator has allowed numbering to continue after the restore in every namespace, including
+   * namespaces that are created later.
+   */
   readonly isAccepted?: boolean
-  /** Counters that did not exist when a program asked for them. */
+  /**
+   * The counters that did not exist when a program asked for a number after the restore, so that the request was
+   * refused.
+   */
   readonly refused?: readonly NewCounter[]
   readonly floors?: readonly Floor[]
 }
 
 export type NewCounter = { readonly sequenceKey: string; readonly scopeKey: string }
 
-/** The last number on the documents of a counter whose sequence has no definition yet. */
+/**
+ * The last number that was found on the ERP's documents for a counter that a restore has lost, together with its
+ * sequence's definition. The counter will begin after this number.
+ */
 export type Floor = NewCounter & { readonly value: string }
 
-/** Whether no counter may begin in the namespace. */
+/**
+ * Returns true if no new counter may begin in the namespace, because a restore may have lost numbers and no
+ * administrator has accepted that yet.
+ */
 export function isClosed(loss: Loss | undefined, namespace: string): boolean {
   return loss !== undefined && loss.isAccepted !== true && !loss.accepted.includes(namespace)
 }
 
-/** One term of this history. */
+/**
+ * The record of one Raft term. Its random `nonce` distinguishes it from a term with the same number in a copy of the
+ * cluster.
+ */
 type Term = {
   readonly term: number
   readonly nonce: string
-  /** The last entry that the ledger had applied before this term. */
+  /** The index of the last log entry that the ledger had applied before this Raft term began. */
   readonly after: number
 }
 
-/** A time in which the cluster did not serve: the wall clocks of the entries before and after it. */
+/**
+ * A period in which the cluster did not serve. Its limits are the wall clock times of the log entries before and after
+ * the period.
+ */
 export type Interruption = {
   readonly stopMs: number
   readonly startMs: number
-  /** A session from before it was resumed after it. */
+  /** True if a session that was opened before this interruption of the cluster was resumed after it. */
   readonly isSurvived?: boolean
 }
 
-/** When this history has served, and which copies of it are known. In each list, the oldest comes first. */
+/**
+ * The record of when this cluster did not serve, and of the copies of the cluster that it has detected. Each list has
+ * the oldest item first.
+ */
 export type Service = {
   readonly interruptions: readonly Interruption[]
-  /** The last time in which no client of production reached the cluster. Without `toMs`, it still lasts. */
+  /** The latest period in which no production client reached the cluster. `toMs` is absent while the period lasts. */
   readonly cutOff?: { readonly fromMs: number; readonly toMs?: number }
-  /** The latest mark that was shown of each. */
+  /**
+   * The detected copies of this cluster. Each has the time at which the copy started, and the highest log index that a
+   * client has reported from that copy.
+   */
   readonly copies: readonly { readonly startMs: number; readonly index: number }[]
 }
 
-/** What tells this history from another one of the same cluster. */
+/**
+ * The data that distinguishes this cluster's log history from that of a copy of the same cluster, such as one that was
+ * started from old snapshots.
+ */
 type Lineage = {
-  /** The secret with which leaders sign their marks. */
+  /** The secret key with which leaders sign marks (records of how far the cluster has come, which clients keep). */
   readonly key: string
-  /** The oldest comes first. */
+  /** The most recent Raft terms, oldest first. */
   readonly terms: readonly Term[]
-  /** Absent below level 7. */
+  /** The record of the cluster's interruptions and of its detected copies. Absent below feature level 7. */
   readonly service?: Service
 }
 
-/** The last time that the cluster found that it was set back. */
+/**
+ * The record of the last time that the cluster detected that it had started from old data and so had lost committed
+ * entries.
+ */
 type SetBack = {
-  /** As the second of a restore. */
+  /**
+   * The time, in seconds, that the cluster assigned to the detected data loss (see `restoreSecond`). Fencing tokens and
+   * ids jump to values based on this time, above all values that the lost log entries may have used.
+   */
   readonly second: number
-  /** The members that proved it, as in the duty. */
+  /**
+   * The members whose data proved that the cluster had lost committed entries, as the command `cluster.setBack` listed
+   * them.
+   */
   readonly members: readonly { readonly id: number; readonly start: number }[]
 }
 
 /**
- * The state that all parts of the ledger share: time, the counters that never go back, changed rows, timers
- * and events. It is itself the row `x`.
+ * The state that all parts of the ledger share: the time, the counters that never decrease, the list of changed rows,
+ * the timers and the events. This object is stored as the row `x`.
  */
 export class Core implements Row {
   readonly limits: Limits
@@ -113,31 +164,37 @@ export class Core implements Row {
   timeMs = 0
   wallMs = 0
   index = 0
-  /** The index before the entry that is being applied. */
+  /** The log index of the entry before the one that is being applied. */
   indexBefore = 0
-  /** The wall clock before that entry. */
+  /** The ledger's wall clock time before the log entry that is being applied. */
   wallMsBefore = 0
-  /** Of the entry that is being applied. */
+  /** The Raft term of the log entry that is being applied. */
   stampTerm = 0
-  /** The term of the last `leader.start`. */
+  /** The Raft term of the last `leader.start`, the command with which each new leader begins. */
   term = 0
   revision = 0
-  /** Last fencing token given out, of the whole ledger. */
+  /** The last fencing token that was issued. The whole ledger has one counter for tokens. */
   token = 0
-  /** The last members that were removed, so that they can be told when. */
+  /**
+   * The most recently removed members. They are kept so that a removed member can be notified of when it was removed.
+   */
   removed: readonly Removal[] = []
-  /** Last order number: of holdings, waiters and timers. */
+  /**
+   * The last ordinal that was issued. Holdings, waiting requests and timers each get the next ordinal as their `order`,
+   * so that all members process them in the same order.
+   */
   order = 0
-  /** Last session number. */
+  /** The id of the most recently opened session. */
   session = 0
-  /** Largest id that a member ever had: ids are not used again. */
+  /** The largest id that a member has ever had. Member ids are never reused. */
   memberId = 0
   /**
-   * Which life of the cluster this is: how often it was begun or restored, and something random. Members of
-   * another incarnation are strangers. '' until the first leader's first entry.
+   * The id of the cluster's incarnation (its life between two restores): a number that grows with each restore, and a
+   * random part. Members of another incarnation do not belong to this cluster. The id is '' until the first entry of
+   * the first leader.
    */
   incarnation = ''
-  /** The feature level that all members have: it only grows. */
+  /** The feature level that all members support. It never decreases. */
   level = 1
   loss: Loss | undefined
   lineage: Lineage | undefined
@@ -162,7 +219,8 @@ export class Core implements Row {
     this.index = stamp.index
     this.stampTerm = stamp.term
     if (stamp.timeMs > this.timeMs) this.timeMs = stamp.timeMs
-    // An entry that changes the members brings no wall clock: the last one known holds.
+    // A log entry that changes the cluster's membership carries no wall clock time (0). The ledger then keeps the
+    // previous time, except below `KEEPS_WALL_LEVEL`.
     if (stamp.wallMs > 0 || this.level < KEEPS_WALL_LEVEL) this.wallMs = stamp.wallMs
     this.rows.mark(this)
   }
@@ -173,7 +231,7 @@ export class Core implements Row {
     return this.token
   }
 
-  /** All that is granted by `step` gets one token. */
+  /** Runs the callback `step` so that everything granted during the callback gets the same new fencing token. */
   withOneToken<T>(step: (token: number) => T): T {
     this.#sharedToken = this.nextToken()
     try {
@@ -188,7 +246,8 @@ export class Core implements Row {
     return this.order
   }
 
-  // Each of them makes objects of one shape.
+  // Emits an event that has only the basic fields. Each combination of fields has its own `emit` method, so that each
+  // method creates objects of one shape, which V8 optimizes.
 
   emit(kind: EventKind, namespace: string, name: string, session: number, owner: string): void {
     this.revision += 1
@@ -232,7 +291,7 @@ export class Core implements Row {
     this.sink.event({ revision: this.revision, kind, namespace, name, session, owner, value, reason })
   }
 
-  /** `units` that changed: more or fewer in use. */
+  /** Emits a license event. `units` is the number of units by which the use has grown or shrunk. */
   emitLicense(
     kind: EventKind,
     namespace: string,

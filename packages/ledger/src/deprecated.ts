@@ -1,5 +1,5 @@
 /**
- * Names of the first release, in which the ledger had its own types for requests and answers.
+ * The type names that the first release exported, when the ledger had its own types for requests and answers.
  *
  * @deprecated Use `RequestOf` and `ResultOf` of `@tranca/protocol`, and `Ledger#applyDuty`.
  * @module
@@ -157,19 +157,21 @@ export type LicenseRefusalDetail = Omit<ExplainView, 'would' | 'product' | 'stat
 export type UsageView = ResultOf<'license.usage'>['rows'][number]
 export type BorrowView = ResultOf<'license.borrowed'>['borrows'][number]
 
-/** A command without the hash of its request. */
+/** A client command in the form of the first release, which has no hash of the request (`body`). */
 export type FormerClientCommand = Omit<ClientCommand, 'body' | 'operation'> & {
   readonly operation: Operation
 }
 
-/** The names under which the first release knew three commands, and their names today. */
+/** Maps the names that three commands had in the first release to their current names. */
 export const formerCommands = {
   'license.pool': 'license.lease',
   'license.poolTake': 'license.leaseTake',
   'license.poolGive': 'license.leaseGive',
 } as const satisfies Record<FormerName, CommandName>
 
-/** A duty in the form of the first release, in today's form. */
+/**
+ * Converts a duty (a command that the leader itself proposes) from the form of the first release to the current form.
+ */
 export function dutyOfInternal(command: InternalCommand): DutyRequest {
   switch (command.op) {
     case 'leader.start':

@@ -46,10 +46,11 @@ import { DONE } from './result.ts'
 import { upgradeCounters } from './sequence/upgrade.ts'
 import { sessionExpire } from './session/expire.ts'
 
-/** First entry of each new term: the ledger remembers the term of its stamp. */
+/** Applies the command with which a leader begins its Raft term. The ledger stores the term of that log entry. */
 const leaderStart: Duty<'leader.start'> = (state, { nonce, isRestart }) => {
   const { core } = state
-  // Leaders of the first release wrote no nonce.
+  // A nonce shows that the new leader is of a later version, because leaders of the first release wrote none. The first
+  // such leader converts the state of the first release.
   if (nonce !== '' && isLedByFormat1(core)) leaveFormat1(state)
   core.term = core.stampTerm
   noteTerm(core, nonce)
@@ -58,7 +59,9 @@ const leaderStart: Duty<'leader.start'> = (state, { nonce, isRestart }) => {
   return DONE
 }
 
-/** All members can do more. */
+/**
+ * Raises the cluster's feature level once all members support the new level, and adapts the stored state to that level.
+ */
 const levelRaised: Duty<'level.raised'> = (state, { level }) => {
   const { core, hardlocks, licenses } = state
   if (level > core.level) {
@@ -75,7 +78,7 @@ const levelRaised: Duty<'level.raised'> = (state, { level }) => {
   return { ok: true, value: { level: core.level } }
 }
 
-/** The commands that the leader proposes by itself. */
+/** The handlers of the duties (the commands that the leader itself proposes), by operation name. */
 export const duties: Duties = {
   'leader.start': leaderStart,
   'session.expire': sessionExpire,

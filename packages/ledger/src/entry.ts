@@ -1,41 +1,55 @@
 import type { CommandRequest } from '@tranca/protocol'
 
-// The data that enters the ledger through the log.
+// The position and the time of one log entry. This file has the types of all data that reaches the ledger through the
+// log.
 
 export interface Stamp {
-  /** Log index of the entry; grows. */
+  /** The log index of the entry. It grows from entry to entry. */
   readonly index: number
-  /** Raft term of the entry. */
+  /** The Raft term of the log entry. */
   readonly term: number
-  /** Cluster time in ms: monotone, from the leader. The ledger's time is the largest seen. */
+  /**
+   * The cluster time of the entry in ms, from the leader's monotonic clock. The ledger's time is the largest value that
+   * it has applied.
+   */
   readonly timeMs: number
-  /** The leader's wall clock, epoch ms: data only, never decides a time-out. */
+  /** The leader's wall clock time, in ms since the epoch. It is only data, and never decides a timeout. */
   readonly wallMs: number
 }
 
-/** A request of a session; exactly once by (session, id). */
+/**
+ * A request of a session, as the log contains it. The ledger executes each pair of session and request id exactly once.
+ */
 export interface ClientCommand {
-  /** 0 for `session.open` and `session.resume`. */
+  /** The id of the session that sends the command. It is 0 for `session.open`, `session.begin` and `session.resume`. */
   readonly session: number
   readonly generation: number
-  /** Grows within the session. */
+  /** The id of the request. It grows from request to request within a session. */
   readonly id: number
-  /** Ids whose answers the client has received: forgotten here. */
+  /** The ids of the requests whose answers the client has received. The ledger deletes these stored answers. */
   readonly acks: readonly number[]
   /**
-   * A hash of what is asked: the operation and its fields as the client wrote them, without id and acks. It is
-   * how a request that is sent again is told from another one under the same id (O43).
+   * A hash of the request: the operation and its fields as the client wrote them, without id and acks. With the hash,
+   * the ledger distinguishes a retry from a different request under the same id (invariant O43).
    */
   readonly body: number
   readonly operation: CommandRequest
-  /** For a session that belongs to no connection: then `generation`, `id` and `acks` count for nothing. */
+  /**
+   * Present if the command is for a session without a connection, such as that of an HTTP caller. Then `generation`,
+   * `id` and `acks` are ignored.
+   */
   readonly call?: Call
 }
 
-/** How a command came that no connection carried for its session. */
+/** The extra data of a command for a session without a connection, such as that of an HTTP caller. */
 export interface Call {
-  /** The caller's key of the request, hexadecimal; '' = it may be done twice. */
+  /**
+   * The idempotency key that the caller chose for the request, in hexadecimal. It is '' if the request has no key and
+   * so may be executed twice.
+   */
   readonly request: string
-  /** 0: the owner has no lease. */
+  /**
+   * The duration of the owner's lease: the owner is released if it sends no request for this long. 0 starts no lease.
+   */
   readonly leaseMs: number
 }

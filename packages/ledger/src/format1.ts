@@ -1,31 +1,41 @@
-// The state of the first release (directories of format 1), and its way into today's rows.
+// This file converts the state of the first release (data directories of format 1) to the current rows.
 //
-// Each member brings its own checkpoint, and applies the rest of the old log with today's code. So one member knows details
-// that the checkpoint of another one lacks: the hash of a request, the time of a drain. The first leader of a later
-// version removes these details at all members, and from that entry on their rows are equal again.
+// Each member starts from its own checkpoint, and applies the rest of the old log with the current code. So one member
+// may store details that the checkpoint of another member lacks: the hash of a request, or the time of a drain. The
+// first leader of a later version removes these details on all members. From that log entry on, their rows are equal
+// again.
 
 import type { Result } from './result.ts'
 import { isRecord } from './row-shape.ts'
 import { Answer } from './session/answer.ts'
 import type { State } from './state.ts'
 
-/** In place of the hash of a request, which has 31 bits: any request with the same id counts as the same request. */
+/**
+ * The placeholder for a request hash that is not known. Real hashes have 31 bits, so none equals it. With this value,
+ * any request with the same id counts as a retry.
+ */
 export const UNKNOWN_BODY = 2 ** 31
 
-/** Fields of answers that the first release did not have. */
+/** The names of the answer fields that were added after the first release. */
 const LATER_FIELDS: ReadonlySet<string> = new Set(['previous', 'sum', 'countsUntilMs', 'id'])
 
-/** Whether the last leader was of the first release. Any later leader gives the cluster an incarnation. */
+/**
+ * Returns whether the last leader ran the first release. Such a cluster has no incarnation id, because only leaders of
+ * later versions set one.
+ */
 export function isLedByFormat1({ term, incarnation }: { term: number; incarnation: string }): boolean {
   return term > 0 && incarnation === ''
 }
 
-/** Whether the first release wrote this row of the table `x`. */
+/** Returns whether this value of the row `x` (the ledger's shared state) was written by the first release. */
 export function isFormat1Core(value: unknown): boolean {
   return isRecord(value) && !('incarnation' in value) && !('removed' in value)
 }
 
-/** The value of a row of the first release, with the fields that are required today. */
+/**
+ * Returns the value of a row that the first release wrote, with defaults for the fields that the current format
+ * requires.
+ */
 export function upgradedValue(prefix: string, value: unknown): unknown {
   if (!isRecord(value)) return value
   switch (prefix) {
@@ -42,7 +52,10 @@ export function upgradedValue(prefix: string, value: unknown): unknown {
   }
 }
 
-/** Removes what only those members know that have applied an old entry with today's code. */
+/**
+ * Makes the members' rows equal after an upgrade from the first release. It removes the details that a member only has
+ * if it applied old log entries with the current code.
+ */
 export function leaveFormat1({ core, members, sequences, sessions }: State): void {
   core.removed = []
   sequences.settlements.clear()
@@ -64,7 +77,10 @@ export function leaveFormat1({ core, members, sequences, sessions }: State): voi
   }
 }
 
-/** The part of a stored answer on which both versions agree. They word the details of a refusal differently. */
+/**
+ * Returns the part of a stored answer that is equal in the first release and in the current one. The details of a
+ * refusal are dropped, because the two versions word them differently.
+ */
 function commonResult(result: Result): Result {
   return (
     result.ok
@@ -78,6 +94,7 @@ function commonValue(value: unknown): unknown {
   if (!isRecord(value)) return value
   const names = Object.keys(value).filter((name) => value[name] !== undefined && !LATER_FIELDS.has(name))
   const common = Object.fromEntries(names.sort().map((name) => [name, commonValue(value[name])]))
-  // Today a reservation needs an id in its answer. Clients of the first release do not read it.
+  // The current format requires an `id` in the answer to a number reservation, so add 0. Clients of the first release
+  // do not read that field.
   return 'reissued' in common ? { ...common, id: 0 } : common
 }

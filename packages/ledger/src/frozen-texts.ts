@@ -1,7 +1,11 @@
-// FROZEN. All English that the ledger writes into its rows. Members compare their rows, and a member that differs stops,
-// so no text here ever changes. A new refusal needs no entry: from feature level 6 on, only its code and values are stored.
+// FROZEN. This file has all English texts that the ledger writes into its rows. Members compare their rows, and a
+// member that differs stops, so no text in this file may ever change. A new refusal needs no entry: from feature level
+// 6 on, only its code and values are stored.
 
-/** What a refusal expected, as the levels 1 to 5 store it. */
+/**
+ * The texts that say which value was expected when a field of a request is refused, as feature levels 1 to 5 store
+ * them.
+ */
 export const expectedTexts = {
   wholeNumber: 'a whole number',
   positive: 'a whole number above 0',
@@ -77,16 +81,25 @@ export const expectedTexts = {
   countedValue: 'a value: product {product} ({name}) counts by it',
 } as const
 
-/** Level 5 stores this one as words alone, and all others with their code. */
+/**
+ * The code of the one "expected value" message that a refusal stores only as English text at feature level 5. For all
+ * other such messages, that level stores both the text and the code.
+ */
 export const CODE_WITHOUT_EXPECTATION = 'countedValue'
 
-/** Stored only below level 3. */
+/** The text that refuses a request with `callerGroup`. It is stored only below feature level 3. */
 export const NO_CALLER_GROUP = 'no callerGroup until all members run this version'
 
-/** Values of `expected` in the refusal `wrongNature`. Programs use them as codes. */
+/**
+ * The values of the field `expected` in the refusal `wrongNature` (the license product is of the wrong kind). Programs
+ * compare them as codes.
+ */
 export const natures = { withUnits: 'a product with units', leasable: 'concurrent or processing' } as const
 
-/** Reasons of the gap records that the ledger makes itself. Like a person's reason, each is part of the auditor's signed report. */
+/**
+ * The reason texts of the gap records that the ledger creates itself. Like a reason that a person enters, each text is
+ * part of the signed report for auditors.
+ */
 export const gapReasons = {
   restored: (index: number, reason: string): string => `restored from index ${index}: ${reason}`,
   openBefore: 'reserved or given back before',

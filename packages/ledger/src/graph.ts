@@ -11,59 +11,86 @@ import type { OwnerLease } from './session/owner-lease.ts'
 import type { Timed } from './timers.ts'
 import type { ClaimsRow } from './wait/claims.ts'
 
-// Who holds and who waits for what. Everything held (a Holding) and everything waited for (a Waiter)
-// hangs in a list of its owner, in the order of replicated numbers, so that giving up an owner or a
-// session costs what it holds and happens in the same order on every node.
+// This file has the classes that record which owner holds or waits for which resource. Each held item (a `Holding`) and
+// each waiting request (a `Waiter`) is in a linked list of its owner, sorted by a replicated order number. So the cost
+// of releasing an owner or a session depends only on what it holds, and every member releases in the same order.
 //
-// A Resource is a name that can be waited for (a lock, a semaphore). A Waiter is one request; it has a
-// Claim on each resource it asks for and is granted when all its claims are free, so a request over
-// resources of different kinds is no special case.
+// A `Resource` is a name that requests can wait for: a lock or a semaphore. A `Waiter` has a `Claim` (a place in the
+// queue) on each resource that it asks for, and is granted when all its claims are free. So a request for resources of
+// different kinds is no special case.
 
-/** A client process. Lives in the row `s/<id>`. */
+/** The session of one client process. It is stored as the row `s/<id>`. */
 export class Session implements Row {
   readonly id: number
-  /** Hexadecimal. */
+  /** The random key that the client chose when it opened the session, in hexadecimal. */
   readonly key: string
   readonly namespace: string
   readonly client: string
-  /** As the key says, if it says so for namespaces; else as the client says. */
+  /**
+   * The installation type of the session: production, homologation (test) or development. The license key decides it if
+   * the key assigns types to namespaces. Otherwise the client states it.
+   */
   installation: Installation
   readonly ttlMs: number
   readonly lockDelayMs: number
   readonly codesMax: number
-  /** Wall clock, epoch ms. */
+  /** The wall clock time at which the session was opened, in ms since the epoch. */
   readonly openedMs: number
-  /** It belongs to no connection, and its commands are known by the callers' keys. */
+  /**
+   * True if the session belongs to no connection, as for HTTP callers. Its commands are then identified by idempotency
+   * keys that the callers choose.
+   */
   readonly detached: boolean
-  /** Cluster time before which it does not expire; 0: it has no minimum life. */
+  /** The cluster time before which the session does not expire. 0 if the session has no minimum life. */
   livesUntilMs = 0
   generation = 1
-  /** Which certificate or token speaks for it; '' until it does what only administrators may do. */
+  /**
+   * The identity under which the session acts: its certificate or token, its client and its address. It is '' until the
+   * session first sends a command that needs the identity, such as an administrator's command.
+   */
   by = ''
-  /** The certificate or token with which it was used last; undefined below the level of revocations, and for people. */
+  /**
+   * The certificate or token with which the session was last used. Undefined for the session of a signed-in person, and
+   * below the feature level that introduced revocations.
+   */
   credential: { readonly name: string; readonly serial: string; readonly keyId: string } | undefined =
     undefined
-  /** Largest request id executed. */
+  /** The largest request id that the ledger has executed for this session. */
   lastId = 0
-  /** False from the step in which it ends: nothing may be granted to it any more (O3). */
+  /**
+   * False from the moment at which the session begins to end. Nothing may be granted to the session after that
+   * (invariant O3).
+   */
   alive = true
-  /** Where its memory is counted. A session that a preview makes up has none. */
+  /**
+   * The namespace object to which the session's memory use is charged. Undefined for a temporary session that a preview
+   * of a license change creates.
+   */
   account: Namespace | undefined = undefined
-  /** It has ended, and a job gives back what it still holds. */
+  /** True if the session has ended, and a background job is still releasing what it holds. */
   isEnding = false
   readonly owners = new HashTable<Owner>()
   readonly answers = new IdMap<Answer>((sign) => this.#chargeAnswers(sign * BLOCK_SIZE * rowBytes.answer))
-  /** The answers that nobody acknowledges, in the order of their times: see `kept-answers.ts`. */
+  /**
+   * The head of the list of stored answers that no client acknowledges, oldest first. Only a session without a
+   * connection has such answers: see `kept-answers.ts`.
+   */
   firstKept: Answer | undefined = undefined
   lastKept: Answer | undefined = undefined
   keptCount = 0
-  /** Ids of waiting and answered requests, by the callers' keys. */
+  /** Maps the idempotency key of each waiting or answered request to the id of that request. */
   readonly requests = new Map<string, number>()
-  /** By owner. */
+  /** The leases of the session's owners, by owner name. */
   readonly leases = new Map<string, OwnerLease>()
-  /** Last order number at the last `owner.keep`. */
+  /**
+   * The ledger's last issued ordinal (`Core.order`) when the session last listed its active owners with `owner.keep`. A
+   * holding or waiting request with a larger `order` began after that call.
+   */
   keptOrder = 0
-  /** The patterns of namespaces to which its credential is limited. The leader says them before a command that needs them. */
+  /**
+   * The name patterns of the namespaces to which the session's credential is limited, or undefined if no limit is
+   * known. The leader writes them to the log before a command that needs them.
+   */
   rights: readonly string[] | undefined = undefined
   readonly waiting = new Map<number, Waiter>()
   lockCount = 0
@@ -97,13 +124,17 @@ export class Session implements Row {
     return owner
   }
 
-  /** Counts the memory of an answer that comes or goes. */
+  /** Updates the namespace's memory count when a stored answer is added (`sign` 1) or deleted (`sign` -1). */
   countAnswer({ bytes, extraBytes }: Answer, sign: 1 | -1): void {
     this.account?.report(sign * bytes)
     if (extraBytes > 0) this.#chargeAnswers(sign * extraBytes)
   }
 
-  /** The frozen estimate. For a session without a connection, reports have the size of each answer in its place. */
+  /**
+   * Adds the estimated memory of stored answers to the session's namespace. The estimate decides whether requests are
+   * refused, so its formula is frozen. For a session without a connection, memory reports show the size of each answer
+   * instead, so the estimate is subtracted from these reports.
+   */
   #chargeAnswers(bytes: number): void {
     this.account?.charge('requests', bytes)
     if (this.detached) this.account?.report(-bytes)
@@ -117,7 +148,10 @@ export class Session implements Row {
     return this.rights?.some((pattern) => fitsRight(pattern, namespace)) ?? true
   }
 
-  /** For the history and for people. */
+  /**
+   * The name that the audit history and messages show for this session: its authenticated identity if known, otherwise
+   * the client's name.
+   */
   get who(): string {
     return this.by === '' ? this.client : this.by
   }
@@ -167,13 +201,16 @@ const holdingCosts: { readonly [K in Holding['kind']]: { readonly kind: Kind; re
   grant: { kind: 'licenses', bytes: rowBytes.grant },
 }
 
-/** A user or thread inside a session. Exists while it holds or waits for something. */
+/** A user or thread inside a session. The object exists only while the owner holds or waits for something. */
 export class Owner {
   readonly session: Session
   readonly name: string
   firstHolding: Holding | undefined = undefined
   lastHolding: Holding | undefined = undefined
-  /** It stores when the owner last worked: see `license/activity.ts`. */
+  /**
+   * The oldest license grant of this owner. That grant stores when the owner was last active: see
+   * `license/activity.ts`.
+   */
   oldestGrant: Holding | undefined = undefined
   firstWaiter: Waiter | undefined = undefined
   lastWaiter: Waiter | undefined = undefined
@@ -227,25 +264,27 @@ export class Owner {
     this.vanishIfIdle()
   }
 
-  /** An owner without anything leaves nothing behind (O24). */
+  /** Removes the owner from its session if the owner holds nothing and waits for nothing (invariant O24). */
   vanishIfIdle(): void {
     if (this.firstHolding !== undefined || this.firstWaiter !== undefined) return
     if (this.session.owners.get(this.name) === this) this.session.owners.delete(this.name)
   }
 }
 
-/** Oldest first. */
+/** Returns the waiting requests of an owner, oldest first. */
 export function waitersOf(owner: Owner | undefined): Waiter[] {
   const waiters: Waiter[] = []
   for (let each = owner?.firstWaiter; each !== undefined; each = each.nextOfOwner) waiters.push(each)
   return waiters
 }
 
-/** Something that an owner holds. */
+/**
+ * The base class of everything that an owner can hold: a lock, permits, a code, a reserved number or a license grant.
+ */
 export abstract class Holding {
   abstract readonly kind: 'lock' | 'permits' | 'code' | 'reservation' | 'grant'
   readonly owner: Owner
-  /** Replicated: the order in which things were taken. */
+  /** An ordinal that sorts holdings by when they were taken. It is equal on all members. */
   readonly order: number
   previousOfOwner: Holding | undefined = undefined
   nextOfOwner: Holding | undefined = undefined
@@ -255,16 +294,16 @@ export abstract class Holding {
     this.order = order
   }
 
-  /** Someone waits for things like this one. */
+  /** True if a request waits for the lock, semaphore or license product to which this holding belongs. */
   get isWaitedFor(): boolean {
     return false
   }
 }
 
-/** A name that can be held by several and waited for. */
+/** The base class of locks and semaphores: a name that several owners can hold, and that requests can wait for. */
 export abstract class Resource implements Row {
   abstract readonly kind: 'lock' | 'semaphore'
-  /** `namespace \0 name`. */
+  /** The key of the lock or semaphore: its namespace and its name, separated by `\0`. */
   readonly key: string
   firstHold: ResourceHold | undefined = undefined
   lastHold: ResourceHold | undefined = undefined
@@ -272,7 +311,7 @@ export abstract class Resource implements Row {
   firstClaim: Claim | undefined = undefined
   lastClaim: Claim | undefined = undefined
   claimCount = 0
-  /** In the list of resources whose waiters must be looked at. */
+  /** True while this resource is in the list of resources whose waiting requests must be checked for a grant. */
   touched = false
   dirtyAt = -1
   stored = false
@@ -302,7 +341,10 @@ export abstract class Resource implements Row {
     hold.owner.removeHolding(hold)
   }
 
-  /** What `owner` holds here. Walks the shorter of both lists, so neither a popular lock nor a busy owner is slow. */
+  /**
+   * Returns the hold that `owner` has on this resource, if any. It walks the resource's holds and the owner's holdings
+   * together and stops with the shorter list, so neither a popular lock nor a busy owner makes it slow.
+   */
   holdOf(owner: Owner): ResourceHold | undefined {
     let here = this.firstHold
     let there = owner.firstHolding
@@ -335,7 +377,7 @@ export abstract class Resource implements Row {
     this.claimCount -= 1
   }
 
-  /** The first holders, for refusals and reads. */
+  /** Returns the descriptions of the first `max` holders of this resource, for refusals and reads. */
   holders(max: number): Holder[] {
     const holders: Holder[] = []
     for (let hold = this.firstHold; hold !== undefined && holders.length < max; hold = hold.nextOfResource) {
@@ -344,7 +386,7 @@ export abstract class Resource implements Row {
     return holders
   }
 
-  /** The first of those who wait, for reads. */
+  /** Returns the descriptions of the first `max` requests in this resource's queue, for reads. */
   queue(max: number): QueueEntry[] {
     const queue: QueueEntry[] = []
     for (let claim = this.firstClaim; claim !== undefined && queue.length < max; claim = claim.next) {
@@ -362,24 +404,36 @@ export abstract class Resource implements Row {
     return queue
   }
 
-  /** Ends the resource if it has no holder, waiter, delay or definition (O24). */
+  /**
+   * Deletes the resource if it has no holder, no waiting request, no lock-delay and no explicit definition (invariant
+   * O24).
+   */
   abstract vanishIfIdle(): void
   abstract rowKey(): RowKey
   abstract rowValue(): unknown
 }
 
-/** An owner's hold on a resource. Part of the resource's row. */
+/** An owner's hold on a lock or semaphore. It is stored as a part of that resource's row. */
 export abstract class ResourceHold extends Holding {
   readonly resource: Resource
-  /** Fencing token of the latest grant. */
+  /** The fencing token of the owner's latest grant of this lock or semaphore. */
   token: number
-  /** Of a lock: the oldest token that still stands for this hold. */
+  /**
+   * The oldest fencing token that is still valid for this owner's hold on a lock. An owner that takes a lock several
+   * times can have several tokens.
+   */
   firstToken: number
-  /** Wall clock, epoch ms. */
+  /** The wall clock time at which the owner got the lock or the first permits, in ms since the epoch. */
   readonly sinceMs: number
-  /** It belongs to one task of the owner, which gives it back whatever the other tasks wait for. */
+  /**
+   * True if the held lock belongs to one task (a concurrent flow of work) of the owner, not to the whole owner. That
+   * task can release the lock even while the owner's other tasks wait.
+   */
   isOfTask = false
-  /** The client follows that task, and names the hold in each of its requests. */
+  /**
+   * True if the client tracks which task (a concurrent flow of work) holds this lock, and lists the lock's token in
+   * each lock request of that task.
+   */
   isScoped = false
   previousOfResource: ResourceHold | undefined = undefined
   nextOfResource: ResourceHold | undefined = undefined
@@ -396,7 +450,10 @@ export abstract class ResourceHold extends Holding {
     return this.resource.firstClaim !== undefined
   }
 
-  /** Whether it stays held for as long as this request waits. */
+  /**
+   * Returns whether this hold cannot be released while the given request waits, because the same owner or task has
+   * both. The deadlock search uses it.
+   */
   isKeptBy(waiter: Waiter): boolean {
     if (waiter.owner !== this.owner) return false
     if (!this.isOfTask || this.isNamedIn(waiter.within)) return true
@@ -410,11 +467,11 @@ export abstract class ResourceHold extends Holding {
   abstract view(): Holder
 }
 
-/** A waiting request's place in the queue of one resource. */
+/** A waiting request's place in the queue of one lock or semaphore. */
 export abstract class Claim {
   readonly resource: Resource
   readonly waiter: Waiter
-  /** Ahead in the queue. */
+  /** The claim (a waiting request's place) directly ahead of this one in the queue of the lock or semaphore. */
   previous: Claim | undefined = undefined
   next: Claim | undefined = undefined
 
@@ -424,14 +481,23 @@ export abstract class Claim {
   }
 
   abstract readonly mode: LockMode
-  /** May be granted now, by holders and place in the queue. */
+  /**
+   * Returns whether the waiting request can get this lock or semaphore now, given the current holders and the request's
+   * position in the queue.
+   */
   abstract isFree(): boolean
-  /** Whether those ahead in the queue must go first. */
+  /** Returns whether the waiting request must let the requests ahead of it in this queue go first. */
   abstract queues(): boolean
-  /** Whether this hold must be given up, in part or whole, before the claim can be granted. */
+  /**
+   * Returns whether the given hold on a lock or semaphore must be released, partly or completely, before the waiting
+   * request can get that resource.
+   */
   abstract isBlockedBy(hold: ResourceHold): boolean
 
-  /** Those that must go first: back to one that waits for all ahead of it too. */
+  /**
+   * Yields the claims (places of waiting requests) ahead of this one in the queue that must be granted first, nearest
+   * first. It stops after the first claim that itself waits for all claims ahead of it.
+   */
   *ahead(): Generator<Claim> {
     if (!this.queues()) return
     for (let claim = this.previous; claim !== undefined; claim = claim.previous) {
@@ -441,45 +507,66 @@ export abstract class Claim {
   }
 }
 
-/** A queue with its own order. It decides which of its waiters may go on now. */
+/**
+ * A queue with its own ordering rule, such as the queue for license units. The queue itself chooses which of its
+ * waiting requests is tried next.
+ */
 export interface Line {
-  /** In the list of lines that must be looked at. */
+  /** True while this queue is in the list of queues that must be checked for a request that can be granted. */
   touched: boolean
-  /** Nobody waits in it. */
+  /** True if no request waits in this queue. */
   readonly isEmpty: boolean
   nominate(): Waiter | undefined
 }
 
-/** A request that waits. Row `w/<order>`; the order is its place in every queue. */
+/**
+ * A request that waits. It is stored as the row `w/<order>`, where `order` is the ordinal that gives its position in
+ * every queue.
+ */
 export abstract class Waiter implements Row, Timed {
   readonly timer = 'wait'
   readonly owner: Owner
   readonly order: number
-  /** The request's id. */
+  /** The id of the waiting request within its session. */
   readonly id: number
   readonly waitMs: number
   readonly priority: number
-  /** Cluster time at which it ends, or becomes overdue if it has no limit; Infinity = never. */
+  /**
+   * The cluster time at which the wait times out, or Infinity if it has no timer. For a wait without a time limit, it
+   * is the time at which the wait becomes overdue, which widens the deadlock search.
+   */
   deadlineMs: number
-  /** See `wait/overdue.ts`. */
+  /**
+   * True if this lock request without a time limit has waited for so long that the deadlock search assumes that it
+   * keeps the older locks of its owner. See `wait/overdue.ts`.
+   */
   isOverdue = false
-  /** It waits only for holders: see `wait/passers.ts`. */
+  /**
+   * True if this request may overtake the lock queues to avoid a deadlock, and so waits only for the holders. See
+   * `wait/passers.ts`.
+   */
   isPassing = false
-  /** Wall clock, epoch ms. */
+  /** The wall clock time at which the request began to wait, in ms since the epoch. */
   readonly sinceMs: number
-  /** Tokens of the locks that its task holds meanwhile. */
+  /** The fencing tokens of the locks that the requesting task holds while this request waits. */
   readonly within: readonly number[]
   readonly claims: Claim[] = []
   previousOfOwner: Waiter | undefined = undefined
   nextOfOwner: Waiter | undefined = undefined
   heapAt = -1
-  /** The request's hash, see `ClientCommand.body`. */
+  /**
+   * The hash of the request, which distinguishes a retry from another request with the same id. See
+   * `ClientCommand.body`.
+   */
   body: number
-  /** The caller's key of the request; '' where a connection carries the session. */
+  /** The idempotency key that the caller chose for the request. It is '' if the session belongs to a connection. */
   request: string
-  /** In the heap of those that may be grantable. */
+  /** True while this request is in the heap of waiting requests that must be checked for a grant. */
   isCandidate = false
-  /** The search for a deadlock that saw it last, and from where it came. Not replicated. */
+  /**
+   * The id of the last deadlock search that visited this waiting request. `cameFrom` is the edge through which the
+   * search reached the request. Neither field is replicated.
+   */
   seenBy = 0
   cameFrom: Claim | undefined = undefined
   dirtyAt = -1
@@ -499,21 +586,27 @@ export abstract class Waiter implements Row, Timed {
     this.request = fields.request ?? ''
   }
 
-  /** All claims are free and out of their queues: take them. */
+  /**
+   * Grants the waiting request and returns its result. Call it when all resources that the request needs are free, and
+   * it has been removed from their queues.
+   */
   abstract take(): Result
-  /** Why it ended without a grant, with the holders of what blocked it. */
+  /**
+   * Returns the refusal for a wait that has timed out. The refusal names the holders of the resource that blocked the
+   * request.
+   */
   abstract timeout(): Refusal
-  /** Names claimed, for its row. */
+  /** Returns what the request waits for, in the form that its stored row has. */
   abstract rowClaims(): ClaimsRow
 
-  /** The memory that it takes. It must not change while it waits. */
+  /** The estimated memory of this waiting request. The value must not change while the request waits. */
   get bytes(): number {
     return rowBytes.waiter + rowBytes.claim * this.claims.length
   }
 
   /**
-   * What each of its edges costs the search for a deadlock. A long request costs no more than one for 64 names, or a few
-   * of them would end every search.
+   * The number of steps that the deadlock search counts for each edge of this request. A request for many locks costs
+   * no more in total than one for 64 names. Otherwise a few such requests would use up the step limit of every search.
    */
   get stepWeight(): number {
     return this.claims.length > FEW_LOCKS_MAX ? FEW_LOCKS_MAX / this.claims.length : 1
@@ -524,28 +617,34 @@ export abstract class Waiter implements Row, Timed {
     return true
   }
 
-  /** Content with what any of several can give: a place in lines in place of claims. */
+  /**
+   * True if any of several license units can satisfy this request. Such a request waits in license queues (`Line`), not
+   * in the queues of locks or semaphores.
+   */
   get hasChoice(): boolean {
     return false
   }
 
   /**
-   * Those of the stuck owners who have what it lacks, if all the others could not give enough. Empty: they
-   * could, or it lacks nothing beside its claims.
+   * Returns the blocked owners that hold the license units this request needs, provided that all other owners together
+   * could not release enough units. The list is empty if they could, or if the request waits only for locks or permits.
    */
   lackBecauseOf(_isStuck: (owner: Owner) => boolean): readonly Lack[] {
     return NO_LACK
   }
 
-  /** The refusal of the victim of a deadlock. */
+  /** Returns the refusal that this request gets when it is chosen as the victim of a deadlock. */
   deadlock(cycle: unknown): Refusal {
     return refuse('deadlock', { cycle })
   }
 
-  /** Takes its places in lines, which are not queues of resources. */
+  /**
+   * Adds the request to the queues that do not belong to a lock or semaphore, such as license queues. Subclasses
+   * override it.
+   */
   join(): void {}
 
-  /** Leaves its lines. */
+  /** Runs when the wait ends. Subclasses override it, for example to remove the request from its license queues. */
   leave(): void {}
 
   rowKey(): RowKey<'w'> {
@@ -572,7 +671,7 @@ export abstract class Waiter implements Row, Timed {
   }
 }
 
-/** The owners that have the units that a waiter needs, and the product of these units. */
+/** An owner that holds license units which a waiting request needs, and the product of these units. */
 export interface Lack {
   readonly owner: Owner
   readonly name: string
@@ -590,7 +689,10 @@ export type WaiterFields = {
   readonly deadlineMs: number
   readonly sinceMs: number
   readonly within?: readonly number[] | undefined
-  /** From its row; a new one gets it when it is clear that it waits. */
+  /**
+   * The hash of the request, given when a waiting request is restored from its row. A new request gets its hash later,
+   * once it is certain that the request waits.
+   */
   readonly body?: number
   readonly request?: string
 }

@@ -1,9 +1,10 @@
 /**
- * A map with string keys that come and go all the time. The Map of V8 keeps deleted entries in its chains
- * until it grows, so a hot key in a large map makes it walk over thousands of old entries (40 us measured at
- * 400 000 entries). Here, a deleted entry is really gone. The order of iteration has no meaning. In a large
- * table, nearly every look-up is a cache miss. So there are twice as many buckets as entries, and neighbors
- * in a bucket are distinguished by their hash, without a look at the key.
+ * A hash map for string keys that are added and deleted all the time. The Map of V8 keeps deleted entries in its chains
+ * until it grows, so a hot key in a large Map makes it walk over thousands of old entries (40 us measured at 400 000
+ * entries). This table removes a deleted entry at once. The order of iteration has no meaning.
+ *
+ * In a large table, nearly every lookup is a CPU cache miss. So there are twice as many buckets as entries, and entries
+ * in one bucket are distinguished by their hash before the key is read.
  */
 export class HashTable<V> {
   #buckets: (Entry<V> | undefined)[] = new Array(BUCKETS_MIN)
@@ -87,7 +88,10 @@ function isOf<V>(entry: Entry<V>, hash: number, key: string): boolean {
 
 const BUCKETS_MIN = 4
 
-/** FNV-1a over code units, with the upper bits mixed into the lower ones, which choose the bucket. Rows store it, so it never changes. */
+/**
+ * Returns the FNV-1a hash of the string's code units, with the upper bits mixed into the lower bits, which choose the
+ * bucket. Rows store such hashes, so this function must never change.
+ */
 export function hashOf(key: string): number {
   let hash = 0x811c9dc5
   for (let at = 0; at < key.length; at += 1) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193)

@@ -1,19 +1,25 @@
 const CAPACITY_MIN = 8
-/** Values come and go with every request, so their memory is counted in blocks of so many. */
+/**
+ * The number of stored answers whose memory is counted as one block. Answers are added and deleted with every request,
+ * so they are not counted one by one.
+ */
 export const BLOCK_SIZE = 64
 
 /**
- * Values by their `id`, with open addressing over one array. The ids are scattered over the array, because
- * they often come as one long run, and a new entry would have to search for its end. A Map would also work.
- * But a Map with a single entry that comes and goes rebuilds its table every few requests, and leaves the old
- * tables to the garbage collector.
+ * A hash map of values by their `id`, with open addressing in one array. The ids are hashed, because they are often
+ * consecutive, and a new entry would then have to probe to the end of a long run of used slots. A Map would also work.
+ * But a Map in which a single entry is added and deleted repeatedly rebuilds its table every few requests, which
+ * creates garbage.
  */
 export class IdMap<V extends { readonly id: number }> {
   size = 0
   #slots: (V | undefined)[] = []
   readonly #onBlock: ((sign: 1 | -1) => void) | undefined
 
-  /** @param onBlock hears when a block of values has become full, or is no longer full */
+  /**
+   * @param onBlock is called with 1 when the size of the map grows to a multiple of `BLOCK_SIZE`, and with -1 when the
+   *   size drops below such a multiple
+   */
   constructor(onBlock?: (sign: 1 | -1) => void) {
     this.#onBlock = onBlock
   }
@@ -32,7 +38,7 @@ export class IdMap<V extends { readonly id: number }> {
     return this.get(id) !== undefined
   }
 
-  /** The id must be new. */
+  /** Adds a value. The map must not already contain its id. */
   add(value: V): void {
     if (this.size * 2 >= this.#slots.length) this.#grow()
     this.size += 1
@@ -40,7 +46,7 @@ export class IdMap<V extends { readonly id: number }> {
     this.#place(value)
   }
 
-  /** @returns what was there */
+  /** Deletes the value with this id, and returns it. Returns undefined if there is none. */
   delete(id: number): V | undefined {
     const slots = this.#slots
     if (this.size === 0) return undefined
@@ -51,7 +57,8 @@ export class IdMap<V extends { readonly id: number }> {
     if (found === undefined) return undefined
     if (this.size % BLOCK_SIZE === 0) this.#onBlock?.(-1)
     this.size -= 1
-    // Values behind the hole move up if it lies between their own place and where they stand.
+    // Close the empty slot, so that lookups still find the values after it. A value moves into the empty slot if that
+    // slot lies between the value's home slot and its current slot.
     let hole = at
     for (let next = (at + 1) & mask; slots[next] !== undefined; next = (next + 1) & mask) {
       const home = scattered(slots[next]!.id) & mask
@@ -64,7 +71,7 @@ export class IdMap<V extends { readonly id: number }> {
     return found
   }
 
-  /** In no meaningful order. */
+  /** Returns all values, in no meaningful order. */
   values(): V[] {
     return this.#slots.filter((value) => value !== undefined)
   }
@@ -84,7 +91,10 @@ export class IdMap<V extends { readonly id: number }> {
   }
 }
 
-/** Fibonacci hashing (Knuth, The Art of Computer Programming 6.4); the high bits come down, where the mask looks. */
+/**
+ * Hashes an id with Fibonacci hashing (Knuth, The Art of Computer Programming 6.4). The high bits are mixed into the
+ * low bits, which choose the slot.
+ */
 function scattered(id: number): number {
   const product = Math.imul(id, 0x9e3779b1)
   return product ^ (product >>> 15)

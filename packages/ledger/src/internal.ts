@@ -1,4 +1,4 @@
-// Only for the other packages of this project.
+// The exports of this file are only for the other packages of this project, and are not a public API.
 
 export { type Kind, kinds } from './capacity/namespace.ts'
 export type { MemoryLimit } from './capacity/namespaces.ts'

@@ -7,8 +7,8 @@ import { countBetween, successor } from './sequence/digits.ts'
 import { type Counter, Reservation } from './sequence/sequence.ts'
 import type { State } from './state.ts'
 
-// Everything that must be true between two steps. Each check is a sentence, and a failure names the object
-// that broke it.
+// Checks all invariants that must hold between two commands. Each assertion states its rule as a sentence, and names
+// the object that broke the rule.
 
 export function checkState(state: State): void {
   const seen = { orders: new Set<number>(), timers: 0 }
@@ -52,7 +52,8 @@ function checkSession(state: State, session: Session, seen: Seen): void {
     takeOrder(seen, lease.order, state)
     seen.timers += 1
   }
-  // A session that is ending has lost its answers, and nobody looks for them.
+  // Skip the check of stored answers for a session that is ending. Its answers are already deleted, and no request can
+  // ask for them.
   if (!session.isEnding) checkKeptAnswers(session, who)
   for (const owner of session.owners.values()) {
     assert(
@@ -102,7 +103,10 @@ function takeOrder(seen: Seen, order: number, state: State): void {
   seen.orders.add(order)
 }
 
-/** How many of each kind a session holds, as the session itself counts them. A kind that is missing does not compile. */
+/**
+ * For each kind of holding, a function that reads the session's own counter of that kind. If a kind is missing, the
+ * code does not compile.
+ */
 const counted: { readonly [K in Holding['kind']]: (session: Session) => number } = {
   lock: (session) => session.lockCount,
   permits: (session) => session.permitCount,
@@ -217,7 +221,10 @@ function checkSequences(state: State): void {
   }
 }
 
-/** A number in doubt is nobody's, and does not return by itself (O25). */
+/**
+ * Checks the numbers in doubt (those that may be on a document). Such a number must be neither reserved nor free, so
+ * that it is never issued again automatically (invariant O25).
+ */
 function checkDoubts({ sequences, core }: State): void {
   const counts = new Map<Counter, number>()
   for (const { counter, value, id } of sequences.doubts.all()) {
@@ -236,7 +243,10 @@ function checkDoubts({ sequences, core }: State): void {
   }
 }
 
-/** No number twice: reserved, free and declared numbers are apart, and none is beyond the last. */
+/**
+ * Checks that a counter cannot issue a number twice: its reserved numbers, free numbers and declared gaps do not
+ * overlap, and none is above the last issued number.
+ */
 function checkCounter(counter: Counter): void {
   const { digits } = counter.sequence.spec
   let end: string | undefined

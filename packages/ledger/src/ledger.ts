@@ -77,7 +77,10 @@ const {
   'session.begin': beginSession,
   ...ofSessions
 } = commands
-/** By name: an entry of a later version may hold others. */
+/**
+ * The command handlers by operation name. A lookup can fail, because a log entry from a later version may contain an
+ * unknown operation.
+ */
 const commandOf: ReadonlyMap<string, AnyCommand> = new Map([
   ...Object.entries(ofSessions),
   ...Object.entries(formerCommands).map(([former, name]) => [former, ofSessions[name]] as const),
@@ -86,17 +89,23 @@ const workCommands: ReadonlySet<string> = new Set([...commandOf.keys()].filter(i
 
 export interface LedgerOptions {
   readonly sink: Sink
-  /** Must be the same on every member: they decide results. */
+  /**
+   * Overrides of the default limits. They must be the same on every member, because they decide the results of
+   * commands.
+   */
   readonly limits?: Partial<Limits>
-  /** The highest feature level that this version knows. A state above it is not read. Default: any. */
+  /**
+   * The highest feature level that this version supports. A stored state with a higher level is refused. By default,
+   * any level is accepted.
+   */
   readonly levelMax?: number
 }
 
 /**
- * The replicated state machine. Every member applies the same entries and comes to the same rows,
- * answers and events. It knows no clock, disk or network: time comes with each entry.
+ * The replicated state machine. Every member applies the same log entries and gets the same rows, answers and events.
+ * The ledger uses no clock, disk or network: each entry carries the time.
  *
- * An entry is `begin(stamp)`, then its commands through `apply` or `applyDuty`, in order.
+ * To apply an entry, call `begin(stamp)`, and then `apply` or `applyDuty` for each of its commands, in order.
  */
 export class Ledger {
   readonly #core: Core
@@ -111,7 +120,8 @@ export class Ledger {
   }
 
   /**
-   * An equal ledger: the same rows, queues, timers and future behavior. Rows come in any order.
+   * Rebuilds a ledger from its stored rows, which may be in any order. The new ledger has the same rows, queues, timers
+   * and future behavior as the original.
    *
    * @throws LevelError, LedgerError
    */
@@ -121,67 +131,85 @@ export class Ledger {
     return ledger
   }
 
-  /** Number of events so far. */
+  /** The number of events that the ledger has emitted so far. */
   get revision(): number {
     return this.#core.revision
   }
 
-  /** Cluster time: the largest seen. */
+  /** The cluster time in ms: the largest time among the log entries applied so far. */
   get timeMs(): number {
     return this.#core.timeMs
   }
 
-  /** The leader's wall clock at the last entry; 0 where the entry had none. */
+  /**
+   * The leader's wall clock time in the last log entry that carried one. Below feature level 3, it is 0 after an entry
+   * that carried none.
+   */
   get wallMs(): number {
     return this.#core.wallMs
   }
 
-  /** Index of the last entry begun. */
+  /** The index of the last log entry for which `begin` was called. */
   get index(): number {
     return this.#core.index
   }
 
-  /** Term of the last `leader.start`. */
+  /** The Raft term of the last `leader.start`, the command with which each new leader begins. */
   get term(): number {
     return this.#core.term
   }
 
-  /** Which life of the cluster this is; '' until its first leader's first entry. */
+  /**
+   * The id of the cluster's incarnation (its life between two restores). It is '' until the first entry of the first
+   * leader.
+   */
   get incarnation(): string {
     return this.#core.incarnation
   }
 
-  /** The feature level that all members have. */
+  /** The feature level that all members support. */
   get level(): number {
     return this.#core.level
   }
 
-  /** What the restore that began this incarnation may have lost. */
+  /**
+   * The description of the log entries that the last restore, or a start from old data, may have lost. Undefined if
+   * neither has happened.
+   */
   get loss(): Loss | undefined {
     return this.#core.loss
   }
 
-  /** The secret with which leaders sign marks. Undefined below feature level 6. */
+  /**
+   * The secret key with which leaders sign marks (records of how far the cluster has come, which clients keep).
+   * Undefined below feature level 6.
+   */
   get markKey(): string | undefined {
     return this.#core.lineage?.key
   }
 
-  /** How far this ledger has come. Undefined below feature level 6. */
+  /** The current position of this ledger: its incarnation, Raft term and log index. Undefined below feature level 6. */
   get position(): Position | undefined {
     return positionOf(this.#core)
   }
 
-  /** Whether the history of this ledger has passed a position. */
+  /**
+   * Returns whether this ledger's log has reached the given position (`reached`), lacks it (`lost`), or cannot check it
+   * because it is too old (`past`).
+   */
   verdictOn(position: Position): PositionVerdict {
     return verdictOnPosition(this.#core, position)
   }
 
-  /** When this history did not serve, the oldest first. Empty below feature level 7. */
+  /** The periods in which this cluster did not serve, oldest first. Empty below feature level 7. */
   get interruptions(): OtherHistory['interruptions'] {
     return this.#core.lineage?.service?.interruptions ?? []
   }
 
-  /** Whether a mark that is not part of this history comes from a copy that ran beside it. */
+  /**
+   * Checks a mark (a signed record of a log position) that is not part of this cluster's log. Returns true if the mark
+   * comes from a copy of the cluster that ran in parallel, and so is no sign of data loss.
+   */
   isOfCopy(mark: OtherHistory, nowMs: number): boolean {
     return isOfCopy(this.#core, mark, nowMs)
   }
@@ -194,7 +222,11 @@ export class Ledger {
     return this.#state.sessions.table.get(session)?.installation === 'production'
   }
 
-  /** The cluster was set back, and counters still wait for an administrator. Without any counter, one must accept the loss. */
+  /**
+   * Describes a detected start of the cluster from old data, while counters still wait for an administrator to release
+   * them. If the cluster has no counter, an administrator must accept the loss instead. Undefined if nothing is
+   * pending.
+   */
   get unresolvedSetBack(): ResultOf<'status'>['status']['setBack'] {
     const { loss } = this.#core
     if (loss?.setBack === undefined) return undefined
@@ -203,7 +235,10 @@ export class Ledger {
     return isResolved ? undefined : { atMs: Math.max(0, Math.floor(loss.wallMs)), ...loss.setBack }
   }
 
-  /** Begins an entry: time advances, and what is due happens, earliest first. */
+  /**
+   * Begins a log entry: advances the time, fires the due timers (earliest first), and runs a due step of a background
+   * job.
+   */
   begin(stamp: Stamp): void {
     const core = this.#core
     core.advance(stamp)
@@ -221,7 +256,8 @@ export class Ledger {
       runStep(this.#state)
     }
     const { jobWaits } = this.#state
-    // None of these commands can wait for anything else.
+    // Execute the commands that waited for a background job. Each returns a result at once, because none of these
+    // commands can wait for anything else.
     if (jobWaits.bySession.size > 0)
       jobWaits.goOn(
         heavyStepMax(core.limits),
@@ -230,9 +266,10 @@ export class Ledger {
   }
 
   /**
-   * A client's command, exactly once by (session, id). `undefined`: the request waits, its answer comes
-   * through the sink. The answer is stored until the client acknowledges it; asked again, it is given again, and
-   * another request under the same id is refused.
+   * Applies a client's command, exactly once for each pair of session and request id. The answer is stored until the
+   * client acknowledges it. A retry gets the stored answer, and a different request under the same id is refused.
+   *
+   * @returns undefined if the request waits; its answer is then sent through the `Sink` callbacks
    */
   apply(given: ClientCommand | FormerClientCommand): Result | undefined {
     const command = 'body' in given ? given : ({ ...given, body: UNKNOWN_BODY } as ClientCommand)
@@ -250,7 +287,8 @@ export class Ledger {
       const answer = session.answers.get(id)
       const known = answer ?? session.waiting.get(id)
       if (known === undefined) return refuse('staleRequest', { id, lastId: session.lastId })
-      // The first answer belongs to another question: it would say what is not true, in a form that does not fit.
+      // Compare the hashes to detect a different request under a used id. That request is refused, because the stored
+      // answer would be wrong for it and could have another form.
       const isSame = known.body === body || known.body === UNKNOWN_BODY
       return isSame ? answer?.result : refuse('idReused', { id })
     }
@@ -270,7 +308,7 @@ export class Ledger {
     return result
   }
 
-  /** A command of a session without a connection: exactly once by (session, the caller's key). */
+  /** Applies a command of a session without a connection, exactly once for each pair of session and idempotency key. */
   #applyCall(command: ClientCommand, { request, leaseMs }: Call): Result | undefined {
     const { sessions, waiters } = this.#state
     const core = this.#core
@@ -278,7 +316,8 @@ export class Ledger {
     if (session === undefined) return refuse('sessionUnknown', { session: command.session })
     if (!session.detached) return refuse('badKey')
     const { body, operation } = command
-    // A new owner's lease takes memory too, and without it the owner must get nothing.
+    // An owner's lease takes memory too. If the namespace is at its memory limit, a new owner cannot get the lease that
+    // it asks for, and then its command must be refused.
     const lacksLease =
       leaseMs > 0 &&
       'owner' in operation &&
@@ -320,30 +359,39 @@ export class Ledger {
     return result
   }
 
-  /** The last command with a {@link Call} was known already. */
+  /**
+   * True if the last command with a {@link Call} (a command of a session without a connection) was a retry: its
+   * idempotency key was already stored.
+   */
   get isRepeated(): boolean {
     return this.#isRepeated
   }
 
-  /** Whether this key opens the session; undefined: there is none. For the leader, which lets nobody else use it. */
+  /**
+   * Returns whether the session has no connection and `key` is its secret key, or undefined if the session does not
+   * exist. The leader calls this to keep other callers from using the session.
+   */
   opensSession(session: number, key: Uint8Array): boolean | undefined {
     const found = this.#state.sessions.table.get(session)
     return found === undefined ? undefined : found.detached && found.key === hexOf(key)
   }
 
-  /** Whether the session was closed, and a job still gives back what it held. */
+  /** Returns whether the session was closed, and a background job is still releasing what it held. */
   isClosing(session: number): boolean {
     return this.#core.jobs.isClosing(session)
   }
 
-  /** The number under which a request of {@link Call} waits. */
+  /**
+   * Returns the id of the waiting request that has this idempotency key (see {@link Call}), or undefined if no such
+   * request waits.
+   */
   waitingIdOf(session: number, request: string): number | undefined {
     const found = this.#state.sessions.table.get(session)
     const id = found?.requests.get(request)
     return id !== undefined && found!.waiting.has(id) ? id : undefined
   }
 
-  /** A command of the leader's own. */
+  /** Applies a duty: a command that the leader itself has proposed, such as the expiry of a session. */
   applyDuty<R extends DutyRequest>(request: R): AnswerTo<R> {
     const duty = duties[request.op] as ((state: State, request: DutyRequest) => AnswerTo<R>) | undefined
     if (duty === undefined) return unknownOperation(request)
@@ -357,7 +405,10 @@ export class Ledger {
     return this.applyDuty(dutyOfInternal(command))
   }
 
-  /** Cluster time of the earliest timer or step of a job; the leader proposes an entry when it has passed. */
+  /**
+   * Returns the cluster time at which the next timer or the next step of a background job is due. The leader proposes a
+   * log entry when that time has passed.
+   */
   nextDeadlineMs(): number | undefined {
     const { jobs, timers, timeMs } = this.#core
     const timerMs = timers.nextDeadlineMs()
@@ -365,7 +416,7 @@ export class Ledger {
     return Math.min(Math.max(jobs.dueMs, timeMs + 1), timerMs ?? Number.POSITIVE_INFINITY)
   }
 
-  /** Answers a read from memory. An empty namespace in the read means the session's. */
+  /** Answers a read from memory. If the read names no namespace, the session's namespace is used. */
   query<R extends ReadRequest>(
     request: R,
     session?: { readonly namespace: string },
@@ -384,42 +435,54 @@ export class Ledger {
     return busy ?? read(this.#state, request, namespace, Math.max(wallMs, this.#core.wallMs), mayUse)
   }
 
-  /** Undefined: there is no such session. */
+  /** Returns the namespace of a session, or undefined if the session does not exist. */
   namespaceOf(session: number): string | undefined {
     return this.#state.sessions.table.get(session)?.namespace
   }
 
-  /** The namespaces of the grant, loan, named unit or site that a request names. `''` stands for all namespaces. */
+  /**
+   * Returns the namespaces of the license grant, borrowed unit, named-user unit or site that a request refers to. `''`
+   * means all namespaces.
+   */
   namespacesOfLicense(request: { readonly op: string }, session: number): readonly string[] {
     return namespacesOfLicense(this.#state, request, session)
   }
 
-  /** The companies for which another namespace has reported another value of a metric. */
+  /**
+   * Returns the companies for which two namespaces have reported different values of the same license metric (a
+   * business figure that the license limits).
+   */
   metricConflicts(): MetricConflict[] {
     return metricConflicts(this.#state.licenses)
   }
 
-  /** Whom a key, rules or the share of a site would shut out. It changes nothing. */
+  /**
+   * Begins a preview of which users would lose access through a new license key, new rules or a new share of units for
+   * a site. It changes no state.
+   */
   preview(change: LicenseChange, options: PreviewOptions): PreviewRun | Refusal {
     return beginPreview(this.#state, change, options)
   }
 
-  /** How much there is of what, for status and metrics. */
+  /** Returns the number of sessions, locks, counters and other objects, for the status and for metrics. */
   counts(): Counts {
     return this.#state.counts()
   }
 
-  /** How much of the members' memory is used, and by whom. */
+  /** Returns a report of how much of the members' memory is used, and by which namespaces. */
   capacity(observed?: Observed): Capacity {
     return capacityOf(this.#state, observed)
   }
 
-  /** An estimate of the memory that all rows take. */
+  /** An estimate of the memory that all rows of the ledger take. */
   get dataBytes(): number {
     return this.#core.namespaces.dataBytes
   }
 
-  /** The same for each kind: of all namespaces together, and of each one that has at least `minBytes`. */
+  /**
+   * Returns the estimated memory use for each kind of data: the total of all namespaces, and the use of each namespace
+   * that has at least `minBytes`.
+   */
   sizes(minBytes: number): Sizes {
     return sizesOf(this.#core.namespaces, minBytes)
   }
@@ -428,27 +491,33 @@ export class Ledger {
     return this.#core.namespaces.limits
   }
 
-  /** The smallest heap among the members, as the ledger knows it. */
+  /**
+   * The size of the smallest heap among the members, as a leader last recorded it in the ledger. Undefined if none was
+   * recorded.
+   */
   get heapBytes(): number | undefined {
     return this.#core.namespaces.budget?.heapBytes
   }
 
-  /** Notes a command that the leader has refused. Returns whether the result of {@link stops} may have changed. */
+  /**
+   * Records a command that the leader has refused. Returns whether the result of {@link stops} (the list of work that
+   * is blocked) may have changed.
+   */
   noteRefusal(session: number, command: CommandRequest, refusal: Refusal): boolean {
     return this.#refused.note(session, command, refusal)
   }
 
-  /** What is refused until somebody acts. It changes no row. */
+  /** Returns the kinds of work that the cluster refuses until a person intervenes. It changes no row. */
   stops(wallMs: number): Stop[] {
     return stopsOf(this.#state, this.#refused.lasting(wallMs), wallMs)
   }
 
-  /** The locks whose holder keeps a waiter out. */
+  /** Returns the locks whose oldest holder blocks a waiting request. */
   contendedLocks(): Iterable<LockContention> {
     return contendedLocks(this.#state)
   }
 
-  /** The oldest holder of a lock, and its queue. Undefined: nobody holds it. */
+  /** Returns the oldest holder of a lock and the lock's queue, or undefined if the lock has no holder. */
   lockContention(namespace: string, name: string): LockContention | undefined {
     return lockContention(this.#state, namespace, name)
   }
@@ -457,7 +526,10 @@ export class Ledger {
     return this.#state.licenses.validity.key !== undefined
   }
 
-  /** The report with this digest, if it is one of this cluster. */
+  /**
+   * Returns the record of the signed numbering report that has this digest, or undefined if this cluster stores no such
+   * digest.
+   */
   attested(
     digest: string,
   ):
@@ -466,37 +538,56 @@ export class Ledger {
     return this.#state.sequences.attested.get(digest)?.rowValue()
   }
 
-  /** Reports from before this time of the wall clock cannot be confirmed. Undefined: no digest is kept. */
+  /**
+   * The wall clock time of the oldest signed report whose digest is still stored. The origin of older reports cannot be
+   * confirmed. Undefined if no digest is stored.
+   */
   get oldestAttestedMs(): number | undefined {
     return this.#state.sequences.attested.oldest?.wallMs
   }
 
-  /** Gaps that must be declared to the tax authority, and are not yet. */
+  /**
+   * Returns a summary of the numbering gaps that must be declared to the tax authority and have not been declared yet.
+   */
   unfiledGaps(wallMs: number): Unfiled {
     return unfiledGaps(this.#state.sequences, wallMs)
   }
 
-  /** What an emergency has left for an administrator. */
+  /**
+   * Returns the numbering problems that an administrator must resolve after emergency mode, in which clients issue
+   * numbers without the cluster.
+   */
   emergencyAlarms(): readonly EmergencyAlarm[] {
     return this.#state.emergencies.alarms()
   }
 
-  /** Since when the oldest number is in doubt, by the wall clock; undefined: none is. */
+  /**
+   * The wall clock time since which the oldest number is in doubt (it may or may not be on a document). Undefined if no
+   * number is in doubt.
+   */
   get oldestDoubtMs(): number | undefined {
     return this.#state.sequences.doubts.oldestMs
   }
 
-  /** How many numbers are in doubt because they stalled their counters. */
+  /**
+   * The count of numbers that were set aside as in doubt (possibly on a document), because they would otherwise keep
+   * failing and block their counters.
+   */
   get numbersSetAside(): number {
     return this.#state.sequences.doubts.setAside
   }
 
-  /** How many numbers are in doubt because their transactions ended early. */
+  /**
+   * The count of numbers that are in doubt (possibly on a document), because their database transactions ended early.
+   */
   get numbersOfLostTransactions(): number {
     return this.#state.sequences.doubts.ofLostTransactions
   }
 
-  /** The gapless sequences that have issued numbers, and of which no comparison with the documents is kept. */
+  /**
+   * Yields the gapless sequences that have issued numbers, but have no stored result of a comparison with the ERP's
+   * documents.
+   */
   *neverReconciled(): Generator<{ namespace: string; name: string }> {
     const { reconciliations, table } = this.#state.sequences
     for (const { counters, key, spec } of table.values()) {
@@ -505,24 +596,33 @@ export class Ledger {
     }
   }
 
-  /** The namespaces in use in which no counter may begin since a restore. */
+  /**
+   * Returns the namespaces in use in which no new counter may begin, because an administrator has not yet accepted the
+   * last restore for them.
+   */
   closedNamespaces(): string[] {
     return closedNamespaces(this.#state)
   }
 
-  /** The databases of all namespaces that lack numbers, or that need an administrator for another reason. */
+  /**
+   * Returns the ERP databases, of all namespaces, that lack confirmed numbers or need an administrator for another
+   * reason.
+   */
   troubledDatabases(wallMs: number): DatabaseView[] {
     return troubledDatabases(this.#state, wallMs)
   }
 
-  /** Why the installed key failed its check of integrity, whatever the validity says; '' if it did not. */
+  /**
+   * The reason why the installed license key failed its integrity check, regardless of the key's validity state. It is
+   * '' if the check did not fail.
+   */
   get restriction(): string {
     return this.#state.licenses.validity.restriction
   }
 
   /**
-   * The key divides its units among installation types, and does not say which namespaces are of which type. So the word of
-   * a client decides which units it gets.
+   * True if the license key divides its units among installation types (such as production and test), but does not
+   * assign namespaces to these types. The type that a client states then decides which units it gets.
    */
   get trustsClientsInstallation(): boolean {
     const { catalog, validity } = this.#state.licenses
@@ -530,12 +630,12 @@ export class Ledger {
     return isDivided === true && !catalog.bindsNamespaces
   }
 
-  /** By what members judge their clients. */
+  /** The list of client certificates and tokens with their revocations, against which members check their clients. */
   get credentials(): CredentialsView {
     return this.#state.credentials
   }
 
-  /** The serial number of the certificate or token that a session is known to use. */
+  /** Returns the serial number of the certificate or token that is recorded for a session, if any. */
   serialOf(session: number): string | undefined {
     return this.#state.sessions.table.get(session)?.credential?.serial
   }
@@ -552,24 +652,28 @@ export class Ledger {
     return this.#state.incidents
   }
 
-  /** By what members judge each other's hardlocks. */
+  /** The stored data about hardlocks (USB or TPM keys), with which members verify each other's hardlocks. */
   get hardlocks(): HardlocksView {
     return this.#state.hardlocks
   }
 
-  /** The identity of the cluster at the vendor's service, with its private key: only for the leader, which signs with it. */
+  /**
+   * The identity of the cluster at the vendor's service, including its private key. Only the leader may use it, to sign
+   * its requests.
+   */
   get identity(): ActivationRow | undefined {
     return this.#state.activation.identity
   }
 
-  /** The changes of the vendor's key that the cluster has followed. */
+  /** The replacements of the vendor's signing key that the cluster has accepted. */
   get successions(): readonly Succession[] {
     return this.#state.licenses.validity.successions
   }
 
   /**
-   * The license key in force: its number, its canonical JSON, and what day it is for it. Asked at each tick. `hardlockFile` is a
-   * newer key whose list of hardlocks counts instead.
+   * Returns the license key in force: its serial number, canonical JSON and signature, and the current time of the
+   * license calendar. It is called on every timer tick. `hardlockFile` is present if the list of hardlocks (USB or TPM
+   * keys) of a newer license key applies instead.
    */
   licenseKey(): { serial: number; body: string; signature: string; nowMs: number; hardlockFile?: KeyFile } {
     const { validity } = this.#state.licenses
@@ -584,42 +688,50 @@ export class Ledger {
     }
   }
 
-  /** The days of the last three months on which an emergency key was in force, or is. */
+  /** Returns the days in the last three months on which an emergency license key came into force. */
   emergencyDays(): readonly string[] {
     return this.#state.licenses.validity.emergencyDays()
   }
 
-  /** As `license.usage`, for one part of the use. */
+  /**
+   * Returns the report of `license.usage` for one part of the license use: either the part that counts for the
+   * contract, or that of homologation (test) installations.
+   */
   usageOf(read: RequestOf<'license.usage'>, part: UsagePart): ResultOf<'license.usage'> {
     return usageOf(this.#state.licenses, { ...read, part })
   }
 
-  /** The counted use of each product, hour by hour, for the vendor's analysis: 24 hours from `fromMs` on. */
+  /**
+   * Returns the hourly license use of each product for the 24 hours from `fromMs`, for the vendor's analysis. Only use
+   * that counts for the contract is included.
+   */
   hourlyUse(fromMs: number): ReadonlyMap<number, HourlyUse> {
     return hourlyUse(this.#state.licenses, fromMs)
   }
 
-  /** The members' address book, by id. */
+  /** Returns the members of the cluster with their addresses, sorted by id. */
   members(): MemberRow[] {
     return this.#state.members.list()
   }
 
-  /** Largest id that a member ever had. */
+  /** The largest id that a member has ever had. */
   get lastMemberId(): number {
     return this.#core.memberId
   }
 
-  /** When a member was removed; undefined: it is there, or never was. */
+  /** Returns when a member was removed, or undefined if the member is still in the cluster or never existed. */
   removedMember(id: number): { readonly wallMs: number } | undefined {
     return this.#state.members.removed(id)
   }
 
-  /** What a new leader needs to keep sessions alive. */
+  /** Yields the id, generation and TTL of each open session. A new leader needs them to track when sessions expire. */
   *liveSessions(): Generator<LiveSession> {
     for (const id of this.#state.sessions.table.keys()) yield this.liveSession(id)!
   }
 
-  /** The same for one session; undefined if it has ended. */
+  /**
+   * Returns the data that the leader needs to track the expiry of one session, or undefined if the session has ended.
+   */
   liveSession(id: number): LiveSession | undefined {
     const session = this.#state.sessions.table.get(id)
     if (session === undefined) return undefined
@@ -628,27 +740,32 @@ export class Ledger {
     return { session: id, generation, ttlMs, detached, ...(minLifeMs > 0 && { minLifeMs }) }
   }
 
-  /** Somebody with role `admin` can sign in with a password that the cluster keeps. */
+  /** True if at least one user with the role `admin` can sign in with a password that the cluster stores. */
   get hasAdminUser(): boolean {
     return [...this.#state.users.table.values()].some(({ role }) => role === 'admin')
   }
 
-  /** How many rows have changed since the last {@link takeChanges}: its cost. */
+  /**
+   * The number of rows that have changed since the last {@link takeChanges}. It indicates the cost of the next call.
+   */
   get changedRows(): number {
     return this.#core.rows.changed
   }
 
-  /** Rows changed since the last take, one change for each key. */
+  /** Returns the rows that have changed since the last call, one change for each key, and clears that list. */
   takeChanges(): Change[] {
     return this.#core.rows.take()
   }
 
-  /** All rows, in no meaningful order: for tests, audits and comparisons. */
+  /** Yields all rows, in no meaningful order. It is meant for tests, audits and comparisons. */
   *rows(): Generator<RowEntry> {
     for (const row of rowsOf(this.#state)) yield { key: row.rowKey(), value: row.rowValue() }
   }
 
-  /** Throws an AssertionError with a plain sentence if the state contradicts itself. Visits everything. */
+  /**
+   * Checks the whole state, and throws an AssertionError that names the broken rule if the state is inconsistent. It
+   * visits every object.
+   */
   checkInvariants(): void {
     checkState(this.#state)
   }
@@ -705,7 +822,10 @@ export class Ledger {
   }
 }
 
-/** An operation that this version does not know, or that makes a session, must not stop it, nor change anything. */
+/**
+ * Returns the refusal for an operation that this version does not support, or for one that opens a session but was sent
+ * within a session. Such a command must neither stop the member nor change the state.
+ */
 function unknownOperation({ op }: { readonly op: string }): Refusal {
   if (Object.hasOwn(commands, op)) return invalid('session', op, expect('ownSession'))
   return invalid('op', op, expect('knownOperation'))

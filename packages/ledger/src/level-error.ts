@@ -1,4 +1,7 @@
-/** The state was written by a later version, which can do what this one cannot. Nothing of it was read. */
+/**
+ * The error for a stored state whose feature level is higher than this version supports, because a later version wrote
+ * it. None of that state has been loaded.
+ */
 export class LevelError extends Error {
   readonly code = 'LEDGER_LEVEL_UNKNOWN'
   readonly level: number

@@ -1,181 +1,345 @@
 /**
- * Feature levels from which the ledger decides in another way. Below a level, members of the version before take part:
- * they do not see the new fields, so the ledger ignores those fields and keeps the old rule.
+ * This file lists the feature levels at which a rule of the ledger changes. Below such a level, members of the previous
+ * version may be in the cluster. They cannot read the new fields, so the ledger ignores those fields and keeps the old
+ * rule.
  */
 
-/** Whole consumer keys, business groups from the key, blocks of on-demand products. */
+/**
+ * From this feature level on, license counting is strict: a request must give every field by which its product counts
+ * consumers, business groups come from the license key and not from the client, and on-demand products are counted in
+ * blocks.
+ */
 export const COUNTING_LEVEL = 3
 
-/** Blanks at the ends of company and branch do not count, and a period is one of the sequence. */
+/**
+ * From this feature level on, blanks at the start and end of a counter's company and branch are ignored, and a
+ * requested period must have the form that the sequence uses (such as a year or a month).
+ */
 export const SCOPE_LEVEL = 3
 
-/** A bundle whose parts would define one sequence in two ways takes nothing. Before, it kept the parts ahead of the refused one. */
+/**
+ * From this feature level on, a bundle (several operations executed as one) whose parts would define one sequence in
+ * two different ways is refused and takes nothing. Below it, the parts before the refused one stay executed.
+ */
 export const BUNDLE_LEVEL = 3
 
 /**
- * A denial keeps all that is needed to repeat its request, and a grant keeps the time of its last renewal. Without a key, a
- * request for a module is `notLicensed`.
+ * From this feature level on, the record of a refused license check-out has all fields needed to repeat the request,
+ * and a grant stores the time of its last renewal. Also, a request for a module is refused as `notLicensed` if no
+ * license key is installed.
  */
 export const SHORTAGE_LEVEL = 4
 
-/** A reservation remembers its prefix, and a number that stalls its counter is set aside. */
+/**
+ * From this feature level on, a reservation stores the prefix of its number, and a number that keeps failing and so
+ * blocks its counter is set aside (not issued again until its use is clarified).
+ */
 export const SET_ASIDE_LEVEL = 4
 
-/** A counter that was made with blanks at the ends of company or branch also counts for the spelling without them. */
+/**
+ * From this feature level on, a counter that was created with blanks around its company or branch also serves requests
+ * that spell them without the blanks.
+ */
 export const PADDED_LEVEL = 4
 
-/** In a rule, `*` in a name stands for any text, and a host that is IPv4 written as IPv6 counts as that IPv4 address. */
+/**
+ * From this feature level on, `*` in a name in a license rule matches any text, and a host given as an IPv4-mapped IPv6
+ * address counts as that IPv4 address.
+ */
 export const PATTERN_LEVEL = 4
 
-/** Usage is also kept by feature, and a request for a product can have a business group from the key. */
+/**
+ * From this feature level on, license usage is also recorded by feature, and a request that names a product instead of
+ * a feature can get its business group from the license key.
+ */
 export const FEATURE_LEVEL = 4
 
-/** A counter remembers where it began and when its free numbers changed, and a settlement which reservations came after it. */
+/**
+ * From this feature level on, a counter stores its first number and when its free numbers last changed. Also, the
+ * record of a confirmed or rolled-back reservation stores which reservations were made after it.
+ */
 export const RECONCILE_LEVEL = 5
 
-/** A refusal has the code of what was expected beside the words. */
+/**
+ * From this feature level on, the refusal of an invalid field has a code for the expected value, in addition to the
+ * English text.
+ */
 export const EXPECTATION_LEVEL = 5
 
-/** A lock can belong to one task of its owner: the waits of other tasks close no deadlock through it. */
+/**
+ * From this feature level on, a lock can belong to one task (a concurrent flow of work) of its owner. The deadlock
+ * search then assumes that the lock can be released while the owner's other tasks wait.
+ */
 export const TASK_LEVEL = 6
 
-/** A long wait without a limit may keep the locks of other tasks of its owner: see `wait/overdue.ts`. */
+/**
+ * From this feature level on, when a lock request without a time limit has waited for long, the deadlock search assumes
+ * that the locks of its owner's other tasks stay held too. See `wait/overdue.ts`.
+ */
 export const OVERDUE_LEVEL = 7
 
-/** A long wait does not keep a lock whose task the client follows. */
+/**
+ * From this feature level on, a client can declare that it tracks the task that holds a lock. The deadlock search then
+ * never assumes that a long wait of another task keeps that lock held.
+ */
 export const SCOPED_LEVEL = 8
 
-/** Each grant of a lock keeps its token and its mode, whatever else its owner takes or downgrades. */
+/**
+ * From this feature level on, when an owner takes the same lock several times, each grant keeps its own token and mode,
+ * even if the owner takes or downgrades other grants.
+ */
 export const OVERLAP_LEVEL = 8
 
-/** A report tells gaps from used numbers and from declared ones, and a sequence remembers that it needs no declarations. */
+/**
+ * From this feature level on, a signed numbering report distinguishes real gaps from numbers that were used and from
+ * gaps declared to the tax authority. Also, a sequence stores an explicit setting that its gaps need no declaration.
+ */
 export const DECLARED_LEVEL = 8
 
-/** A request passes a queue that waits for its own task: see `lock/passing.ts` and `wait/passers.ts`. */
+/**
+ * From this feature level on, a lock request overtakes the queue if requests in that queue wait for a lock that its own
+ * task holds. See `lock/passing.ts` and `wait/passers.ts`.
+ */
 export const PASSING_LEVEL = 8
 
-/** A request may name a lock several times, and more than 64 locks. */
+/** From this feature level on, a request may name the same lock several times, and may name more than 64 locks. */
 export const LOCK_LINES_LEVEL = 8
 
-/** A request does not shorten the lease of an owner that holds something. */
+/** From this feature level on, a request cannot shorten the lease of an owner that holds or waits for something. */
 export const LONGEST_LEASE_LEVEL = 8
 
-/** A check-out does not wait for more units than a product has. */
+/**
+ * From this feature level on, a license check-out that asks for more units than the product has in total is refused
+ * instead of waiting.
+ */
 export const BEYOND_TOTAL_LEVEL = 8
 
-/** Each day's use, contract and unmet demand are kept for 13 months. */
+/**
+ * From this feature level on, the ledger keeps each day's license use, contracted units and unmet demand for 13 months.
+ */
 export const DAILY_USE_LEVEL = 8
 
-/** A request waits for the job that is in its way, and the jobs of different namespaces take turns. */
+/**
+ * From this feature level on, a request that a background job blocks waits for the job instead of being refused, and
+ * the jobs of different namespaces take turns.
+ */
 export const JOB_WAIT_LEVEL = 8
 
-/** The event of a revoked license names its grant, because the licenses of a bundle have one token. */
+/**
+ * From this feature level on, the event of a revoked license has the id of the grant. The token alone is not enough,
+ * because all licenses that are taken in one `bundle` operation share one token.
+ */
 export const REVOKED_GRANT_LEVEL = 8
 
-/** A loan shares a unit with a sign-in of its user and has a business group, and `borrowMax` counts units. */
+/**
+ * From this feature level on, a borrowed license shares one unit with a sign-in of the same user and has a business
+ * group, and the rule `borrowMax` counts units instead of loans.
+ */
 export const SHARED_LOAN_LEVEL = 6
 
-/** An owner's work and the use of a lease keep a grant from being idle, and an `idle` rule for all products spares cores. */
+/**
+ * From this feature level on, a license grant does not count as idle while its owner uses locks or numbers, or while
+ * units of its lease are taken and returned. Also, an `idle` rule for all products does not apply to licenses for
+ * processor cores.
+ */
 export const ACTIVITY_LEVEL = 6
 
-/** A license key waits for its first day, and its extra units begin and end on their days. */
+/**
+ * From this feature level on, an installed license key takes effect only on its first valid day, and its extra units
+ * begin and end on their own dates.
+ */
 export const SCHEDULE_LEVEL = 6
 
-/** A refusal in homologation names that type of installation, so that metrics can count it apart. */
+/**
+ * From this feature level on, a license refusal in a homologation (test) installation names that installation type, so
+ * that metrics can count such refusals separately.
+ */
 export const HOMOLOGATION_LEVEL = 6
 
-/** A session can have a minimum life. */
+/** From this feature level on, a session can have a minimum life, during which it does not expire. */
 export const MIN_LIFE_LEVEL = 6
 
-/** A stored refusal has only the code and the values of what was expected, and no words. */
+/**
+ * From this feature level on, a stored refusal describes the expected value only by a code and its parameters, without
+ * English text.
+ */
 export const CODES_ONLY_LEVEL = 6
 
-/** The cluster keeps a list of its clients' certificates and tokens, and a session remembers which one it uses. */
+/**
+ * From this feature level on, the cluster keeps a list of its clients' certificates and tokens, and each session stores
+ * which one it uses.
+ */
 export const REVOCATION_LEVEL = 5
 
-/** The list of clients remembers which authority signed a certificate. */
+/**
+ * From this feature level on, the list of client credentials stores which certificate authority signed each
+ * certificate.
+ */
 export const ISSUER_LEVEL = 6
 
-/** The history remembers the last recovery file, also after its line is gone. */
+/**
+ * From this feature level on, the ledger stores when the last recovery file was written, even after that line has been
+ * dropped from the audit history.
+ */
 export const RECOVERY_FILE_LEVEL = 6
 
-/** The ledger records when the cluster did not serve, to tell a copy of it from a history that it has lost. */
+/**
+ * From this feature level on, the ledger records the periods in which the cluster did not serve. With them it
+ * distinguishes a copy of the cluster that ran in parallel from a real loss of log entries.
+ */
 export const INTERRUPTION_LEVEL = 7
 
-/** The history is an audit trail: it has every change of an administrator, and keeps its lines until they are sent. */
+/**
+ * From this feature level on, the cluster's history is an audit trail: it records every change by an administrator, and
+ * keeps its lines until they have been exported.
+ */
 export const TRAIL_LEVEL = 5
 
-/** A refusal says how many hold what it names, and usage keeps the units and the installation type of a refusal. */
+/**
+ * From this feature level on, a refusal that lists only some holders also gives their total count, and license usage
+ * records the units and the installation type of each refused check-out.
+ */
 export const WHOLE_REFUSAL_LEVEL = 5
 
-/** The ledger remembers what each database has confirmed, and clients compare that with its table. */
+/**
+ * From this feature level on, the ledger stores which numbers each ERP database has confirmed, and clients compare them
+ * with the table of numbers in that database.
+ */
 export const TABLE_CHECK_LEVEL = 6
 
-/** Each database has its own marks, and only the table that gets the documents can show a loss. */
+/**
+ * From this feature level on, each ERP database has its own marks (rows that show how recent its table of numbers is).
+ * Only the table that receives the documents, and not a copy of it, can prove a data loss.
+ */
 export const PROOF_LEVEL = 7
 
-/** A number that fails again and again is passed over and then set aside, and a jump also takes smaller free numbers. */
+/**
+ * From this feature level on, a number that fails repeatedly is skipped, and later set aside (not issued again until
+ * its use is clarified). Also, when a counter jumps to a number, it stops offering the free numbers below it.
+ */
 export const TRIAL_LEVEL = 6
 
-/** No count of rollbacks sets a number aside or makes it a gap. It stays free, and is offered again. */
+/**
+ * From this feature level on, repeated rollbacks alone never take a number out of use or turn it into a gap. The number
+ * stays free, and is offered again.
+ */
 export const PASS_OVER_LEVEL = 7
 
-/** After a restore, the ledger collects what tables and programs know of the lost time. */
+/**
+ * From this feature level on, after a restore the ledger collects evidence from ERP databases and client programs about
+ * the numbers issued in the lost period.
+ */
 export const EVIDENCE_LEVEL = 7
 
-/** Only a request that names a committed number dismisses it. */
+/**
+ * From this feature level on, a client's report that it committed a number which the cluster has lost can only be
+ * dismissed by a request that names that number.
+ */
 export const DISMISSAL_LEVEL = 7
 
-/** A seed of an earlier period begins no counter. A late start and a program's differing `spec` are reported. */
+/**
+ * From this feature level on, a seed (a program's last used number) from an earlier period does not set the start of a
+ * new period's counter. Also, the ledger reports a counter that starts suspiciously high, and a program whose `spec`
+ * differs from the sequence's.
+ */
 export const SEED_LEVEL = 7
 
-/** A gap has the date on which its numbers were left out, and not that of its record. */
+/**
+ * From this feature level on, a gap has the date on which its numbers were skipped, not the date on which the gap was
+ * recorded.
+ */
 export const GAP_DATE_LEVEL = 7
 
-/** One `sequence.reserve` can draw for several owners. */
+/** From this feature level on, one `sequence.reserve` request can reserve numbers for several owners. */
 export const SHARED_DRAW_LEVEL = 7
 
-/** Limits count for each namespace, memory bounds all growth, and long work is done in steps. */
+/**
+ * From this feature level on, limits apply to each namespace separately, the available memory limits all growth, and
+ * long work is done in steps over several log entries.
+ */
 export const CAPACITY_LEVEL = 7
 
-/** A loan at a site ends with the lease. Center and site report missed renewals, and compare their numbers. */
+/**
+ * From this feature level on, a license borrowed at a site (a cluster that leases units from a central cluster) ends
+ * with the site's lease. Both clusters also report missed renewals, and compare the numbers that they have issued.
+ */
 export const SITE_CHECK_LEVEL = 7
 
-/** `{yy}` in a new prefix stands for the year. */
+/**
+ * From this feature level on, the placeholder `{yy}` in a newly set prefix of a sequence is replaced by the two-digit
+ * year.
+ */
 export const SHORT_YEAR_LEVEL = 7
 
-/** Named units, loans, denials, metrics and sites know their namespaces, and a limited credential changes only its own. */
+/**
+ * From this feature level on, named-user units, borrowed units, refused check-outs, license metrics and sites store
+ * their namespaces. A credential that is limited to some namespaces can change only the items of these namespaces.
+ */
 export const TENANT_LEVEL = 8
 
-/** A check-out can be for a request to a service: it counts by itself, and never takes a named unit. */
+/**
+ * From this feature level on, a license check-out can be for one request to a service instead of a person. Such a
+ * check-out is counted separately, and never takes a named-user unit.
+ */
 export const REQUEST_LEVEL = 8
 
-/** `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. */
+/**
+ * From this feature level on, the placeholders `{year}`, `{month}` and `{day}` in a newly set prefix of a sequence are
+ * replaced by the period of the number.
+ */
 export const PERIOD_PREFIX_LEVEL = 6
 
-/** A binding names the counters that have ended, and an emergency's report about such a counter is kept. */
+/**
+ * From this feature level on, the answer to `sequence.bind` lists the counters that were closed or removed. A report of
+ * numbers that a client issued for such a counter in emergency mode is stored instead of refused.
+ */
 export const EMERGENCY_CLOSURE_LEVEL = 8
 
-/** An emergency's record does not reach across one of a value that counting leaves out, as `09..10` would across `0A`. */
+/**
+ * From this feature level on, a recorded range of numbers that clients issued in emergency mode is split if another
+ * record has a value inside it that normal counting skips. For example, 10 follows 09, but `09..10` is not stored as
+ * one range if `0A` has its own record.
+ */
 export const LEFT_OUT_LEVEL = 8
 
-/** There are two tables only while both answer. Before, another address was enough: see `frozen/table-rule.ts`. */
+/**
+ * From this feature level on, the ledger assumes two copies of an ERP's table of numbers only while clients report from
+ * both. Below it, a different server address is enough: see `frozen/table-rule.ts`.
+ */
 export const LONE_TABLE_LEVEL = 8
 
-/** Tables that an entry walks are sorted, so a member that was restored from its rows decides as the others do. */
+/**
+ * From this feature level on, tables are sorted before a command iterates over them, so that a member that was restored
+ * from its rows gets the same results as the other members.
+ */
 export const ORDER_LEVEL = 8
 
-/** The leader decides which growth is refused. Before, the ledger did: see `frozen/memory-rule.ts`. */
+/**
+ * From this feature level on, the leader decides which kinds of growth are refused for lack of memory. Below it, the
+ * ledger decides: see `frozen/memory-rule.ts`.
+ */
 export const HEAP_LEVEL = 8
 
-/** The range of a site that was removed does not keep its counter from being removed. */
+/**
+ * From this feature level on, a range of numbers that was given to a site (another cluster of the customer) does not
+ * block the removal of its counter once that site has been removed.
+ */
 export const REMOVED_SITE_LEVEL = 8
 
-/** A holder says whether a stored document has its number. Before, rollbacks were counted: see `frozen/failure-rule.ts`. */
+/**
+ * From this feature level on, the client that rolls back a number reports whether a stored document already has that
+ * number. Below it, the ledger guesses this by counting rollbacks: see `frozen/failure-rule.ts`.
+ */
 export const STORED_NUMBER_LEVEL = 8
 
-/** The history records incidents and whom they hit, and keeps each class of lines apart. A forced release names the owner. */
+/**
+ * From this feature level on, the cluster's audit history records incidents and the affected users, and has a separate
+ * size limit for each class of lines. Also, the line for a forced release names the owner.
+ */
 export const INCIDENT_LEVEL = 8
 
-/** The ledger remembers the places that a database has left: see `database/moves.ts`. */
+/**
+ * From this feature level on, the ledger stores the former locations (server and catalog) of each ERP database. See
+ * `database/moves.ts`.
+ */
 export const MOVES_LEVEL = 9

@@ -1,60 +1,88 @@
 import type { limits as wireLimits } from '@tranca/protocol'
 
 /**
- * Bounds of everything that could grow. They decide results, so every member of a cluster must run
- * with the same values.
+ * The limits on everything in the ledger that could grow. They decide the results of commands, so every member of a
+ * cluster must use the same values.
  */
 export interface Limits {
   readonly sessionsMax: number
-  /** Stored answers plus waiting requests of one session. */
+  /** The maximum number of stored answers plus waiting requests of one session. */
   readonly answersPerSessionMax: number
-  /** Names of each kind (locks, codes, semaphores, sequence definitions, counters). */
+  /** The maximum number of names of each kind: locks, codes, semaphores, sequence definitions and counters. */
   readonly namesMax: number
   readonly locksPerRequestMax: number
-  /** Waiters at one name. */
+  /** The maximum number of requests that wait in one queue, such as that of a lock. */
   readonly queueLengthMax: number
-  /** Edges that one search for a deadlock looks at. */
+  /** The maximum number of edges of the wait-for graph that one deadlock search follows. */
   readonly deadlockStepsMax: number
-  /** Holders named in one refusal or read. */
+  /** The maximum number of holders that one refusal or read lists. */
   readonly holdersShownMax: number
-  /** Waiters or reservations named in one read. */
+  /** The maximum number of waiting requests or reservations that one read lists. */
   readonly entriesShownMax: number
-  /** Elements of one list read. */
+  /** The maximum number of items on one page of a list. */
   readonly listMax: number
-  /** Days that usage of licenses and denials are kept until `license.rules` says otherwise; 0 keeps none. */
+  /**
+   * The number of days for which license usage and refused check-outs are kept, unless `license.rules` sets another
+   * value. 0 keeps none.
+   */
   readonly usageDays: number
-  /** Rows of usage; the oldest hours go first. */
+  /** The maximum number of rows of license usage. Beyond it, the oldest hours are deleted first. */
   readonly usageRowsMax: number
-  /** Refused check-outs that are remembered; the oldest go first. */
+  /** The maximum number of refused license check-outs that are stored. Beyond it, the oldest are deleted first. */
   readonly denialsMax: number
-  /** Lines of the cluster's history; the oldest go first. */
+  /** The maximum number of lines in the cluster's audit history. Beyond it, the oldest are deleted first. */
   readonly historyMax: number
-  /** The same while they wait for their target. */
+  /**
+   * The maximum number of audit history lines that are kept while they wait to be exported. Beyond it, the oldest are
+   * deleted first.
+   */
   readonly unsentMax: number
-  /** Names in the list of certificates and tokens. */
+  /** The maximum number of client names in the list of certificates and tokens. */
   readonly clientsMax: number
-  /** Numbers whose document was sent. */
+  /** The maximum count of numbers in doubt: numbers whose document was sent, and whose outcome is not known. */
   readonly doubtsMax: number
-  /** Settled reservations that are remembered; the oldest go first. */
+  /**
+   * The maximum number of confirmed or rolled-back reservations whose outcome is stored. Beyond it, the oldest are
+   * deleted first.
+   */
   readonly settlementsMax: number
-  /** Numbers of a sequence that a client may skip at once, unless its administrator says otherwise. */
+  /**
+   * The maximum count of numbers that a client may skip at once in a sequence, unless an administrator sets another
+   * value for that sequence.
+   */
   readonly jumpMax: number
-  /** Counters or holdings that one entry works on. More of them make a job. */
+  /**
+   * The maximum number of counters or holdings that one log entry works on. Larger work becomes a job that continues in
+   * later entries.
+   */
   readonly stepMax: number
 }
 
-/** The protocol's bounds: another number here does not compile. */
+/**
+ * The limits of the protocol, as literal types. A constant that is declared with such a type does not compile if its
+ * value differs from the protocol's.
+ */
 type Wire = typeof wireLimits
 
 export interface Limit {
   readonly max: number
-  /** Whose things it counts. Below feature level 7, the cluster shares the limits of a namespace. */
+  /**
+   * The scope within which the limit is counted. Below feature level 7, a limit for a namespace applies to all
+   * namespaces of the cluster together.
+   */
   readonly of: 'request' | 'session' | 'name' | 'sequence' | 'namespace' | 'cluster'
-  /** `cut`: the answer has a part, and says so. `later`: the rest follows in later entries. `skipped`: it is left undone. */
+  /**
+   * What happens beyond the limit. `refused`: the request is refused. `oldestGo`: the oldest items are deleted. `cut`:
+   * the answer is truncated, and says so. `later`: the rest is done in later log entries. `skipped`: the rest is not
+   * done.
+   */
   readonly beyond: 'refused' | 'oldestGo' | 'cut' | 'later' | 'skipped'
 }
 
-/** The limits that a cluster can reach. docs/limits.md is made from it. Memory bounds the rest: see `capacity/namespaces.ts`. */
+/**
+ * The limits that a cluster can reach. docs/limits.md is generated from this table. Everything else is limited by
+ * memory: see `capacity/namespaces.ts`.
+ */
 export const limitTable = {
   namesMax: { max: 10_000_000, of: 'namespace', beyond: 'refused' },
   sessionsMax: { max: 100_000, of: 'namespace', beyond: 'refused' },
@@ -93,13 +121,14 @@ export const defaultLimits: Limits = Object.fromEntries(
 
 export const ACCEPTED_MAX = limitTable.acceptedMax.max
 
-// Fixed by the contract with clients, not by configuration.
+// The maximum length of a name. Like each constant with a `Wire` type, it is fixed by the protocol and cannot be
+// configured.
 export const NAME_LENGTH_MAX: Wire['nameSizeMax'] = 512
-/** Locks in one request below feature level 8. */
+/** The maximum number of locks in one request below feature level 8. */
 export const FEW_LOCKS_MAX = 64
-/** Other clusters of the customer that may get units. */
+/** The maximum number of sites: other clusters of the customer that may get license units from this one. */
 export const SITES_MAX: Wire['sitesMax'] = limitTable.sitesMax.max
-/** People who may sign in to the web pages. */
+/** The maximum number of users who may sign in to the web pages. */
 export const USERS_MAX: Wire['usersMax'] = limitTable.usersMax.max
 export const PREFIX_LENGTH_MAX: Wire['prefixLengthMax'] = 64
 export const SESSION_KEY_BYTES: Wire['sessionKeySize'] = 16
@@ -110,10 +139,16 @@ export const CODES_MAX_MAX: Wire['codesMax'] = 100_000
 export const WAIT_MS_MAX: Wire['waitMaxMs'] = 86_400_000
 export const PERMITS_MAX: Wire['permitsMax'] = 1_000_000_000
 export const WIDTH_MAX: Wire['widthMax'] = 20
-/** Authorized ranges of one counter, and ranges that a site is told of at once. */
+/**
+ * The maximum number of authorized number ranges of one counter. `SITE_RANGES_MAX` limits the ranges in one answer to a
+ * site (another cluster of the customer).
+ */
 export const RANGES_MAX: Wire['rangesMax'] = 100
 export const SITE_RANGES_MAX: Wire['siteRangesMax'] = 200
-/** Counters that a site reports, the runs of numbers of each, and the conflicts that a site is told of. */
+/**
+ * The maximum number of counters in one report of a site (another cluster of the customer). `SITE_SPANS_MAX` limits the
+ * runs of numbers for each counter, and `SITE_CONFLICTS_MAX` the conflicts in the answer.
+ */
 export const SITE_COUNTERS_MAX: Wire['siteCountersMax'] = 200
 export const SITE_SPANS_MAX: Wire['siteSpansMax'] = 16
 export const SITE_CONFLICTS_MAX: Wire['siteConflictsMax'] = 50
@@ -129,17 +164,27 @@ export const LINGER_MS_MAX: Wire['lingerMaxMs'] = 86_400_000
 export const IDLE_MS_MAX: Wire['idleMaxMs'] = 604_800_000
 export const COOL_DOWN_MS_MAX: Wire['coolDownMaxMs'] = 86_400_000
 export const BORROW_DAYS_MAX: Wire['borrowDaysMax'] = 90
-/** How often one user may borrow one unit at a time, on several machines. */
+/** The maximum number of simultaneous loans of one license unit by one user, who may borrow it on several machines. */
 export const BORROWS_PER_SEAT_MAX = 16
 export const LICENSE_HOLDERS_SHOWN_MAX = 20
-/** Companies whose value of one metric is kept. */
+/**
+ * The maximum number of companies for which a value of one license metric (a business figure that the license limits)
+ * is stored.
+ */
 export const METRIC_SOURCES_MAX = 1_000
 export const METRIC_MAX: Wire['metricMax'] = 1_000_000_000_000
-/** Versions of the administrator's rules that are kept. */
+/** The maximum number of stored versions of the administrator's license rules. */
 export const RULE_VERSIONS_MAX: Wire['ruleVersionsMax'] = 50
 export const PARTS_PER_BUNDLE_MAX: Wire['bundlePartsMax'] = 16
 
-/** Namespaces that a named unit remembers. In further ones, its user is listed only while signed in. */
+/**
+ * The maximum number of namespaces that are stored for a named-user license unit. In further namespaces, its user is
+ * listed only while signed in.
+ */
 export const SEAT_NAMESPACES_MAX = 2_000
-/** A counter with so many numbers in doubt sets no more aside for stored documents: a long import needs a jump. */
+/**
+ * A counter sets a rolled-back number aside as in doubt if a stored document already has that number, but only while it
+ * has fewer numbers in doubt than this limit. After a large import of documents, the counter must jump past their
+ * numbers instead.
+ */
 export const SET_ASIDE_MAX = 1_000

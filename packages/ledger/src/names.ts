@@ -1,8 +1,8 @@
 import { expect } from '@tranca/messages'
 import { NAME_LENGTH_MAX } from './limits.ts'
 
-// Each name belongs to its namespace: every table has the key `namespace \0 name`. A namespace contains no
-// \0, so the first \0 always separates the two, with any name.
+// Returns the table key of a name: its namespace and the name, separated by `\0`. A namespace never contains `\0`, so
+// the first `\0` always separates the two, whatever the name contains.
 
 export function nameKey(namespace: string, name: string): string {
   return `${namespace}\0${name}`
@@ -16,12 +16,15 @@ export function namespaceOf(key: string): string {
   return key.slice(0, key.indexOf('\0'))
 }
 
-/** The border counts bytes; here only what would bloat the state is refused. */
+/**
+ * Returns whether a name is a string that is neither empty nor too long. The protocol checks the exact size in bytes
+ * when a request arrives. This check only refuses names that would bloat the state.
+ */
 export function isName(name: string): boolean {
   return typeof name === 'string' && name.length > 0 && name.length <= NAME_LENGTH_MAX
 }
 
-/** An owner may be the empty string: the process itself. */
+/** Returns whether an owner name is valid. The empty string is allowed, and means the client process itself. */
 export function isOwner(owner: string): boolean {
   return typeof owner === 'string' && owner.length <= NAME_LENGTH_MAX
 }

@@ -1,7 +1,10 @@
 import { byCodeUnits, pageSize, withNext } from './names.ts'
 import type { Read } from './operation.ts'
 
-/** Locks and codes are held by sessions, so their namespaces are among those of the sessions. */
+/**
+ * Lists the namespaces that have a session, a sequence or a semaphore. Locks and codes need no check, because they are
+ * held by a session of their namespace.
+ */
 export const namespaceList: Read<'namespace.list'> = (
   state,
   { after = '', limit },

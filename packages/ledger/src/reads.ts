@@ -40,8 +40,8 @@ import { requestGet, sessionGet, sessionList } from './session/reads.ts'
 import { policyGet, userList, userPassword } from './user/reads.ts'
 
 /**
- * All questions that change nothing. Lists are in the order of the code units of the name, and paged: if
- * `next` is present, it goes into `after` of the following read. `limit` is at most `listMax`.
+ * The handlers of all reads, by operation name. A read changes nothing. Lists are sorted by the code units of the name,
+ * and are paged: if the answer has `next`, pass it as `after` in the following read. `limit` is at most `listMax`.
  */
 export const reads: Reads = {
   'session.get': sessionGet,

@@ -6,16 +6,16 @@ import type { State } from './state.ts'
 import type { Restoring, Stored, Table } from './table.ts'
 import { rowsOf, tables } from './tables.ts'
 
-/** The table with one row. */
+/** The key of the row with the ledger's shared state. Its table has only this one row. */
 const CORE = 'x'
 
 /**
- * Fills an empty state. Rows come in any order; lists and queues are rebuilt in the order of the replicated numbers, so
- * they equal the originals.
+ * Fills an empty state from stored rows, which may be in any order. Lists and queues are sorted by the stored `order`
+ * of their items, so they equal the originals.
  *
- * @param levelMax the highest feature level that this version knows
- * @throws LevelError if the state is of a later version
- * @throws LedgerError if a row is none that a ledger has written, or does not fit the others
+ * @param levelMax the highest feature level that this version supports
+ * @throws LevelError if the state has a higher feature level
+ * @throws LedgerError if a row has an invalid form, or contradicts other rows
  */
 export function restoreRows(
   state: State,
@@ -23,10 +23,11 @@ export function restoreRows(
   levelMax = Number.POSITIVE_INFINITY,
 ): void {
   const { stored, isFormat1 } = sorted(rows, levelMax)
-  /** What is being restored, for the complaint. */
+  /** The row that is being restored, so that an error can name it. */
   let at: RowEntry | undefined
   const entriesOf = function* (prefix: string): Generator<Stored<unknown>> {
-    // Each row becomes garbage once it is restored, so the heap never holds all rows and the whole ledger.
+    // Take the rows off the list one by one, so that each can be garbage collected once it is restored. The heap then
+    // never holds both all rows and the whole ledger.
     const entries = stored.get(prefix)!.reverse()
     while (entries.length > 0) {
       const { key, value } = entries.pop()!
@@ -55,11 +56,12 @@ export function restoreRows(
   } catch (error) {
     throw complaintAbout(at ?? { key: '', value: undefined }, error)
   }
-  // The next checkpoint writes every row in today's form.
+  // If the rows are from the first release, mark all of them as changed, so that the next checkpoint writes them in the
+  // current format.
   if (isFormat1) for (const row of rowsOf(state)) state.core.rows.mark(row)
 }
 
-/** The rows by table, each checked. */
+/** Groups the stored rows by table, and validates each row. */
 function sorted(
   rows: Iterable<RowEntry>,
   levelMax: number,
@@ -71,7 +73,7 @@ function sorted(
     if (hasTable) stored.get(key[0]!)!.push({ key: key.slice(2), value })
     else strange.push(key)
   }
-  // Rows of a later version are no damage: its level is looked at before anything else.
+  // Check the feature level before anything else, so that the rows of a later version are not reported as damaged.
   const level = levelOf(stored.get(CORE)![0]?.value)
   if (level > levelMax) throw new LevelError(level, levelMax)
   for (const key of strange) complain(key, '', key, 'the key of a known table')

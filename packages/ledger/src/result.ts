@@ -2,10 +2,13 @@ import { expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 
-/** A plain object of plain values; which fields it has depends on the operation (see `Answer`). */
+/**
+ * The result of a successful operation: a plain object of plain values. Its fields depend on the operation (see
+ * `Answer`).
+ */
 export type Value = { readonly [field: string]: unknown }
 
-/** Cause-specific, documented fields. */
+/** The details of a refusal. Each cause of refusal has its own documented fields. */
 export type Detail = { readonly [field: string]: unknown }
 
 export type Refusal = { readonly ok: false; readonly cause: LedgerCause; readonly detail: Detail }
@@ -15,21 +18,27 @@ export function refuse(cause: LedgerCause, detail: Detail = NOTHING): Refusal {
   return { ok: false, cause, detail }
 }
 
-/** The result of the check of an operation. The execution needs it. */
+/**
+ * The result of a successful check (`look`) of a command. It is passed to the execution (`take`), and subtypes add the
+ * data that the execution needs.
+ */
 export interface Found {
   readonly ok: true
 }
 
-/** Nothing had to be found. */
+/** The result of a successful check of a command that has no data to pass on to the execution. */
 export const READY: Found = Object.freeze({ ok: true })
 
-/** Refuses values that would break the ledger. The protocol also refuses them, at the border. */
+/**
+ * Returns the refusal for a field value that would break the ledger. The protocol already refuses such values when a
+ * request arrives, so this is a second check.
+ */
 export function invalid(field: string, value: unknown, expected: Sentence | string): Refusal {
   return { ok: false, cause: 'invalid', detail: { field, value, ...expecting(expected) } }
 }
 
-/** The empty value; shared, so never changed. */
+/** An empty object that many results share, so it must never be changed. */
 const NOTHING = Object.freeze({})
 
-/** The answer of an operation without a result. */
+/** The answer of a successful operation that returns no data. */
 export const DONE = Object.freeze({ ok: true, value: NOTHING } as const)

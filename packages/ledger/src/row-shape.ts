@@ -1,8 +1,8 @@
 import type { RowEntry } from './rows.ts'
 
 /**
- * A stored row that no ledger can have written: its storage lost or changed something without noticing, or another
- * program wrote it. Nothing of it may be believed.
+ * The error for a stored row that no ledger can have written. Either the storage has lost or changed data without
+ * detecting it, or another program wrote the row. None of the stored state can be trusted.
  */
 export class LedgerError extends Error {
   readonly code = 'LEDGER_ROW_INVALID'
@@ -18,18 +18,18 @@ export class LedgerError extends Error {
 }
 
 export interface RowComplaint {
-  /** Its first letter is the table. */
+  /** The key of the invalid row. Its first letter identifies the table. */
   readonly key: string
-  /** Empty: the row as a whole. */
+  /** The name of the invalid field. Empty if the row as a whole is invalid. */
   readonly field: string
-  /** As JSON, cut if it is long. */
+  /** The invalid value as JSON, truncated if it is long. */
   readonly value: string
   readonly expected: string
 }
 
 const quotedMax = 80
 
-/** A complaint about a row that was read, for every kind of error. */
+/** Wraps any error that occurred while a stored row was restored in a `LedgerError` that names the row. */
 export function complaintAbout({ key, value }: RowEntry, cause: unknown): LedgerError {
   if (cause instanceof LedgerError) return cause
   const expected = `a row that fits the others (${(cause as Error).message})`
@@ -47,24 +47,26 @@ function quoted(value: unknown): string {
     : text
 }
 
-/** The values that a field of a row may have, and their description in words. */
+/**
+ * A validator for one field of a stored row: a type guard, and a description of the valid values for error messages.
+ */
 export interface Field<T = unknown> {
   readonly is: (value: unknown) => value is T
   readonly expected: string
 }
 
-/** The type of what a field or a shape accepts. */
+/** The TypeScript type of the values that a field validator (`Field`) or a row validator (`Shape`) accepts. */
 export type TypeOf<S> = S extends Field<infer T> ? T : S extends Shape<infer R> ? R : never
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
 
-/** Numbers of things, and orders. */
+/** The validator for a whole number from 0, such as a count, an id or an ordinal. */
 export const count: Field<number> = { is: isCount, expected: 'a whole number from 0' }
 export const whole: Field<number> = {
   is: (value): value is number => Number.isSafeInteger(value),
   expected: 'a whole number',
 }
-/** Times and sums of them; -1 where there is none. */
+/** The validator for a time or a duration in ms. It accepts any finite number, because rows store -1 for "no time". */
 export const ms: Field<number> = {
   is: (value): value is number => Number.isFinite(value),
   expected: 'a number',
@@ -72,7 +74,10 @@ export const ms: Field<number> = {
 export const text: Field<string> = { is: (value) => typeof value === 'string', expected: 'a text' }
 export const flag: Field<boolean> = { is: (value) => typeof value === 'boolean', expected: 'true or false' }
 
-/** One of the words of the protocol. Any text is accepted, because a later version may know more words. */
+/**
+ * Returns the validator for an enum value of the protocol. It accepts any string, because a later version may have more
+ * values.
+ */
 export function word<T extends string>(): Field<T> {
   return text as Field<T>
 }
@@ -99,7 +104,10 @@ export function list<T>(field: Field<T>): Field<readonly T[]> {
 
 type TypesOf<F extends readonly Field[]> = { readonly [K in keyof F]: TypeOf<F[K]> }
 
-/** Optional fields at its end may be missing. */
+/**
+ * Returns the validator for an array with one element for each field. Optional fields at the end of the array may be
+ * missing.
+ */
 export function tuple<const F extends readonly Field[]>(...fields: F): Field<TypesOf<F>> {
   const is = (value: unknown): value is TypesOf<F> => {
     if (!Array.isArray(value) || value.length > fields.length) return false
@@ -113,7 +121,7 @@ export type Fields = Readonly<Record<string, Field>>
 
 type OptionalIn<F extends Fields> = { [K in keyof F]: undefined extends TypeOf<F[K]> ? K : never }[keyof F]
 
-/** The type of a record with these fields. */
+/** The TypeScript type of an object whose fields pass the validators `F`. */
 export type RecordOf<F extends Fields> = {
   readonly [K in Exclude<keyof F, OptionalIn<F>>]: TypeOf<F[K]>
 } & {
@@ -134,10 +142,13 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Checks one row of a table, and gives it its type. Fields of a newer version do no harm. */
+/**
+ * A function that validates one stored row of a table, and returns it with its type. Unknown fields, such as those of a
+ * newer version, are ignored.
+ */
 export type Shape<R> = (key: string, value: unknown) => R
 
-/** A row that is a record: the complaint names its field. */
+/** Returns the validator for a row that is an object with these fields. Its error names the invalid field. */
 export function rowOf<F extends Fields>(fields: F): Shape<RecordOf<F>> {
   const names = Object.keys(fields)
   const checks = Object.values(fields)
@@ -151,7 +162,7 @@ export function rowOf<F extends Fields>(fields: F): Shape<RecordOf<F>> {
   }
 }
 
-/** A row whose key ends with its own number. */
+/** Extends a row validator with a check that the number in the row's key equals the row's `id`. */
 export function numbered<R extends { readonly id: number }>(shape: Shape<R>): Shape<R> {
   return (key, value) => {
     const row = shape(key, value)
@@ -161,7 +172,7 @@ export function numbered<R extends { readonly id: number }>(shape: Shape<R>): Sh
   }
 }
 
-/** A row that is one value. */
+/** Returns the validator for a row that is checked as one value, such as a tuple, and not field by field. */
 export function rowIs<T>({ is, expected }: Field<T>): Shape<T> {
   return (key, value) => {
     if (!is(value)) complain(key, '', value, expected)

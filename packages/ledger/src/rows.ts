@@ -1,13 +1,16 @@
-/** One key of the replicated state: a short string and a plain, msgpack-able value. */
+/** One row of the replicated state: a short key, and a plain value that MessagePack can encode. */
 export interface RowEntry {
   readonly key: string
   readonly value: unknown
 }
 
-/** A row changed since the last checkpoint; `value: undefined` = it is gone. */
+/** A row that has changed since the last checkpoint. Its `value` is undefined if the row was deleted. */
 export type Change = RowEntry
 
-/** The prefixes of all tables. `tables.ts` has one table for each of them, or the code does not compile. */
+/**
+ * The key prefixes of all tables of stored rows. `tables.ts` must have one table for each prefix, or the code does not
+ * compile.
+ */
 export type Prefix =
   | 'x'
   | 'n'
@@ -58,37 +61,40 @@ export type Prefix =
   | 'X'
   | 'Y'
 
-/** The key of a row in the table with this prefix. */
+/** The key of a row in the table that has the prefix `P`. */
 export type RowKey<P extends Prefix = Prefix> = P | `${P}/${string}`
 
-/** Something of the ledger that is stored as one row of a table. */
+/** An object of the ledger that is stored as one row of a table. */
 export interface Row<P extends Prefix = Prefix, R = unknown> {
-  /** Place in the list of changed rows, -1 when unchanged. */
+  /** The index of this row in the list of changed rows, or -1 if the row has not changed since the last checkpoint. */
   dirtyAt: number
-  /** A checkpoint has it, so its end must be told. */
+  /** True if a checkpoint contains this row, so that its deletion must be written to the next checkpoint. */
   stored: boolean
   gone: boolean
   rowKey(): RowKey<P>
-  /** Freshly built: nobody else changes it. */
+  /**
+   * Returns the value to store for this row. The value must be newly built, so that later changes of the ledger do not
+   * alter it.
+   */
   rowValue(): R
 }
 
 /**
- * The rows that have changed since the last take. To mark a row costs one compare or one push. A row that
- * came and went in between leaves nothing, so the stored rows and the living objects limit the size of the
- * list.
+ * The list of rows that have changed since the last call of `take`, for the next checkpoint. Marking a row costs one
+ * comparison or one push. A row that is created and deleted between two calls leaves no entry, so the list is never
+ * longer than the stored rows plus the live objects.
  */
 export class Rows {
   readonly #dirty: Row[] = []
 
-  /** Call on every change of a live row. */
+  /** Marks a row as changed, so that the next checkpoint writes it. Call it on every change of a live row. */
   mark(row: Row): void {
     if (row.dirtyAt >= 0) return
     row.dirtyAt = this.#dirty.length
     this.#dirty.push(row)
   }
 
-  /** Call once, when the thing ends. */
+  /** Marks a row as deleted. Call it once, when its object is removed from the ledger. */
   remove(row: Row): void {
     row.gone = true
     if (row.stored) {
@@ -104,12 +110,12 @@ export class Rows {
     row.dirtyAt = -1
   }
 
-  /** How many rows {@link take} will look at. */
+  /** The number of changed rows that the next {@link take} will process. */
   get changed(): number {
     return this.#dirty.length
   }
 
-  /** The changes since the last take, one for each key, in no meaningful order. */
+  /** Returns the row changes since the last call, one for each key and in no meaningful order, and clears the list. */
   take(): Change[] {
     const ended = new Set<string>()
     for (const row of this.#dirty) if (row.gone) ended.add(row.rowKey())
@@ -119,7 +125,7 @@ export class Rows {
       if (row.gone) continue
       row.stored = true
       const key = row.rowKey()
-      // A name may have ended and begun again: its new row replaces the old one's end.
+      // A row may have been deleted and created again under the same key. The new row then replaces the deletion.
       if (ended.size > 0) ended.delete(key)
       changes.push({ key, value: row.rowValue() })
     }

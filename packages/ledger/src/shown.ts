@@ -5,7 +5,8 @@ import type { Resource } from './graph.ts'
 import { WHOLE_REFUSAL_LEVEL } from './levels.ts'
 import type { Limits } from './limits.ts'
 
-// What reads show of a lock or a semaphore. A list that has reached its limit comes with its true length.
+// Returns the holders of a lock or semaphore for a read. If the list reaches its length limit, the result also has the
+// total count of holders.
 
 export function holdersOf(resource: Resource, { holdersShownMax }: Limits) {
   const holders = resource.holders(holdersShownMax)
@@ -15,7 +16,10 @@ export function holdersOf(resource: Resource, { holdersShownMax }: Limits) {
   return { holders, holderCount }
 }
 
-/** A refusal is stored, so it has the true length only from its level on. */
+/**
+ * Returns the holders of a lock or semaphore for a refusal. Refusals are stored and must be equal on all members, so
+ * the total count of holders is included only from `WHOLE_REFUSAL_LEVEL` on.
+ */
 export function refusalHolders(resource: Resource | undefined, { level, limits }: Core) {
   if (resource === undefined) return { holders: [] }
   return level >= WHOLE_REFUSAL_LEVEL
@@ -23,7 +27,10 @@ export function refusalHolders(resource: Resource | undefined, { level, limits }
     : { holders: resource.holders(limits.holdersShownMax) }
 }
 
-/** For a read that may ask for the holders beyond the first ones. */
+/**
+ * Returns the holders of a lock or semaphore for a read that may filter them by `owner`, or page through them with
+ * `holdersFrom`.
+ */
 export function holdersAsked(resource: Resource, limits: Limits, { holdersFrom, owner }: HoldersAsked) {
   if (holdersFrom === undefined && owner === undefined) return holdersOf(resource, limits)
   const holders: Holder[] = []

@@ -17,7 +17,7 @@ import { Sessions } from './session/sessions.ts'
 import { Users } from './user/users.ts'
 import { Waiters } from './wait/waiters.ts'
 
-/** The number of objects of each kind. */
+/** The number of objects of each kind in the ledger. */
 export type Counts = {
   readonly sessions: number
   readonly locks: number
@@ -25,18 +25,24 @@ export type Counts = {
   readonly semaphores: number
   readonly sequences: number
   readonly counters: number
-  /** Counters that issue nothing since a restore. */
+  /** The number of counters that issue no numbers since a restore, until an administrator releases them. */
   readonly held: number
-  /** Numbers whose document was sent. */
+  /** The count of numbers in doubt: their document was sent, and the outcome is not known. */
   readonly inDoubt: number
-  /** Counters that issue nothing since an emergency. */
+  /**
+   * The number of counters that issue no numbers, because a number that a client issued in emergency mode (without the
+   * cluster) could not be settled.
+   */
   readonly unsettled: number
-  /** Numbers that an emergency may have put on two documents. */
+  /**
+   * The count of numbers that may be on two documents, because a client issued them in emergency mode (without the
+   * cluster).
+   */
   readonly issuedTwice: number
   readonly waiting: number
 }
 
-/** All parts of the replicated state. Their stored rows are in `tables.ts`. */
+/** The container of all parts of the replicated state. `tables.ts` lists the rows in which these parts are stored. */
 export class State {
   readonly core: Core
   readonly waiters: Waiters
@@ -56,7 +62,10 @@ export class State {
   readonly users: Users
   readonly credentials: Credentials
 
-  /** @param takeOver of `license/take-over.ts`, which itself needs this file */
+  /**
+   * @param takeOver the function of `license/take-over.ts` that runs when a license key comes into force. It is passed
+   *   in to avoid a circular import.
+   */
   constructor(core: Core, takeOver: (licenses: Licenses, history: History, key: LicenseKey) => void) {
     this.core = core
     this.hardlocks = new Hardlocks(core)
@@ -80,7 +89,7 @@ export class State {
     this.members = new Members(core, this.history)
   }
 
-  /** Looks at every session. */
+  /** Returns the number of objects of each kind. It iterates over all sessions to count the waiting requests. */
   counts(): Counts {
     let waiting = 0
     for (const session of this.sessions.table.values()) waiting += session.waiting.size

@@ -1,5 +1,6 @@
-// The words of a refusal. The ledger stores answers until their clients acknowledge them, and members compare its rows.
-// So what is stored must not depend on today's wording: older levels store frozen words, and newer ones store none.
+// This file handles the English text in refusals. The ledger stores answers until their clients acknowledge them, and
+// members compare their rows. So a stored refusal must not depend on the wording of one version: older feature levels
+// store frozen texts, and newer levels store only a code and its values.
 import { expectations } from '@tranca/messages'
 import { type AnyCatalog, catalog, dataOf, type SentenceData, sentenceOf } from '@tranca/tool/sentences'
 import { CODE_WITHOUT_EXPECTATION, expectedTexts } from './frozen-texts.ts'
@@ -11,7 +12,10 @@ type Expectation = Pick<SentenceData, 'code' | 'values'>
 const frozen: AnyCatalog = catalog(expectedTexts, expectedTexts)
 const current: AnyCatalog = { ...expectations, prefix: '' }
 
-/** The result as a ledger of this level answers it. Below `CODES_ONLY_LEVEL` that is also its stored form. */
+/**
+ * Returns the result in the form in which a ledger of this feature level answers. Below `CODES_ONLY_LEVEL`, that is
+ * also the stored form.
+ */
 export function resultAtLevel(result: Result, level: number): Result {
   if (result.ok || level >= CODES_ONLY_LEVEL) return result
   const { expectation, ...detail } = result.detail
@@ -28,12 +32,16 @@ export function resultToStore(result: Result, level: number): Result {
   return { ...result, detail }
 }
 
-/** A stored result as its client gets it. */
+/**
+ * Returns a stored result in the form that the client gets: a refusal that was stored with only a code gets its English
+ * text back.
+ */
 export function withWords(result: Result): Result {
   if (result.ok || result.detail.expectation === undefined || 'expected' in result.detail) return result
   const expectation = result.detail.expectation as Expectation
   const expected = wordsOf(expectation, current) ?? expectation.code
-  // The fields have the order of the first answer.
+  // Insert `expected` before `expectation`, so that a repeated answer has its fields in the same order as the first
+  // answer.
   const fields = Object.entries(result.detail).flatMap((field) =>
     field[0] === 'expectation' ? [['expected', expected], field] : [field],
   )

@@ -63,12 +63,15 @@ const coreShape = rowOf({
   order: count,
   session: count,
   memberId: count,
-  /** Members that were removed, the last ones. */
+  /** The most recently removed members, each with the time of its removal. */
   removed: list(record({ id: count, wallMs: ms })),
   incarnation: text,
-  /** Absent at level 1, which the first version does not write. */
+  /** The feature level of the cluster. Absent at level 1, because the first version does not write this field. */
   level: optional(count),
-  /** Absent in a cluster that was never restored. */
+  /**
+   * The description of the log entries that a restore, or a start from old data, may have lost. Absent if neither has
+   * happened.
+   */
   loss: optional(
     record({
       index: count,
@@ -81,7 +84,10 @@ const coreShape = rowOf({
       floors: optional(list(record({ sequenceKey: text, scopeKey: text, value: text }))),
     }),
   ),
-  /** These two are absent below level 6. */
+  /**
+   * The data that distinguishes this cluster's log from that of a copy. Both `lineage` and `setBack` are absent below
+   * feature level 6.
+   */
   lineage: optional(
     record({
       key: text,
@@ -97,7 +103,7 @@ const coreShape = rowOf({
 })
 type CoreRow = TypeOf<typeof coreShape>
 
-/** One row. */
+/** The table for the ledger's shared state (`Core`). It has exactly one row. */
 const coreTable: Table<'x', CoreRow> = {
   shape: coreShape,
   rows: ({ core }) => [core],
@@ -125,7 +131,10 @@ const coreTable: Table<'x', CoreRow> = {
   },
 }
 
-/** All stored tables, in the order in which they are restored: the rows of a table may need those before it. */
+/**
+ * All stored tables, in the order in which they are restored. The rows of a table may depend on the tables listed
+ * before it.
+ */
 export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   x: coreTable,
   n: memberTable,
@@ -177,7 +186,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   Y: jobTable,
 }
 
-/** Everything that is stored, each as one row, in no meaningful order. */
+/** Yields every stored object of the ledger as one row, in no meaningful order. */
 export function* rowsOf(state: State): Generator<Row> {
   for (const table of Object.values(tables)) yield* table.rows(state)
 }

@@ -1,14 +1,20 @@
-/** Something that ends at a moment of cluster time. */
+/** An object with a deadline in cluster time, such as a waiting request, a reservation or a lease. */
 export interface Timed {
   readonly timer: 'wait' | 'reservation' | 'delay' | 'license' | 'lease'
   readonly deadlineMs: number
-  /** Unique and replicated: decides among equal deadlines, so that every node fires in the same order. */
+  /**
+   * A unique number that is equal on all members. It breaks ties between equal deadlines, so that every member fires
+   * timers in the same order.
+   */
   readonly order: number
-  /** Place in the heap, -1 when not set. */
+  /** The index of this timer in the heap of timers, or -1 if the timer is not set. */
   heapAt: number
 }
 
-/** A binary heap that knows each timer's place: setting and clearing are O(log n), nothing dead stays. */
+/**
+ * The ledger's timers, in a binary heap. Each timer stores its index in the heap, so setting and clearing take O(log
+ * n), and a cleared timer is removed at once.
+ */
 export class Timers {
   readonly #heap: Timed[] = []
 
@@ -35,7 +41,7 @@ export class Timers {
     this.#down(last.heapAt, last)
   }
 
-  /** Takes out the earliest timer that is due at `timeMs`. */
+  /** Removes and returns the earliest timer, if it is due at `timeMs`. */
   popDue(timeMs: number): Timed | undefined {
     const first = this.#heap[0]
     if (first === undefined || first.deadlineMs > timeMs) return undefined
