@@ -6,10 +6,11 @@ import { Holding, type Owner } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-// Code reservations: what an ERP's MayIUseCode and Leave1Code do. Exclusive, never waited for, in a name
-// space of their own, with a cap for each session.
+// A code reservation keeps other users from taking the same record code, like the ERP functions MayIUseCode and
+// Leave1Code. It is exclusive, and requests never wait for it. Codes are separate from lock names, and each session has
+// a limit on them.
 
-/** A reserved code. Row `k/<namespace>\0<code>`. */
+/** A record code (such as a new customer's) that an owner has reserved. Its row is `k/<namespace>\0<code>`. */
 export class CodeHold extends Holding implements Row {
   readonly key: string
   readonly sinceMs: number
@@ -57,7 +58,9 @@ export class Codes {
     this.table = new NamespaceTable(core.namespaces, 'codes', rowBytes.code)
   }
 
-  /** Takes a code that nobody has. `key`: the name in its namespace. */
+  /**
+   * Reserves a free record code for an owner. `name` is the code, and `key` is the code prefixed with its namespace.
+   */
   hold(owner: Owner, key: string, name: string): void {
     const { core } = this
     const hold = new CodeHold(owner, core.nextOrder(), key, core.wallMs)
@@ -76,7 +79,10 @@ export class Codes {
     this.core.emit('code.released', session.namespace, name, session.id, owner.name)
   }
 
-  /** Also for restore, in the order of all holdings. */
+  /**
+   * Adds a reserved code to the table and to its owner. When the ledger is restored from its rows, call it in the order
+   * in which the holdings were taken.
+   */
   add(hold: CodeHold): void {
     this.table.set(hold.key, hold)
     hold.owner.session.codeCount += 1

@@ -3,7 +3,7 @@ import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 import { CodeHold } from './codes.ts'
 
-// code.releaseAll: all codes of one owner.
+// `code.releaseAll` releases all record codes that one owner has reserved.
 
 export const codeReleaseAll: SessionCommand<'code.releaseAll'> = {
   look: () => READY,

@@ -2,7 +2,8 @@ import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 
-// code.release: called by clients also after a failed reservation, so never an error, and never someone else's.
+// `code.release` releases a reserved record code. Clients also call it after a failed reservation, so it never fails,
+// and it never releases the code of another owner.
 
 export const codeRelease: SessionCommand<'code.release'> = {
   look: () => READY,

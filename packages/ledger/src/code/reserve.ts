@@ -3,7 +3,8 @@ import { isName, isOwner, NAME_EXPECTED, nameKey, OWNER_EXPECTED } from '../name
 import type { Answer, SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 
-// code.reserve: exclusive, never waited for. The owner that has the code already gets the same answer again.
+// `code.reserve` reserves a record code exclusively, and never waits. An owner that already has the code gets the same
+// successful answer again.
 
 const RESERVED: Answer<'code.reserve'> = Object.freeze({ ok: true, value: Object.freeze({ reserved: true }) })
 

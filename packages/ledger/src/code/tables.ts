@@ -2,7 +2,7 @@ import { count, ms, rowIs, type TypeOf, text, tuple } from '../row-shape.ts'
 import type { Table } from '../table.ts'
 import { CodeHold } from './codes.ts'
 
-/** [session, owner, sinceMs, order] */
+/** The stored form of a reserved record code: [session, owner, sinceMs, order]. */
 const shape = rowIs(tuple(count, text, ms, count))
 export type CodeRow = TypeOf<typeof shape>
 

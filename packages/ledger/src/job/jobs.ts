@@ -1,7 +1,10 @@
 import { namespaceOf } from '../names.ts'
 import type { Row, RowKey, Rows } from '../rows.ts'
 
-/** What is left of a piece of work that is too long for one entry. `after` is the key of the last counter that is done. */
+/**
+ * The remaining work of a background job: a task that is too long for one log entry. In the kinds that iterate over
+ * counters, `after` is the key of the last finished counter.
+ */
 export type Work =
   | {
       readonly kind: 'endSession'
@@ -9,9 +12,15 @@ export type Work =
       readonly delayMs: number
       readonly reason: string
     }
-  /** A set-back has ended the sessions with ids up to `upTo`. */
+  /**
+   * A job that releases the holdings of the sessions with ids up to `upTo`. They were all ended because the cluster
+   * detected that it had started from old data.
+   */
   | { readonly kind: 'endSessions'; readonly upTo: number }
-  /** The owner's numbers go back, if their order is at most `upTo`. */
+  /**
+   * A job that releases the reserved numbers of a released owner. It covers only the reservations made before the
+   * release: those whose `order` is at most `upTo`.
+   */
   | {
       readonly kind: 'releaseNumbers'
       readonly session: number
@@ -19,18 +28,27 @@ export type Work =
       readonly upTo: number
     }
   | { readonly kind: 'upgrade'; readonly after: string }
-  /** The namespaces before `namespace` are done. */
+  /**
+   * A job that blocks all counters after a restore, namespace by namespace. The namespaces that sort before `namespace`
+   * are finished.
+   */
   | {
       readonly kind: 'hold'
       readonly namespace: string
       readonly after: string
-      /** The doubts of the next counter are done up to this value. */
+      /**
+       * The job's progress within the next counter: that counter's numbers in doubt (possibly on a document) up to this
+       * value have been flagged as dating from before the restore.
+       */
       readonly marked: string
       readonly index: number
       readonly by: string
     }
   | { readonly kind: 'accept'; readonly prefix: string; readonly after: string; readonly index: number }
-  /** `after` is a key of `namespace` while its own counters are reset, and then one of `from`. */
+  /**
+   * A job that copies the counters of the namespace `from` into the test namespace `namespace`. `after` is first a key
+   * of `namespace`, while its own counters are reset, and then a key of `from`.
+   */
   | {
       readonly kind: 'copy'
       readonly namespace: string
@@ -41,7 +59,7 @@ export type Work =
   | ({ readonly kind: 'expire' } & DatabaseWork)
   | ({ readonly kind: 'recount' } & DatabaseWork)
 
-/** It visits what one database has confirmed. */
+/** The remaining work of a job that iterates over the counters for which one ERP database has confirmed numbers. */
 export interface DatabaseWork {
   readonly namespace: string
   readonly after: string
@@ -52,11 +70,11 @@ export type WorkOf<K extends Work['kind']> = Extract<Work, { readonly kind: K }>
 
 export type JobRow = Work & { readonly dueMs: number }
 
-/** Row `Y/<id>`. */
+/** A background job: work that continues in steps over several log entries. Its row is `Y/<id>`. */
 export class Job implements Row {
   readonly id: number
   work: Work
-  /** Cluster time before which no job makes a step. */
+  /** The cluster time before which no job, this one or any other, may run its next step. */
   dueMs: number
   dirtyAt = -1
   stored = false
@@ -77,7 +95,10 @@ export class Job implements Row {
   }
 }
 
-/** The namespaces whose counters the work visits. Undefined: all. A session gives back what it holds at any time. */
+/**
+ * Returns the namespaces whose counters a job works on, or undefined for all namespaces. The list is empty for a job
+ * that releases the holdings of one session or owner, because that may run at any time.
+ */
 function namespacesOf(work: Work): readonly string[] | undefined {
   switch (work.kind) {
     case 'endSession':
@@ -97,7 +118,10 @@ function namespacesOf(work: Work): readonly string[] | undefined {
   }
 }
 
-/** The work that goes on in later entries. Jobs that visit the same namespace take effect in the order of their entries. */
+/**
+ * The queue of background jobs: work that continues in later log entries. Jobs that work on the same namespace take
+ * effect in the order in which they were added.
+ */
 export class Jobs {
   readonly queue: Job[] = []
   readonly #rows: Rows
@@ -112,14 +136,17 @@ export class Jobs {
     this.#rows.mark(job)
   }
 
-  /** Cluster time of the next step. */
+  /** The cluster time at which the next step of a job is due. */
   get dueMs(): number {
     let latestMs = 0
     for (const { dueMs } of this.queue) latestMs = Math.max(latestMs, dueMs)
     return latestMs
   }
 
-  /** Of the jobs that need no earlier one, the one that has rested for the longest time. There must be a job. */
+  /**
+   * Returns the job that runs the next step: the one that has waited longest, among those that need not wait for an
+   * earlier job on the same namespace. The queue must not be empty.
+   */
   nextInTurn(): Job {
     let next = this.queue[0]!
     const taken = new Set<string>()
@@ -134,7 +161,12 @@ export class Jobs {
     return next
   }
 
-  /** @param rest undefined: the job is done, and the first one keeps the time of the next step */
+  /**
+   * Records that a job has run a step, and when the next step is due.
+   *
+   * @param rest the remaining work, or undefined if the job is finished. The first job in the queue then stores
+   *   `dueMs`.
+   */
   noteStep(job: Job, rest: Work | undefined, dueMs: number): void {
     if (rest === undefined) {
       this.queue.splice(this.queue.indexOf(job), 1)
@@ -146,19 +178,22 @@ export class Jobs {
     this.#rows.mark(resting)
   }
 
-  /** Whether held counters of the namespace are being released. */
+  /** Returns whether a job is unblocking counters of this namespace that were blocked after a restore. */
   isAccepting(namespace: string): boolean {
     return this.queue.some(({ work }) => work.kind === 'accept' && namespaceOf(work.prefix) === namespace)
   }
 
-  /** Whether a session that was closed still holds something. */
+  /** Returns whether a job is still releasing the holdings of a session that its client has closed. */
   isClosing(session: number): boolean {
     return this.queue.some(
       ({ work }) => work.kind === 'endSession' && work.session === session && work.reason === 'sessionClosed',
     )
   }
 
-  /** Whether the counters of a namespace are half held or half copied. Nobody may use or read them then. */
+  /**
+   * Returns whether a job has not yet finished blocking the namespace's counters after a restore, or copying counters
+   * into the namespace. No request may use or read these counters meanwhile.
+   */
   isBusy(namespace: string): boolean {
     return this.queue.some(
       ({ work }) =>

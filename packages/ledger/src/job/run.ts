@@ -13,7 +13,7 @@ import type { Work } from './jobs.ts'
 import type { Step } from './step.ts'
 import { isOfSequences } from './waits.ts'
 
-/** Between two steps, the leader serves the others. */
+/** The pause between two steps of background jobs, in which the leader serves other requests. */
 const PAUSE_MS = 10
 
 const steps: { readonly [K in Work['kind']]: Step<K> } = {
@@ -28,7 +28,7 @@ const steps: { readonly [K in Work['kind']]: Step<K> } = {
   recount: recountStep,
 }
 
-/** There must be a job. */
+/** Runs one step of the next background job. The queue of jobs must not be empty. */
 export function runStep(state: State): void {
   const { jobs, level, timeMs } = state.core
   const job = level < JOB_WAIT_LEVEL ? jobs.queue[0]! : jobs.nextInTurn()
@@ -37,7 +37,10 @@ export function runStep(state: State): void {
   state.waiters.settle()
 }
 
-/** For a state that no member serves. */
+/**
+ * Runs all background jobs to their end, without pauses. Use it only on a state that no member is serving, such as a
+ * backup that is being restored.
+ */
 export function finishJobs(state: State): void {
   while (state.core.jobs.queue.length > 0) runStep(state)
 }

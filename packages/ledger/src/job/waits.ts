@@ -10,7 +10,10 @@ import { type Refusal, type Result, refuse } from '../result.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
 import type { Waiters } from '../wait/waiters.ts'
 
-/** A gateway gives its own answer after 10 s. Its caller repeats the request under the same key. */
+/**
+ * The longest time that a command of an HTTP caller waits for a background job. It is below the 10 s after which the
+ * gateway answers by itself. The caller can then retry under the same idempotency key.
+ */
 const CALL_WAIT_MS = 8_000
 
 export function isOfSequences(request: CommandRequest | ReadRequest | { readonly op: string }): boolean {
@@ -18,13 +21,14 @@ export function isOfSequences(request: CommandRequest | ReadRequest | { readonly
 }
 
 /**
- * Commands that a job keeps from being executed. They wait as any other request does, so a failover, a cancel and the end of their
- * owner find them. The commands about sequences of one session keep their order.
+ * The commands that cannot be executed until a background job has finished. They are stored like any other waiting
+ * request, so they survive a failover, can be canceled, and end with their owner. The sequence commands of one session
+ * keep their order.
  */
 export class JobWaits {
   readonly #core: Core
   readonly #waiters: Waiters
-  /** Each set has the oldest first. */
+  /** The commands that wait for a background job, by session. Each set has the oldest command first. */
   readonly bySession = new Map<Session, Set<JobWaiter>>()
 
   constructor(core: Core, waiters: Waiters) {
@@ -32,23 +36,34 @@ export class JobWaits {
     this.#waiters = waiters
   }
 
-  /** Whether an earlier command of the session must go first. */
+  /**
+   * Returns whether this sequence command must wait, because an earlier command of the same session is waiting for a
+   * background job.
+   */
   isBehind(session: Session, operation: CommandRequest): boolean {
     return this.bySession.has(session) && isOfSequences(operation)
   }
 
-  /** Whether the end of a job may change this refusal. */
+  /**
+   * Returns whether this refusal may only be temporary because of a background job, so that the command should wait for
+   * the job.
+   */
   isTooEarly({ namespace }: Session, { cause }: Refusal): boolean {
     const { jobs, level } = this.#core
     if (level < JOB_WAIT_LEVEL) return false
     return cause === 'namespaceBusy' || (cause === 'sequenceHeld' && jobs.isAccepting(namespace))
   }
 
-  /** @returns undefined: it waits */
+  /**
+   * Makes a command wait for a background job.
+   *
+   * @returns undefined if the command waits, or a refusal if it cannot wait
+   */
   start(session: Session, id: number, { operation, call }: ClientCommand): Refusal | undefined {
     const core = this.#core
     const { namespace } = session
-    // The answer to a call without a key could find no caller.
+    // Refuse instead of waiting if an HTTP call has no idempotency key, because its later answer could not be matched
+    // to the caller. Also refuse if the namespace has no memory left for requests.
     if (call?.request === '' || core.namespaces.check(namespace, 'requests') !== undefined)
       return refuse('namespaceBusy', { namespace })
     const owner = 'owner' in operation ? operation.owner : ''
@@ -65,7 +80,10 @@ export class JobWaits {
     return undefined
   }
 
-  /** Executes at most `max` of those that can go on, the session with the oldest command first. */
+  /**
+   * Executes at most `max` of the commands that waited for a background job and are no longer blocked. The session with
+   * the oldest command goes first.
+   */
   goOn(max: number, execute: (waiter: JobWaiter) => Result): void {
     let left = max
     const lines = [...this.bySession.values()].sort(([a], [b]) => a!.order - b!.order)
@@ -82,7 +100,10 @@ export class JobWaits {
   }
 }
 
-/** Nobody renews the session or the owner's lease meanwhile, and both must outlast the wait. */
+/**
+ * Returns how long a command of a session without a connection may wait for a background job. Neither the session nor
+ * the owner's lease is renewed during the wait, so the wait is at most half of the shorter of their durations.
+ */
 function callWaitMs({ ttlMs, leases }: Session, owner: string): number {
   const lifeMs = Math.min(ttlMs, leases.get(owner)?.leaseMs ?? ttlMs)
   return Math.min(CALL_WAIT_MS, Math.ceil(lifeMs / 2))
@@ -116,7 +137,10 @@ export class JobWaiter extends Waiter {
     if (line.size === 0) bySession.delete(session)
   }
 
-  /** No release frees it: only `JobWaits.goOn` executes it. */
+  /**
+   * Always returns false, because no release of a lock or permit unblocks a command that waits for a background job.
+   * Only `JobWaits.goOn` executes it.
+   */
   override isFree(): boolean {
     return false
   }

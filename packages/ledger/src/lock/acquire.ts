@@ -17,23 +17,30 @@ import { type Lock, LockClaim } from './lock.ts'
 import type { Belonging, Locks } from './locks.ts'
 import { Passing } from './passing.ts'
 
-// lock.acquire: all names or none, strict first come first served at each name.
+// `lock.acquire` takes all requested locks or none. Each lock has a strict first come, first served queue.
 //
-// - A name that the owner holds already, in a mode that suffices, is free: re-entrance.
-// - Any other name is free if no holder, delay or waiter stands against it. `passing.ts` has the exception for waiters.
-// - A shared holder that asks for exclusive is upgraded if it is the only holder, ahead of the queue
-//   (which waits for it anyway). An upgrade never waits: two of them would wait for each other.
-// - If every name is re-entrance the largest token stays; else all names get one new token.
-// - A request that must wait holds nothing and queues at every name, also at those that are free.
+// - A lock that the owner already holds in a sufficient mode is granted again (re-entrance).
+// - Any other lock is free if no holder, lock-delay or waiting request blocks it. `passing.ts` has the exception for
+//   waiting requests.
+// - A shared holder that asks for exclusive mode is upgraded if it is the only holder. It goes ahead of the queue,
+//   which waits for it anyway. An upgrade never waits, because two upgrades would wait for each other.
+// - If all requested locks are re-entered, the answer has the largest of their tokens. Otherwise all get one new token.
+// - A request that must wait takes none of its locks. It joins the queue of every lock, including the free ones.
 
 const ONCE: readonly number[] = Object.freeze([1])
 
 interface Looked extends Found, Merged {
-  /** For each name its lock, or the key of one that is free. */
+  /** For each requested name, the existing lock, or its table key if no such lock exists yet. */
   readonly locks: readonly (Lock | string)[]
-  /** Above 0: the owner holds every name already, and this is the largest token. */
+  /**
+   * The largest fencing token of the requested locks, if the owner already holds all of them in a sufficient mode.
+   * Otherwise 0.
+   */
   readonly heldToken: number
-  /** The owner, if its shared hold becomes exclusive, or if it passes a queue. */
+  /**
+   * The requesting owner, if the request gets ahead of waiting requests: it upgrades a shared lock, or overtakes a
+   * queue. Otherwise undefined.
+   */
   readonly overtaking: Owner | undefined
   readonly isBlocked: boolean
 }
@@ -95,7 +102,8 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
       const full = fullQueue(locks, found)
       if (full !== undefined) return full
     }
-    // An owner that holds every name already needs no more memory.
+    // Check the limits on names and memory, unless the owner already holds every requested lock and so needs no more
+    // memory.
     const full =
       isReentrance && locks.core.level >= CAPACITY_LEVEL
         ? undefined
@@ -116,7 +124,8 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
     if (found.isBlocked) return wait(locks, session, id, request, found)
     const { overtaking, heldToken } = found
     const result = grant(locks, session, request, found, heldToken || locks.core.nextToken())
-    // Some who wait for it were not held up by it before.
+    // Schedule a deadlock search if the owner got ahead of a queue, because it may now block waiting requests that it
+    // did not block before.
     if (overtaking !== undefined) locks.waiters.suspect(overtaking)
     return result
   },
@@ -146,7 +155,10 @@ function belongingOf({ core }: Locks, { ofTask, scoped }: RequestOf<'lock.acquir
   return scoped === true && core.level >= SCOPED_LEVEL ? 'scope' : 'task'
 }
 
-/** Names the first name that stands against the request, and why. */
+/**
+ * Returns the refusal for a lock request that cannot be granted. It names the first blocked lock, and says whether a
+ * lock-delay or other owners block it.
+ */
 function refuseBlocked(locks: Locks, asking: Owner | undefined, lock: Lock, exclusive: boolean): Refusal {
   const name = nameOf(lock.key)
   const first = lock.firstHold
@@ -203,7 +215,7 @@ function wait(
   locks.waiters.start(waiter)
 }
 
-/** A waiting lock.acquire. */
+/** A `lock.acquire` request that waits for its locks. */
 export class LockWaiter extends Waiter {
   declare readonly claims: LockClaim[]
   readonly #locks: Locks

@@ -5,25 +5,37 @@ import { nameKey, nameOf } from '../names.ts'
 import type { State } from '../state.ts'
 import { Lock, type LockHold } from './lock.ts'
 
-// Facts about locks that one owner holds and others want. Nothing here changes the state, and the member judges them.
+// This file collects facts about locks that one owner holds and others want. It changes no state. The member uses the
+// facts to decide whether a lock is stuck.
 
-/** Waiters that one view names. */
+/** The maximum number of waiting requests that the description of one contended lock lists. */
 const WAITERS_SHOWN_MAX = 5
 
-/** The oldest hold of a lock. Times are of the wall clock. */
+/** The description of a lock's oldest hold, and of the requests that it blocks. All times are wall clock times. */
 export interface LockContention {
   readonly namespace: string
-  /** The order of the hold. No other hold ever has it. */
+  /**
+   * The ordinal (`order`) of the lock's oldest hold. It serves as the id of the hold, because no other hold ever gets
+   * the same value.
+   */
   readonly hold: number
-  /** Who has the hold. */
+  /** The id of the session that holds the lock. */
   readonly session: number
   readonly owner: string
   readonly heldSinceMs: number
-  /** Up to this time, the hold was meant to stay without a sign of life, as a lease does. */
+  /**
+   * The time until which the lock was meant to stay held without a sign of life from its holder, as with a lease. For a
+   * session with a connection, it is the start of the hold.
+   */
   readonly leasedUntilMs: number
-  /** When the oldest request that the hold keeps out began to wait. Undefined: there is none. */
+  /**
+   * The time at which the oldest request that this hold blocks began to wait. Undefined if the hold blocks no request.
+   */
   readonly waitingSinceMs: number | undefined
-  /** It walks the queue, so call it only for the locks that are shown, and before the next entry. */
+  /**
+   * Returns the lock's name, holder and waiting requests. It iterates over the queue, so call it only for the locks
+   * that are shown, and before the next log entry is applied.
+   */
   names(): LockNames
 }
 
@@ -32,11 +44,14 @@ interface LockNames {
   readonly holder: Holder
   readonly holderCount: number
   readonly queued: number
-  /** The first ones. */
+  /** The first few requests in the lock's queue (at most `WAITERS_SHOWN_MAX`). */
   readonly waiters: readonly QueueEntry[]
 }
 
-/** The locks whose oldest hold keeps a waiter out. It visits sessions and waiters, and no lock without a queue. */
+/**
+ * Yields the locks whose oldest hold blocks a waiting request. It iterates over sessions and their waiting requests, so
+ * a lock without a queue costs nothing.
+ */
 export function* contendedLocks({ core, sessions }: State): Generator<LockContention> {
   for (const session of sessions.table.values()) {
     for (const { claims } of session.waiting.values()) {
@@ -50,7 +65,7 @@ export function* contendedLocks({ core, sessions }: State): Generator<LockConten
   }
 }
 
-/** Undefined: nobody holds it. */
+/** Returns the description of a lock's oldest hold and its queue, or undefined if the lock has no holder. */
 export function lockContention(
   { core, locks }: State,
   namespace: string,
@@ -60,7 +75,10 @@ export function lockContention(
   return hold && contentionOf(core, hold)
 }
 
-/** Tells the sink of a request that is refused at once, if the oldest hold of the lock is the reason. */
+/**
+ * Calls the callback `lockMissed` for a lock request that is refused without waiting, if the oldest hold of the lock is
+ * the reason.
+ */
 export function reportRefused(
   core: Core,
   lock: Lock,
@@ -74,7 +92,10 @@ export function reportRefused(
     report(core, hold, session, owner, undefined)
 }
 
-/** Tells the sink of a wait that ends, for each lock whose oldest hold still keeps it out. A grant has no such lock. */
+/**
+ * Calls the callback `lockMissed` when a wait ends, once for each lock whose oldest hold still blocks the request. A
+ * request that is granted has no such lock, and so is not reported.
+ */
 export function reportWaitEnded(core: Core, { claims, owner, sinceMs }: Waiter): void {
   for (const claim of claims) {
     const hold = (claim.resource as Lock).firstHold
@@ -135,7 +156,11 @@ function isKeptOut(claim: Claim, hold: LockHold): boolean {
   return claim.isBlockedBy(hold) && !isSuccessor(claim.waiter.owner, hold.owner)
 }
 
-/** `lock run --at-least` queues a session without a connection behind itself, under its own names. No work waits there. */
+/**
+ * Returns whether a waiting owner only exists to keep the holder's lock for a minimum time. `lock run --at-least`
+ * queues a session without a connection behind itself, with the same client and owner names. No work waits in that
+ * session, so it is not contention.
+ */
 function isSuccessor({ name, session }: Owner, holder: Owner): boolean {
   return (
     session.detached &&

@@ -4,8 +4,9 @@ import type { SessionCommand } from '../operation.ts'
 import type { LockHold } from './lock.ts'
 import { type OwnHolds, ownHolds } from './own-holds.ts'
 
-// lock.downgrade: an exclusive grant becomes shared, and with the last one the name does. The hold never ends, so nobody else
-// can have exclusive access in between. Requests that wait for a shared hold go on in the same step.
+// `lock.downgrade` turns an exclusive grant of a lock into a shared one. The lock becomes shared when its owner has no
+// exclusive grant left. The hold is never released, so no other owner can get exclusive access in between. Waiting
+// requests for shared access are granted in the same command.
 
 export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
   look: ({ locks }, session, request) => ownHolds(locks, session, request),
@@ -25,10 +26,14 @@ export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
   },
 }
 
-/** A request that names no grant speaks for all of them. */
+/**
+ * Returns how many grants of a hold are shared after a downgrade request. A request with neither `token` nor `mode`
+ * downgrades all grants.
+ */
 function sharedAfter(hold: LockHold, { token, mode }: RequestOf<'lock.downgrade'>): number {
   if (token === undefined && mode === undefined) return hold.count
   const wasShared = mode === 'shared' || (token !== undefined && token < hold.upgradeToken)
-  // An earlier release without a mode may have been counted in the place of this grant.
+  // Downgrading an exclusive grant adds one to the count of the lock's shared grants. If the grant was already shared,
+  // only ensure a count of at least 1, because an earlier release without a mode may have lowered the count wrongly.
   return wasShared ? Math.max(1, hold.sharedCount) : hold.sharedCount + 1
 }

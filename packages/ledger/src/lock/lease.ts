@@ -3,8 +3,9 @@ import type { SessionCommand } from '../operation.ts'
 import { invalid } from '../result.ts'
 import { type OwnHolds, ownHolds } from './own-holds.ts'
 
-// lock.lease: the locks of a session without a connection stay for a time. The generation grows, so an expiry that the leader
-// proposed before it applied this command is ignored.
+// `lock.lease` keeps the locks of a session without a connection for a given time, by setting the session's minimum
+// life. It raises the session's generation, so an expiry that the leader proposed before it applied this command is
+// ignored.
 
 export const lockLease: SessionCommand<'lock.lease', OwnHolds> = {
   look({ locks }, session, { owner, names }) {

@@ -5,8 +5,8 @@ import { LOCK_LINES_LEVEL } from '../levels.ts'
 import { FEW_LOCKS_MAX } from '../limits.ts'
 import { invalid, type Refusal } from '../result.ts'
 
-// A request names its locks as a document has its lines. A name that comes again counts once, but the answer has a count for
-// each line.
+// One item (a "line") in the list of locks of a request, like a line of an invoice. A name that is repeated in the list
+// is locked once, but the answer has a count for each line.
 
 export interface Line {
   readonly name: string
@@ -14,9 +14,15 @@ export interface Line {
 }
 
 export interface Merged {
-  /** Each name once, in the order of its first line. It is exclusive if any of its lines is. */
+  /**
+   * The requested locks without duplicates, in the order of their first appearance. A lock is exclusive if any of its
+   * occurrences in the request is.
+   */
   readonly wanted: readonly Line[]
-  /** For each line, its index in `wanted`. Undefined: no name is repeated. */
+  /**
+   * For each item in the request's list of locks, its index in the list without duplicates (`wanted`). Undefined if no
+   * name is repeated.
+   */
   readonly places: readonly number[] | undefined
 }
 

@@ -4,8 +4,9 @@ import type { RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 
 /**
- * A mutex that is held, waited for, or resting. Row `l/<namespace>\0<name>`.
- * Invariant: one exclusive hold alone, or any number of shared ones, one for each owner.
+ * A lock that is held, waited for, or blocked by a lock-delay (the safety pause after a holder's session expires). Its
+ * row is `l/<namespace>\0<name>`. A lock has either one exclusive hold, or any number of shared holds, one for each
+ * owner.
  */
 export class Lock extends Resource {
   declare firstHold: LockHold | undefined
@@ -26,7 +27,10 @@ export class Lock extends Resource {
     return super.holdOf(owner) as LockHold | undefined
   }
 
-  /** May someone who holds nothing here take it, as far as holders and delay go? */
+  /**
+   * Returns whether the current holders and the lock-delay (the safety pause after a holder's session expires) allow a
+   * new owner to take the lock in this mode. The queue is not considered.
+   */
   admits(exclusive: boolean): boolean {
     if (this.delay !== undefined) return false
     return this.firstHold === undefined || !(exclusive || this.firstHold.exclusive)
@@ -42,7 +46,8 @@ export class Lock extends Resource {
   }
 
   rowValue() {
-    // An array that grows by `push` has room for 17, and a checkpoint keeps thousands of them.
+    // Allocate the array with its exact size. An array that grows by `push` reserves space for 17 elements, and a
+    // checkpoint keeps thousands of these arrays.
     const holds = new Array<readonly [number, string, boolean, number, number, number, number]>(
       this.holdCount,
     )
@@ -81,15 +86,24 @@ interface LockTable {
   vanish(lock: Lock): void
 }
 
-/** An owner's hold on a lock. It stands for all grants that the owner has of it, and is exclusive while any of them may be. */
+/**
+ * An owner's hold on a lock. It represents all grants of that lock that the owner has, and is exclusive while any of
+ * these grants may be exclusive.
+ */
 export class LockHold extends ResourceHold {
   declare readonly resource: Lock
   exclusive: boolean
-  /** Re-entrance. */
+  /** The number of times that the owner has taken this lock and not yet released it (the re-entrance count). */
   count = 1
-  /** Of an exclusive hold: at least so many of its grants are shared. It is less than `count`. */
+  /**
+   * For an owner that holds the lock exclusively and has taken it several times: a lower bound on how many of these
+   * grants are in shared mode. It is less than `count`.
+   */
   sharedCount = 0
-  /** Of a hold that was upgraded: grants with older tokens are shared. */
+  /**
+   * The fencing token with which this hold was upgraded from shared to exclusive, or 0. Grants with older tokens are
+   * shared.
+   */
   upgradeToken = 0
 
   constructor(owner: Owner, order: number, lock: Lock, token: number, sinceMs: number, exclusive: boolean) {
@@ -115,7 +129,10 @@ export class LockHold extends ResourceHold {
   }
 }
 
-/** The rest of a lock whose holder's session has expired: the process may still be acting on it. */
+/**
+ * The period in which a lock cannot be taken after its holder's session has expired. The holder's process may still be
+ * working as if it had the lock.
+ */
 export class LockDelay implements Timed {
   readonly timer = 'delay'
   readonly lock: Lock
@@ -130,7 +147,7 @@ export class LockDelay implements Timed {
   }
 }
 
-/** A place in a lock's queue. */
+/** A waiting request's place in the queue of one lock. */
 export class LockClaim extends Claim {
   declare readonly resource: Lock
   readonly exclusive: boolean
@@ -144,7 +161,10 @@ export class LockClaim extends Claim {
     return this.exclusive ? 'exclusive' : 'shared'
   }
 
-  /** A name that the owner holds already is judged by the other holders alone; any other also by its place. */
+  /**
+   * Returns whether this waiting request can get the lock now. If its owner already holds the lock, the position in the
+   * queue is ignored. Otherwise the request must also be first in the queue, or be allowed to overtake it.
+   */
   isFree(): boolean {
     const lock = this.resource
     const hold = lock.holdOf(this.waiter.owner)

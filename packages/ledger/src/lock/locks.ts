@@ -7,10 +7,13 @@ import { nameOf } from '../names.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import { Lock, LockDelay, LockHold } from './lock.ts'
 
-/** Whose a hold is: the whole owner's, one task's, or that of a task that the client follows. */
+/**
+ * The holder of a lock, as the deadlock search treats it: the whole owner (`owner`), one of the owner's concurrent
+ * tasks (`task`), or a task whose locks the client tracks exactly (`scope`).
+ */
 export type Belonging = 'owner' | 'task' | 'scope'
 
-/** All locks, and the few ways in which one changes. Each operation has its own file. */
+/** The table of all locks, and the basic changes to a lock. The rules of each operation are in a separate file. */
 export class Locks {
   readonly core: Core
   readonly waiters: Waiters
@@ -22,7 +25,10 @@ export class Locks {
     this.waiters = waiters
   }
 
-  /** The lock that was looked up; or one that is new, by the key that was not found. */
+  /**
+   * Returns `found` if it is an existing lock. If `found` is a key that was not in the table, creates a lock with that
+   * key.
+   */
   open(found: Lock | string): Lock {
     if (typeof found !== 'string') return found
     const lock = new Lock(found, this)
@@ -36,7 +42,9 @@ export class Locks {
     this.core.rows.remove(lock)
   }
 
-  /** Takes the lock for `owner`, once more if it holds it. Returns the re-entrance count. */
+  /**
+   * Grants the lock to `owner`, or counts one more grant if the owner already holds it. Returns the re-entrance count.
+   */
   hold(lock: Lock, owner: Owner, exclusive: boolean, token: number, belonging: Belonging): number {
     const { core } = this
     core.rows.mark(lock)
@@ -69,7 +77,7 @@ export class Locks {
     this.core.emitToken('lock.granted', session.namespace, nameOf(lock.key), session.id, owner.name, token)
   }
 
-  /** An exclusive hold becomes a shared one. */
+  /** Turns an exclusive hold on a lock into a shared one. */
   share(hold: LockHold): void {
     const { core } = this
     const { resource: lock, owner, token } = hold
@@ -80,11 +88,15 @@ export class Locks {
     core.rows.mark(lock)
     core.emitToken('lock.downgraded', session.namespace, nameOf(lock.key), session.id, owner.name, token)
     this.waiters.touch(lock)
-    // Another thread of the owner may want it exclusively, and waits for those who share it from now on.
+    // Schedule a deadlock search for the owner. Another of its threads may be waiting for exclusive access, and then
+    // also waits for the owners that get the shared lock.
     if (lock.firstClaim !== undefined) this.waiters.suspect(owner)
   }
 
-  /** Gives a hold up, whatever its count. */
+  /**
+   * Releases a hold on a lock completely, whatever its re-entrance count. If `delayMs` is above 0, the lock stays
+   * blocked for that long.
+   */
   drop(hold: LockHold, delayMs: number): void {
     const { core } = this
     const { resource: lock, owner } = hold
@@ -112,7 +124,7 @@ export class Locks {
     core.timers.set(lock.delay)
   }
 
-  /** A lock-delay is over. */
+  /** Ends a lock-delay (the pause after a holder's session has expired), so that waiting requests can get the lock. */
   delayOver(delay: LockDelay): void {
     const { lock } = delay
     lock.delay = undefined

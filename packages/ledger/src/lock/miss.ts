@@ -1,12 +1,12 @@
-/** A request that has ended without its lock. */
+/** The report of a lock request that has ended without getting its lock. */
 export interface LockMiss {
   readonly namespace: string
   readonly name: string
-  /** The order of the hold that kept it out. */
+  /** The id (the ordinal `order`) of the hold that blocked the lock request. */
   readonly hold: number
   readonly client: string
   readonly owner: string
-  /** Wall clock of the beginning of its wait. Undefined: it did not wait. */
+  /** The wall clock time at which the lock request began to wait. Undefined if it was refused without waiting. */
   readonly waitedSinceMs: number | undefined
   readonly wallMs: number
 }

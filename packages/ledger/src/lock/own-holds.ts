@@ -9,13 +9,13 @@ import { checkLineCount } from './lines.ts'
 import type { LockHold } from './lock.ts'
 import type { Locks } from './locks.ts'
 
-// What lock.release and lock.downgrade share: all names are checked against the owner (and the token, if given) before
-// any is touched (O8).
+// This file has the check that `lock.release` and `lock.downgrade` share. Before any lock is changed, it verifies that
+// the owner holds all named locks, with the token if one is given (invariant O8).
 
 type Request = RequestOf<'lock.release' | 'lock.downgrade'>
 
 export interface OwnHolds extends Found {
-  /** For each name of the request, so a hold may come several times. */
+  /** The owner's hold for each lock name in the request. A repeated name gives the same hold several times. */
   readonly holds: readonly LockHold[]
 }
 
@@ -40,8 +40,9 @@ export function ownHolds(locks: Locks, session: Session, request: Request): OwnH
 }
 
 /**
- * A new hold gets a new token, so every grant of an earlier hold has an older one. A bundle has a newer token than a lock that it
- * has only entered again.
+ * Returns whether a fencing token can belong to the owner's current hold on a lock. A new hold gets a new token, so a
+ * token below the hold's first one is from an earlier hold. Newer tokens are accepted, because a `bundle` operation
+ * that only re-enters the lock answers with a newer token than the lock has.
  */
 function isOfHold({ core }: Locks, hold: LockHold, token: number): boolean {
   return core.level >= OVERLAP_LEVEL && token >= hold.firstToken && token <= core.token

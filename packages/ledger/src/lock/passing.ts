@@ -4,17 +4,22 @@ import { PASSING_LEVEL } from '../levels.ts'
 import type { Lock } from './lock.ts'
 
 /**
- * Finds the queues that a request may pass without waiting, as a bundle or an upgrade must. If a request in the queue waits for a
- * lock that this one's task keeps, a place behind it would close a cycle. `wait/passers.ts` is for requests that wait.
+ * Decides which lock queues a new request may overtake without waiting. A `bundle` operation or a lock upgrade needs
+ * this, because it cannot wait. The request may overtake if a queued request waits for a lock that the requesting task
+ * holds, because queuing behind that request would be a deadlock. `wait/passers.ts` does the same for requests that
+ * wait.
  */
 export class Passing {
   readonly #owner: Owner
   readonly #within: readonly number[]
-  /** A long request stands in many queues. */
+  /**
+   * A cache of whether each queued request waits for a lock of the requesting task. A request for many locks is in many
+   * queues, and is checked only once.
+   */
   readonly #known = new Map<Waiter, boolean>()
   #stepsLeft: number
 
-  /** @param within the tokens of the task's own locks */
+  /** @param within the fencing tokens of the locks that the requesting task holds */
   constructor({ level, limits }: Core, owner: Owner, within: readonly number[] = []) {
     this.#owner = owner
     this.#within = within
@@ -25,7 +30,8 @@ export class Passing {
     let closesCycle = false
     for (let claim = lock.firstClaim; claim !== undefined; claim = claim.next) {
       const { waiter } = claim
-      // A request of its own owner would be answered first, with the second count. Clients take that order for a loss.
+      // Never overtake a waiting request of the same owner. That request would be answered first, but with re-entrance
+      // count 2, and clients interpret this order as a lost lock. Also stop at the step limit.
       if (waiter.owner === this.#owner || this.#stepsLeft <= 0) return false
       closesCycle ||= this.#known.get(waiter) ?? this.#waitsForTask(waiter)
       this.#stepsLeft -= 1

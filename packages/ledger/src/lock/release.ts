@@ -4,10 +4,14 @@ import type { LockHold } from './lock.ts'
 import type { Locks } from './locks.ts'
 import { type OwnHolds, ownHolds } from './own-holds.ts'
 
-// lock.release: takes one from the re-entrance count of each name; at zero the name is given up. With its last exclusive
-// grant, a name becomes shared. Grants can have the same token, so a request without `mode` is taken to release a shared one.
+// `lock.release` subtracts one from the re-entrance count of each named lock, and frees the lock at zero. When its last
+// exclusive grant is released, a lock that is still held becomes shared. Grants can have the same token, so a request
+// without `mode` is assumed to release a shared grant.
 
-/** The answer of nearly every release; shared, so never changed. */
+/**
+ * The answer of nearly every lock release: one lock, with no grant left. All such releases share this object, so it
+ * must never be changed.
+ */
 const RELEASED: Answer<'lock.release'> = Object.freeze({
   ok: true,
   value: Object.freeze({ counts: Object.freeze([0]) }),
@@ -36,7 +40,8 @@ function releaseOne(locks: Locks, hold: LockHold, mode: LockMode | undefined): n
     return hold.count
   }
   locks.drop(hold, 0)
-  // Another thread of the owner may wait for it, from now on behind others.
+  // Schedule a deadlock search for the owner. Another of its threads may be waiting for the released lock, and must
+  // queue behind other owners from this point on.
   if (hold.resource.firstClaim !== undefined) locks.waiters.suspect(hold.owner)
   return 0
 }

@@ -2,18 +2,29 @@ import { count, flag, list, ms, optional, rowOf, type TypeOf, text, tuple } from
 import type { Table } from '../table.ts'
 import { Lock, LockDelay, LockHold } from './lock.ts'
 
-/** [session, owner, exclusive, token, sinceMs, count, order] */
+/** The stored form of one hold on a lock: [session, owner, exclusive, token, sinceMs, count, order]. */
 const hold = tuple(count, text, flag, count, ms, count, count)
 
 const shape = rowOf({
   holds: list(hold),
-  /** Orders of the holds that belong to one task of their owner. */
+  /**
+   * The ids (`order`) of the lock's holds that belong to one concurrent task of their owner, not to the whole owner.
+   */
   ofTasks: optional(list(count)),
-  /** [until (cluster time, ms), order] */
+  /**
+   * The lock-delay (the safety pause after a holder's session expires) that blocks the lock: [its end in cluster time
+   * (ms), the `order` of its timer].
+   */
   delay: optional(tuple(ms, count)),
-  /** Those of `ofTasks` whose task the client follows. */
+  /**
+   * The ids (`order`) of the lock's holds that belong to a task whose locks the client tracks exactly. They are a
+   * subset of `ofTasks`.
+   */
   scoped: optional(list(count)),
-  /** Of holds with unequal grants: [order, firstToken, upgradeToken, sharedCount] */
+  /**
+   * The extra fields of each hold whose owner has taken the lock several times with different tokens or modes: [order,
+   * firstToken, upgradeToken, sharedCount].
+   */
   overlaps: optional(list(tuple(count, count, count, count))),
 })
 export type LockRow = TypeOf<typeof shape>

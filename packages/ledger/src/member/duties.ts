@@ -3,12 +3,16 @@ import { isName, NAME_EXPECTED } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE, invalid } from '../result.ts'
 
-/** Before this level, members of the version before take part, and their ledgers would differ. */
+/**
+ * From this feature level on, `member.set` ignores a member that was removed. Below it, members of the previous version
+ * may be in the cluster, and their ledgers would differ.
+ */
 const KNOWS_REMOVED_LEVEL = 3
 
 /**
- * Adds a member, or follows one that has moved. A leader may have met it at its new address before its removal was applied:
- * then it stays removed. Otherwise it would be in the address book and in no configuration, and nobody could remove it.
+ * Adds a member to the ledger's list, or updates the addresses of one that has moved. A removed member stays removed,
+ * although a leader may have seen its new address before the removal was applied. Otherwise it would be in the list but
+ * in no Raft configuration, and could never be removed again.
  */
 export const memberSet: Duty<'member.set'> = ({ core, members }, request) => {
   const { id, name, by = '' } = request
@@ -39,14 +43,20 @@ export const memberDeclared: Duty<'member.declared'> = ({ members }, request) =>
   return DONE
 }
 
-/** The member may have been removed since. */
+/**
+ * Stores or clears the time at which a member is to become the leader. The command is ignored if that member has been
+ * removed since it was proposed.
+ */
 export const leaderPlanned: Duty<'leader.planned'> = ({ members }, { id, atMs, by = '' }) => {
   const member = members.table.get(id)
   if (member !== undefined) members.plan(member, atMs, by)
   return DONE
 }
 
-/** The member may have been undrained, or drained again, after the leader saw that its time was over. */
+/**
+ * Ends the drain of a member when its time is over. The command is ignored if the member was undrained, or drained
+ * again with another end, after the leader proposed it.
+ */
 export const memberDrainEnded: Duty<'member.drainEnded'> = ({ members }, { id, endsMs }) => {
   const member = members.table.get(id)
   if (member !== undefined && endsMs !== 0 && member.drainEndsMs === endsMs) members.undrain(member, '')

@@ -4,36 +4,54 @@ import type { Core } from '../core.ts'
 import type { History } from '../history/history.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/** A cluster member as the others know it. Row `n/<id>`. */
+/** The data that the ledger stores about one member of the cluster. Its row is `n/<id>`. */
 export class Member implements Row {
   readonly id: number
   name = ''
-  /** Address for the other members. */
+  /** The address at which the other members connect to this member. */
   peer = ''
-  /** Address for clients. */
+  /** The address at which clients connect to this member. */
   client = ''
   drained = false
   drainedMs = 0
   drainForMs = 0
   drainEndsMs = 0
-  /** How often it started, as far as it told; only grows. */
+  /** The number of times that this member has started, as far as it has reported. It never decreases. */
   starts = 0
-  /** Which start it was: two under one number betray an old copy of a directory. */
+  /**
+   * The id of the member's latest process run (one start). Two different ids with the same count of starts reveal an
+   * old copy of its data directory.
+   */
   run = ''
-  /** How far its log had got; only grows. A node that comes back with less has lost its disk. */
+  /**
+   * The highest log index recorded for this member. It never decreases. A member that returns with a shorter log has
+   * lost data on its disk.
+   */
   lastIndex = 0
-  /** Which start of it was made a voter last; only grows. */
+  /** The member's count of starts when it was last promoted to a voter. It never decreases. */
   promoted = 0
-  /** Of its machine: a process with a lower one runs on a machine that was replaced. Only grows. */
+  /**
+   * The generation of the member's machine, which grows each time that the machine is replaced. A process that reports
+   * a lower generation runs on a replaced machine.
+   */
   generation = 0
-  /** Wall clock at which it is to become the leader, and who wants that; 0: nobody does. */
+  /**
+   * The wall clock time at which this member is to become the leader, or 0 if no such handover is planned. `leadBy`
+   * names the administrator who planned it.
+   */
   leadAtMs = 0
   leadBy = ''
-  /** Undefined: never declared, so the members' configuration may give the first value. */
+  /**
+   * The declared physical location of the member, such as a data center. Undefined if none was ever declared; the
+   * members' configuration may then supply the first value.
+   */
   place: string | undefined
   witness: boolean | undefined
   preferred = false
-  /** An administrator has made it the leader: the preference waits until another member leads. */
+  /**
+   * True if an administrator has made this member the leader although another member is preferred. The preference is
+   * suspended until the leader changes again.
+   */
   chosen = false
   dirtyAt = -1
   stored = false
@@ -64,7 +82,8 @@ export class Member implements Row {
       run,
       lastIndex,
       promoted,
-      // Members of the version before write no such fields.
+      // Write these fields only when they are set. Members of the previous version do not write them, and all members
+      // must have equal rows.
       ...(leadAtMs > 0 && { leadAtMs, leadBy }),
       ...(generation > 0 && { generation }),
       ...(place !== undefined && { place }),
@@ -79,10 +98,10 @@ type Declaration = Pick<RequestOf<'member.declared'>, 'place' | 'witness' | 'pre
 
 type Change = 'added' | 'moved' | 'drained' | 'undrained' | 'promoted'
 
-/** Members that were removed and of whom it is known when. */
+/** The maximum number of removed members whose time of removal is stored. */
 const REMOVED_MAX = 64
 
-/** The address book of the cluster, and the facts that its members remember about each other. */
+/** The list of the cluster's members, with their addresses and the facts that are recorded about each of them. */
 export class Members {
   readonly core: Core
   readonly #history: History
@@ -114,9 +133,13 @@ export class Members {
     this.#history.write('member.removed', { name: member.name, by })
   }
 
-  /** `forMs`: 0 = until somebody undrains it. */
+  /**
+   * Marks a member as drained (kept from leading, for maintenance). The drain ends after `forMs`, or only by an undrain
+   * command if `forMs` is 0.
+   */
   drain(member: Member, forMs: number, by: string): void {
-    // Drained again, it is drained since the first time, and until the end that was asked for last.
+    // If an already drained member is drained again, the start time stays that of the first drain, and the latest
+    // request sets the end.
     if (!member.drained) member.drainedMs = this.core.wallMs
     member.drained = true
     member.drainForMs = forMs
@@ -132,7 +155,10 @@ export class Members {
     this.#changed(member, 'undrained', by)
   }
 
-  /** `atMs`: 0 = no longer. By itself the cluster only forgets what it does at that moment. */
+  /**
+   * Stores the wall clock time at which a member is to become the leader; `atMs` 0 clears the plan. If `by` is empty,
+   * the cluster itself is clearing a plan that is due, and no line is written to the audit history.
+   */
   plan(member: Member, atMs: number, by: string): void {
     if (member.leadAtMs === atMs) return
     member.leadAtMs = atMs
@@ -142,7 +168,10 @@ export class Members {
     this.#history.write('leader.planned', { name: member.name, by, value: atMs > 0 ? String(atMs) : '' })
   }
 
-  /** At most one member is preferred, and it is no witness. A new preference ends the choice of an administrator. */
+  /**
+   * Stores a member's declared settings: its location, and whether it is a witness or the preferred leader. At most one
+   * member is preferred, and never a witness. A new preference cancels an administrator's manual choice of the leader.
+   */
   declare(member: Member, { place, witness, preferred, chosen }: Declaration, by: string): void {
     if (place !== undefined && place !== (member.place ?? ''))
       this.#declared(member, place === '' ? 'noPlace' : 'place', by, place)
@@ -173,7 +202,7 @@ export class Members {
     this.#history.write('member.declared', { name, by, value, reason })
   }
 
-  /** What members remember of each other only grows. */
+  /** Records a member's count of starts, last log index and machine generation. The stored values never decrease. */
   seen({ id, starts, run, lastIndex, generation = 0 }: MemberMark): void {
     const member = this.table.get(id)
     if (member === undefined) return
@@ -195,7 +224,10 @@ export class Members {
     this.#changed(member, 'promoted', by)
   }
 
-  /** The member was there once and is no more; 0 where it is not known since when. Ids are never used again. */
+  /**
+   * Returns when a member was removed, or undefined if it is still a member or never was one. `wallMs` is 0 if the time
+   * is no longer stored. Ids are never reused, so an issued id that is not in the table was removed.
+   */
   removed(id: number): { wallMs: number } | undefined {
     if (id > this.core.memberId || this.table.has(id)) return undefined
     return { wallMs: this.core.removed.find((one) => one.id === id)?.wallMs ?? 0 }
@@ -205,7 +237,10 @@ export class Members {
     return [...this.table.values()].map((member) => member.rowValue()).sort((a, b) => a.id - b.id)
   }
 
-  /** `by`: the administrator who asked for it; empty if nobody did. */
+  /**
+   * Marks a member's row as changed, emits an event and writes a line to the audit history. `by` is the administrator
+   * who asked for the change, or empty if none did.
+   */
   #changed(member: Member, what: Change, by: string, value = ''): void {
     this.core.rows.mark(member)
     this.core.emitValue('member.changed', '', member.name, 0, by, what)

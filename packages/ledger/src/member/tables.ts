@@ -11,14 +11,20 @@ const shape = numbered(
     drained: flag,
     drainedMs: ms,
     drainForMs: count,
-    /** Cluster time at which its drain is over; 0: never. */
+    /**
+     * The cluster time at which the member's drain ends. 0 if the member is not drained, or the drain has no time
+     * limit.
+     */
     drainEndsMs: ms,
     starts: count,
     run: text,
     lastIndex: count,
-    /** Which start of it was made a voter last; 0: none was, it is a founder or has no vote yet. */
+    /**
+     * The member's count of starts when it was last promoted to a voter. 0 if it was never promoted: it is a founding
+     * member, or has no vote yet.
+     */
     promoted: count,
-    /** Wall clock at which it is to become the leader. */
+    /** The wall clock time at which the member is to become the leader, if such a handover is planned. */
     leadAtMs: optional(ms),
     leadBy: optional(text),
     generation: optional(count),

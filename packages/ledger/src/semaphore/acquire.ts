@@ -11,12 +11,12 @@ import type { ClaimsRow } from '../wait/claims.ts'
 import { PermitClaim, type PermitHold, type Semaphore } from './semaphore.ts'
 import type { Semaphores } from './semaphores.ts'
 
-// semaphore.acquire: strict first come first served; nobody overtakes a large request that waits, not
-// even a holder that asks for more. Permits of one owner add up; each grant has a new token.
+// `semaphore.acquire` grants permits strictly first come, first served. No request overtakes a large request that
+// waits, not even that of a holder that asks for more. The permits of one owner add up, and each grant has a new token.
 
 interface Looked extends Found {
   readonly key: string
-  /** Absent: the request makes it. */
+  /** The existing semaphore, or undefined if the request will create it. */
   readonly semaphore: Semaphore | undefined
   readonly total: number
   readonly isFree: boolean
@@ -85,7 +85,7 @@ function usage(semaphores: Semaphores, semaphore: Semaphore) {
   }
 }
 
-/** A waiting semaphore.acquire. */
+/** A `semaphore.acquire` request that waits for its permits. */
 export class PermitWaiter extends Waiter {
   declare readonly claims: PermitClaim[]
   readonly #semaphores: Semaphores

@@ -2,7 +2,8 @@ import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 
-// semaphore.delete: back to implicit, so it goes as soon as nobody holds it or waits for it.
+// `semaphore.delete` removes the explicit definition of a semaphore. The semaphore is then deleted as soon as it has no
+// holder and no waiting request.
 
 export const semaphoreDelete: SessionCommand<'semaphore.delete'> = {
   look: () => READY,

@@ -7,7 +7,8 @@ import { refusalHolders } from '../shown.ts'
 import { isPermits } from './acquire.ts'
 import type { PermitHold } from './semaphore.ts'
 
-// semaphore.release: gives back at most what the owner holds.
+// `semaphore.release` releases permits of a semaphore. It is refused if the owner holds fewer permits than it wants to
+// release.
 
 interface Looked extends Found {
   readonly hold: PermitHold

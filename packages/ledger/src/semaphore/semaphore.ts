@@ -3,8 +3,9 @@ import { Claim, type Owner, Resource, ResourceHold, type Waiter } from '../graph
 import type { RowKey } from '../rows.ts'
 
 /**
- * A semaphore. Row `m/<namespace>\0<name>`. An implicit one lives while it is held or waited for.
- * Invariant: `used` is the sum of permits held; above `total` only after the total was lowered.
+ * A semaphore, stored as the row `m/<namespace>\0<name>`. Unless `semaphore.set` has defined it, it exists only while
+ * it is held or waited for. `used` is always the sum of the held permits, and exceeds `total` only after the total was
+ * lowered.
  */
 export class Semaphore extends Resource {
   declare firstHold: PermitHold | undefined
@@ -55,7 +56,7 @@ interface SemaphoreTable {
   vanish(semaphore: Semaphore): void
 }
 
-/** All permits that an owner holds of one semaphore. */
+/** All permits that one owner holds of one semaphore. */
 export class PermitHold extends ResourceHold {
   declare readonly resource: Semaphore
   permits: number
@@ -89,7 +90,7 @@ export class PermitHold extends ResourceHold {
   }
 }
 
-/** A place in a semaphore's queue. */
+/** A waiting request's place in the queue of one semaphore. */
 export class PermitClaim extends Claim {
   declare readonly resource: Semaphore
   readonly permits: number
@@ -112,7 +113,10 @@ export class PermitClaim extends Claim {
     return true
   }
 
-  /** Only a holder without whose permits the claim cannot be met, were all others to release theirs. */
+  /**
+   * Returns whether this waiting request needs permits of the given hold: it could not be granted even if all other
+   * holders released theirs.
+   */
   isBlockedBy(hold: PermitHold): boolean {
     const { owner } = this.waiter
     if (hold.owner === owner) return false

@@ -6,7 +6,10 @@ import { nameOf } from '../names.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import { PermitHold, Semaphore } from './semaphore.ts'
 
-/** All semaphores, and the few ways in which one changes. Each operation has its own file. */
+/**
+ * The table of all semaphores, and the basic changes to a semaphore. The rules of each operation are in a separate
+ * file.
+ */
 export class Semaphores {
   readonly core: Core
   readonly waiters: Waiters
@@ -30,7 +33,10 @@ export class Semaphores {
     this.core.rows.remove(semaphore)
   }
 
-  /** Takes permits for `owner`; its hold counts them all and carries the latest token. */
+  /**
+   * Grants permits of a semaphore to `owner`. The owner has one hold, with the sum of its permits and the latest
+   * fencing token.
+   */
   hold(semaphore: Semaphore, owner: Owner, permits: number): PermitHold {
     const { core } = this
     const { session } = owner
@@ -57,7 +63,7 @@ export class Semaphores {
     return hold
   }
 
-  /** Gives back `permits` of a hold. */
+  /** Releases the given number of the permits that an owner holds of a semaphore. */
   giveBack(hold: PermitHold, permits: number): void {
     const { core } = this
     const { resource: semaphore, owner } = hold

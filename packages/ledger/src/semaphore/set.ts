@@ -7,9 +7,9 @@ import { invalid, READY, refuse } from '../result.ts'
 import { isPermits } from './acquire.ts'
 import type { PermitClaim } from './semaphore.ts'
 
-// semaphore.set: an explicit total, which stays when nobody holds permits. If it is smaller than the number
-// in use, nobody gets new permits until the number fits. If a waiting request needs more than the new total,
-// it is refused: a change also applies to requests that began before it (O22).
+// `semaphore.set` defines the total permits of a semaphore, which then exists even without holders. If the total is
+// below the permits in use, no new permits are granted until enough are released. A waiting request that needs more
+// than the new total is refused, because a change also applies to requests that began before it (invariant O22).
 
 export const semaphoreSet: SessionCommand<'semaphore.set'> = {
   look({ semaphores }, session, { name, total }) {
@@ -39,7 +39,8 @@ export const semaphoreSet: SessionCommand<'semaphore.set'> = {
       claim = next
     }
     waiters.touch(semaphore)
-    // Who waits for permits may need those of one holder now that any of several could give before.
+    // Schedule a deadlock search for each holder. With the new total, a waiting request may need the permits of one
+    // particular holder, where any of several holders was enough before.
     for (let hold = semaphore.firstHold; hold !== undefined; hold = hold.nextOfResource as typeof hold) {
       waiters.suspect(hold.owner)
     }

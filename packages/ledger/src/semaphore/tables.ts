@@ -2,7 +2,7 @@ import { count, flag, list, ms, rowOf, type TypeOf, text, tuple } from '../row-s
 import type { Table } from '../table.ts'
 import { PermitHold, Semaphore } from './semaphore.ts'
 
-/** [session, owner, permits, token, sinceMs, order] */
+/** The stored form of one owner's hold on a semaphore: [session, owner, permits, token, sinceMs, order]. */
 const hold = tuple(count, text, count, count, ms, count)
 
 const shape = rowOf({ total: count, explicit: flag, holds: list(hold) })

@@ -4,28 +4,41 @@ import type { Result } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { withWords } from '../stored-result.ts'
 
-/** The object itself, and its places in the tables of its session. */
+/**
+ * The estimated memory of one stored answer without its content: the object itself, and its entries in the maps of its
+ * session.
+ */
 const ANSWER_BYTES = 200
 
-/** The stored answer of a request that the client has not acknowledged. Row `a/<session>/<id>`. */
+/** The stored answer to a request, kept for retries until the client acknowledges it. Its row is `a/<session>/<id>`. */
 export class Answer implements Row {
   readonly session: number
   readonly id: number
-  /** The request's hash, see `ClientCommand.body`. */
+  /**
+   * The hash of the request, which distinguishes a retry from another request with the same id. See
+   * `ClientCommand.body`.
+   */
   readonly body: number
-  /** As the row has it. */
+  /** The result in the form that the row stores. A refusal in this form may lack its English text. */
   readonly storedResult: Result
-  /** The caller's key of the request, and when it was answered: cluster time. */
+  /**
+   * The idempotency key that the caller chose for the request, or '' if the session has a connection. `atMs` is the
+   * cluster time of the answer.
+   */
   readonly request: string
   readonly atMs: number
-  /** The memory of the numbers or locks that it lists, beyond that of an ordinary answer. */
+  /** The estimated memory that this answer takes beyond an ordinary one, because it lists many numbers or locks. */
   readonly extraBytes: number
   /**
-   * All the memory that it takes after a restart, when it shares no text with other rows. It is 0 for a success on a connection:
-   * the next request acknowledges that, and the frozen estimate covers a client that does not.
+   * The estimated total memory of this answer after a restart, when it shares no strings with other rows. It is 0 for a
+   * successful request of a session with a connection. The next request acknowledges such an answer, and a fixed
+   * estimate for each answer covers clients that do not acknowledge.
    */
   readonly bytes: number
-  /** In the list of the session's kept answers. */
+  /**
+   * The next newer answer in the session's list of answers that are deleted by age, because no client acknowledges
+   * them.
+   */
   nextKept: Answer | undefined = undefined
   dirtyAt = -1
   stored = false
@@ -42,7 +55,7 @@ export class Answer implements Row {
     this.bytes = result.ok && request === '' ? 0 : ANSWER_BYTES + sizeOf(request) + sizeOf(result)
   }
 
-  /** As the client gets it. */
+  /** The result in the form that the client gets, with the English text of a refusal. */
   get result(): Result {
     return withWords(this.storedResult)
   }
@@ -71,7 +84,8 @@ function sizeOf(value: unknown): number {
 function extraBytesOf({ more, counts, results }: Readonly<Record<string, unknown>>): number {
   if (Array.isArray(more)) return more.length * rowBytes.answered
   if (Array.isArray(counts)) return counts.length > FEW_LOCKS_MAX ? counts.length * rowBytes.line : 0
-  // Of the parts of a bundle, only locks can be long.
+  // For the answer of a bundle (several operations executed as one), count only the results of lock requests, because
+  // no other part can have a long result.
   return Array.isArray(results)
     ? results.reduce((sum, part) => sum + extraBytesOf({ counts: part?.counts }), 0)
     : 0

@@ -2,8 +2,8 @@ import { MIN_LIFE_LEVEL } from '../levels.ts'
 import type { OpeningCommand } from '../operation.ts'
 import { findOrOpen } from './open.ts'
 
-// session.begin: a session that belongs to no connection. Callers over any gateway send its commands, each with a key of
-// its own (`kept-answers.ts`).
+// `session.begin` opens a session that belongs to no connection. Callers can send its commands through any HTTP
+// gateway, each command with its own idempotency key (see `kept-answers.ts`).
 
 export const sessionBegin: OpeningCommand<'session.begin'> = (state, operation) => {
   const found = findOrOpen(state, operation, true)
@@ -12,7 +12,7 @@ export const sessionBegin: OpeningCommand<'session.begin'> = (state, operation) 
   const { core } = state
   const { minLifeMs } = operation
   if (minLifeMs === undefined || core.level < MIN_LIFE_LEVEL) return { ok: true, value }
-  // A repeated request does not make it longer.
+  // Set the end of the session's minimum life only once, so that a retry of the request does not extend it.
   found.livesUntilMs ||= core.timeMs + minLifeMs
   core.rows.mark(found)
   return { ok: true, value: { ...value, minLifeMs: Math.max(0, found.livesUntilMs - core.timeMs) } }

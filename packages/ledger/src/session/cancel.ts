@@ -1,7 +1,8 @@
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 
-// request.cancel: the waiting request is answered `canceled` and leaves nothing behind (O7).
+// `request.cancel` ends a waiting request. That request gets the refusal `canceled`, and is removed from all queues
+// (invariant O7).
 
 export const requestCancel: SessionCommand<'request.cancel'> = {
   look: () => READY,

@@ -5,13 +5,15 @@ import type { State } from '../state.ts'
 import { endSession } from './give-up.ts'
 import { recordLoss } from './lost.ts'
 
-// session.close: releases all, without lock-delay: the process itself says that it is done.
+// `session.close` ends the session and releases everything that it holds. Its locks are free at once, without the
+// lock-delay (the safety pause after an expiry), because the client process itself reports that it is done.
 
 export const sessionClose: SessionCommand<'session.close'> = {
   look: () => READY,
 
   take(state, session) {
-    // With this id, clients close a session that they had to give up.
+    // A client uses this largest request id to close a session that it already had to treat as lost. Record such a
+    // close as a lost session.
     if (session.lastId === Number.MAX_SAFE_INTEGER) recordLoss(state, session)
     closeSession(state, session)
     return DONE

@@ -6,7 +6,8 @@ import { DONE, type Found, invalid, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { endSession } from './give-up.ts'
 
-// session.end: an administrator ends a session that is stuck. Its process may still be at work, so its lock-delay applies.
+// With `session.end`, an administrator ends a session that is stuck. The client process may still be working, so the
+// session's locks stay blocked for its configured safety pause (the lock-delay).
 
 interface Looked extends Found {
   readonly ending: Session
@@ -15,7 +16,8 @@ interface Looked extends Found {
 export const sessionEnd: SessionCommand<'session.end', Looked> = {
   look({ sessions }, _session, { session: id, reason }) {
     const ending = sessions.table.get(id)
-    // The cause sessionUnknown would tell the administrator's client that its own session is gone.
+    // Refuse an unknown session as an invalid field. With the cause `sessionUnknown`, the administrator's client would
+    // conclude that its own session has ended.
     const missing = invalid('session', id, expect('openSession'))
     return checkReason(reason) ?? (ending ? { ok: true, ending } : missing)
   },
@@ -35,7 +37,10 @@ export function endByAdministrator(state: State, ending: Session, reason: string
   state.core.emitReason('session.ended', namespace, client, id, '', '', reason)
 }
 
-/** Whoever loses something wants to know why. */
+/**
+ * Checks that an administrator's reason for a forced action is neither blank nor too long. A reason is required,
+ * because the client that loses a session or a lock needs to know why.
+ */
 export function checkReason(reason: string): Refusal | undefined {
   const isText = typeof reason === 'string' && reason.trim() !== '' && reason.length <= REASON_LENGTH_MAX
   return isText ? undefined : invalid('reason', reason, expect('length', { min: 1, max: REASON_LENGTH_MAX }))

@@ -3,7 +3,10 @@ import { refuse } from '../result.ts'
 import { endSession } from './give-up.ts'
 import { isInUse, recordLoss } from './lost.ts'
 
-/** Ignored if the session was resumed since then, or if another leader leads now (O1). */
+/**
+ * Ends a session whose TTL has run out. The command is ignored if the session was resumed after the leader proposed the
+ * expiry, or if the leader has changed (invariant O1).
+ */
 export const sessionExpire: Duty<'session.expire'> = (state, operation) => {
   const session = state.sessions.table.get(operation.session)
   const isCurrent = session?.generation === operation.generation && operation.term === state.core.term

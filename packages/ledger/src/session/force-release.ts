@@ -8,8 +8,9 @@ import type { State } from '../state.ts'
 import { checkReason } from './end.ts'
 import { letGo } from './give-up.ts'
 
-// holding.forceRelease: an administrator takes a lock, a record code or permits away. The holder may still believe that it
-// has them: only the fencing token of a lock protects what it writes.
+// With `holding.forceRelease`, an administrator takes a lock, a reserved code or semaphore permits away from their
+// holder. The holder may continue to work as if it had them. Only the fencing token of a lock protects against its
+// later writes.
 
 interface Looked extends Found {
   readonly holdings: readonly Holding[]
@@ -29,7 +30,8 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
       const { owner } = holding
       const { id, namespace, client } = owner.session
       letGo(state, holding, 0, 'forced')
-      // Another thread of the owner may wait for it, from now on behind others.
+      // Schedule a deadlock search for the owner. Another of its threads may be waiting for the released lock, and must
+      // queue behind other owners from this point on.
       if (holding.isWaitedFor) state.waiters.suspect(owner)
       state.core.emitReason('holding.taken', namespace, name, id, owner.name, kind, reason)
       const user = state.core.level >= INCIDENT_LEVEL && owner.name !== '' ? ` [${owner.name}]` : ''
@@ -47,7 +49,10 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
 
 type Kind = RequestOf<'holding.forceRelease'>['kind']
 
-/** A kind that is missing does not compile. */
+/**
+ * For each kind of forced release, a function that finds the holdings of a name. If a kind is missing, the code does
+ * not compile.
+ */
 const holdingsOf: { readonly [K in Kind]: (state: State, key: string) => readonly Holding[] } = {
   lock: ({ locks }, key) => holdsOf(locks.table.get(key)),
   semaphore: ({ semaphores }, key) => holdsOf(semaphores.table.get(key)),

@@ -12,18 +12,22 @@ import type { State } from '../state.ts'
 import { endLease } from './leases.ts'
 import { isInUse, recordLoss } from './lost.ts'
 
-// How more than one thing is given up at once. First the waits end, so that nothing is granted to who is going; then
-// what is held goes back, in the order in which it was taken; what others get of it is settled at the end of the
-// same step. A session that holds very much ends at once, and a job gives back what it held.
+// This file ends sessions and releases what they hold. First the session's waiting requests are refused, so that
+// nothing more is granted to it. Then its holdings are released, in the order in which they were taken. Waiting
+// requests of other sessions get their grants at the end of the same command. A session with very many holdings ends at
+// once, and a background job releases them.
 
 interface Ending {
   readonly delayMs: number
   readonly reason: EndReason
-  /** The answer of requests that still wait. */
+  /** The refusal that the ending session's waiting requests get. */
   readonly waits: Refusal
 }
 
-/** Ends a session: the process is gone, or says that it is done. */
+/**
+ * Ends a session, because its client process is gone or has closed it. If the session holds very much, a background job
+ * releases the holdings.
+ */
 export function endSession(state: State, session: Session, ending: Ending): void {
   const { level, limits, jobs } = state.core
   if (endWithin(state, session, ending, level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY))
@@ -31,7 +35,10 @@ export function endSession(state: State, session: Session, ending: Ending): void
   jobs.add({ kind: 'endSession', session: session.id, delayMs: ending.delayMs, reason: ending.reason })
 }
 
-/** Ends all sessions. Their processes may still be at work, so their lock-delays apply. */
+/**
+ * Ends all sessions. Their client processes may still be working, so each session's locks stay blocked for its
+ * configured safety pause (the lock-delay).
+ */
 export function endAllSessions(state: State, onEnded: (session: Session) => void): void {
   const { level, limits, jobs } = state.core
   let left = level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY
@@ -48,14 +55,18 @@ export function endAllSessions(state: State, onEnded: (session: Session) => void
   if (upTo > 0) jobs.add({ kind: 'endSessions', upTo })
 }
 
-/** Returns false if the session holds more than `max` things. A job must then give them back. */
+/**
+ * Ends a session, and releases its holdings if there are at most `max`. Returns false if there are more. The caller
+ * must then add a background job that releases them.
+ */
 function endWithin(state: State, session: Session, { delayMs, reason, waits }: Ending, max: number): boolean {
   session.alive = false
   const waiters = [...session.waiting.values()].sort(byOrder)
   for (const waiter of waiters) state.waiters.refuse(waiter, waits)
   const { core, sessions } = state
   const isLong = countHoldings(session) > max
-  // Licenses do not wait for a job, because their rules expect a living session.
+  // Release all holdings, or only the license grants if a background job will release the rest. Licenses are never left
+  // to the job, because the license rules expect an open session.
   for (const holding of isLong && session.grantCount === 0 ? [] : holdingsOf(session))
     if (!isLong || holding.kind === 'grant') letGo(state, holding, delayMs, reason)
   for (const lease of [...session.leases.values()]) endLease(core, session, lease)
@@ -89,10 +100,16 @@ export const endSessionsStep: Step<'endSessions'> = (state, job) => {
   return undefined
 }
 
-/** What sessions that are ending held when their jobs began here, the oldest last. It only spares each step the sorting. */
+/**
+ * A cache of the holdings that each ending session had when this member began to release them in steps, the oldest
+ * last. It only saves sorting them again in each step.
+ */
 const remaining = new WeakMap<Session, Holding[]>()
 
-/** Removes the session when it holds nothing any more. Returns how many things went back. */
+/**
+ * Releases at most `max` holdings of an ending session, and removes the session once it holds nothing. Returns the
+ * number of released holdings.
+ */
 function giveBackSome(
   state: State,
   session: Session,
@@ -104,7 +121,8 @@ function giveBackSome(
   let count = 0
   while (count < max && holdings.length > 0) {
     const holding = holdings.pop()!
-    // Another session may have settled it, or an administrator taken it away.
+    // Skip a holding that is no longer in its owner's list. Another session may have settled the reservation, or an
+    // administrator may have forced its release.
     if (holding.previousOfOwner === undefined && holding.owner.firstHolding !== holding) continue
     letGo(state, holding, delayMs, reason)
     count += 1
@@ -117,7 +135,7 @@ function countHoldings({ lockCount, permitCount, codeCount, reservationCount, gr
   return lockCount + permitCount + codeCount + reservationCount + grantCount
 }
 
-/** In the order in which they were taken. */
+/** Returns the holdings of all owners of a session, in the order in which they were taken. */
 function holdingsOf({ owners }: Session): Holding[] {
   const holdings: Holding[] = []
   for (const owner of owners.values()) {
@@ -126,7 +144,10 @@ function holdingsOf({ owners }: Session): Holding[] {
   return holdings.sort(byOrder)
 }
 
-/** A kind that an owner can hold and that is missing here does not compile. */
+/**
+ * Maps each kind of thing that an owner can hold to its class. If a kind is missing from this list, the code does not
+ * compile.
+ */
 interface Kinds {
   readonly lock: LockHold
   readonly permits: PermitHold

@@ -5,8 +5,9 @@ import { invalid, READY } from '../result.ts'
 import { renewLease } from './leases.ts'
 import { releaseOwner } from './release-owner.ts'
 
-// owner.keep: one call a minute by an application server, in place of one for each of its users. An owner that came to hold
-// or wait for something since the call before may have begun after the list was made, so it is kept once.
+// With `owner.keep`, an application server lists its active owners once a minute, instead of sending one renewal for
+// each user. Owners that are not in the list are released. An unlisted owner that has taken or begun to wait for
+// something since the previous call is kept until the next call, because it may have started after the list was made.
 
 export const ownerKeep: SessionCommand<'owner.keep'> = {
   look(_state, _session, { owners }) {
@@ -19,7 +20,7 @@ export const ownerKeep: SessionCommand<'owner.keep'> = {
     for (const owner of alive) renewLease(state.core, session, owner, { leaseMs: 0, waitMs: 0 })
     const others = [...session.owners.values()].filter(({ name }) => !alive.has(name))
     const old = others.filter((owner) => newestOrder(owner) <= session.keptOrder)
-    // In an order that does not depend on how the table was built.
+    // Sort the owners to release, so that all members use the same order, whatever the layout of their hash tables.
     old.sort((a, b) => newestOrder(a) - newestOrder(b))
     for (const owner of old) releaseOwner(state, session, owner.name)
     session.keptOrder = state.core.order

@@ -1,15 +1,21 @@
 import type { Session } from '../graph.ts'
 import type { Answer } from './answer.ts'
 
-// Requests of sessions without a connection are known by keys that their callers make, and nobody acknowledges their
-// answers. They are kept for a time in which a caller surely has tried again, or given up.
+// How long the answers of a session without a connection are stored. Its callers identify requests by idempotency keys,
+// and never acknowledge an answer. Within this time, a caller has certainly retried or given up.
 
 const KEPT_MS = 300_000
-/** If a session has more answers than this, they are kept for a shorter time. */
+/**
+ * If a session without a connection has more stored answers than this, they are kept for a shorter time
+ * (`KEPT_MIN_MS`).
+ */
 const KEPT_MANY = 8_192
 const KEPT_MIN_MS = 60_000
 
-/** Answers must come in the order of their times, also after a restore. */
+/**
+ * Appends an answer to the session's list of answers that are deleted by age, and indexes it by its idempotency key.
+ * Answers must be added oldest first, also when the ledger is restored from its rows.
+ */
 export function keepAnswer(session: Session, answer: Answer): void {
   if (session.lastKept === undefined) session.firstKept = answer
   else session.lastKept.nextKept = answer
@@ -18,7 +24,10 @@ export function keepAnswer(session: Session, answer: Answer): void {
   session.requests.set(answer.request, answer.id)
 }
 
-/** Takes out those whose time is over, for `Sessions.forget`. */
+/**
+ * Removes the expired answers from the session's list of unacknowledged answers, and returns them. The caller must
+ * delete them with `Sessions.forget`.
+ */
 export function takeOldAnswers(session: Session, timeMs: number): readonly Answer[] {
   const beforeMs = timeMs - keptMsOf(session)
   const old: Answer[] = []

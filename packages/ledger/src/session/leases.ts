@@ -3,15 +3,18 @@ import { type Session, waitersOf } from '../graph.ts'
 import { LONGEST_LEASE_LEVEL } from '../levels.ts'
 import { OwnerLease } from './owner-lease.ts'
 
-/** A caller without a connection that waits without an end sends its request again within this time. */
+/** The time within which a caller without a connection must repeat a request that waits without a time limit. */
 const REPEATED_MS = 30_000
 const LEASE_BYTES = 250
 
 /**
- * The owner lives: its lease begins anew, if it has one.
+ * Starts or renews the lease of an owner. An owner whose lease runs out is released. The function does nothing if the
+ * owner has no lease and asks for none.
  *
- * @param asked.leaseMs 0: as long as before. It does not get shorter while the owner holds or waits for something.
- * @param asked.waitMs how long the owner may be silent now: its request waits; -1: without an end
+ * @param asked.leaseMs the duration of the lease; 0 keeps the previous duration. A lease is not shortened while the
+ *   owner holds or waits for something.
+ * @param asked.waitMs how long the owner's request may wait, which is added to the lease; -1 if the wait has no time
+ *   limit
  */
 export function renewLease(
   core: Core,
@@ -26,7 +29,8 @@ export function renewLease(
   if (leaseMs === 0) return
   const againMs = core.timeMs + REPEATED_MS
   let silentMs = asked.waitMs < 0 ? againMs : core.timeMs + asked.waitMs
-  // Another request of the owner may wait for longer.
+  // Count the lease from the end of the owner's longest wait, because another of its requests may wait longer than the
+  // current one.
   for (const { waitMs, deadlineMs } of waitersOf(session.owners.get(owner))) {
     silentMs = Math.max(silentMs, waitMs < 0 ? againMs : deadlineMs)
   }

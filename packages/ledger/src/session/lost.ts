@@ -2,7 +2,10 @@ import type { Session } from '../graph.ts'
 import type { Grant } from '../license/grant.ts'
 import type { State } from '../state.ts'
 
-/** Records whom the loss of a session hits. Call it while the session still has its licenses. */
+/**
+ * Records the loss of a session as an incident, with the users who lose a license through it. Call it while the session
+ * still has its licenses.
+ */
 export function recordLoss(state: State, session: Session, isSilent = false): void {
   const users = new Set<string>()
   for (const owner of session.grantCount > 0 ? session.owners.values() : []) {
@@ -14,7 +17,11 @@ export function recordLoss(state: State, session: Session, isSilent = false): vo
   state.incidents.hit(isSilent ? 'sessions.silent' : 'sessions.lost', session, session.client, [...users])
 }
 
-/** A script may end without closing its session, and one without a connection may leave its lock to the TTL. */
+/**
+ * Returns whether the expiry of this session counts as a loss. A session that holds nothing does not count, because a
+ * script may exit without closing it. A session without a connection counts only if it has licenses, because it may
+ * leave its locks to expire on purpose.
+ */
 export function isInUse({ detached, grantCount, owners }: Session): boolean {
   return detached ? grantCount > 0 : owners.size > 0
 }

@@ -5,7 +5,7 @@ import type { State } from '../state.ts'
 
 type Asked = NonNullable<RequestOf<'session.get'>['held']>[number]
 
-/** The indexes of the things that the session does not hold. */
+/** Returns the indexes of the items in `asked` (locks, codes, licenses and so on) that the session does not hold. */
 export function notHeld(state: State, session: Session, asked: readonly Asked[]): number[] {
   const reservations = new Map<Owner, ReadonlySet<number>>()
   const isHeld = ({ kind, owner: ownerName, name, id }: Asked): boolean => {

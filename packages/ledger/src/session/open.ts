@@ -16,8 +16,8 @@ import { noteOpenedSession } from '../recovery/interruptions.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 
-// session.open: idempotent by its key, so that a retry, or parallel first calls of one client, open one
-// session (O9). The same key with other fields is another request, and refused.
+// `session.open` opens a session. It is idempotent by the client's random key, so a retry, or parallel first calls of
+// one client, open only one session (invariant O9). A request with the same key but other field values is refused.
 
 export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) => {
   const found = findOrOpen(state, operation, false)
@@ -26,7 +26,11 @@ export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) =>
 
 type Opening = Omit<RequestOf<'session.open'>, 'op'>
 
-/** @param detached the session belongs to no connection */
+/**
+ * Returns the session that has the request's key, and opens it if there is none.
+ *
+ * @param detached true if the session belongs to no connection, as for HTTP callers
+ */
 export function findOrOpen(
   { sessions, licenses, incidents }: Pick<State, 'sessions' | 'licenses' | 'incidents'>,
   request: Opening,
@@ -70,7 +74,10 @@ export function findOrOpen(
   return session
 }
 
-/** Nobody may take for granted what the session of this key does not have (O43). */
+/**
+ * Returns a refusal if a request to open a session repeats the key of an existing session with different settings.
+ * Otherwise the client would rely on settings that its session does not have (invariant O43).
+ */
 function otherSession(known: Session, asked: Opening & { readonly detached: boolean }): Refusal | undefined {
   for (const field of COMPARED) {
     if (known[field] !== asked[field]) {

@@ -6,7 +6,10 @@ import { gives } from '../hardlock/duties.ts'
 import { BLOCK_SIZE } from '../id-map.ts'
 import { type Refusal, refuse } from '../result.ts'
 
-/** With these, a session keeps or finishes what it has begun. */
+/**
+ * The commands with which a session keeps or finishes what it already has. A session that holds something may send them
+ * even when the memory for requests is full.
+ */
 const finishes: ReadonlySet<string> = new Set<CommandName>([
   'code.release',
   'code.releaseAll',
@@ -22,7 +25,10 @@ const finishes: ReadonlySet<string> = new Set<CommandName>([
   'sequence.rollback',
 ])
 
-/** Whether the session may have one more answer or wait. The refusal is not stored. */
+/**
+ * Checks whether the session may have one more stored answer or waiting request. Returns a refusal if a limit is
+ * reached. That refusal is not stored as an answer.
+ */
 export function checkOutstanding(
   { limits, namespaces }: Core,
   session: Session,
@@ -37,10 +43,13 @@ export function checkOutstanding(
     const { op } = operation
     if (op === 'session.close' || op === 'session.renew') return undefined
     if (finishes.has(op) && session.owners.size > 0) return undefined
-    // Nobody acknowledges the answer to a call, so many sessions with a few answers each can fill the memory.
+    // The memory for requests is full, so refuse new grants to a session without a connection, however few stored
+    // answers it has. Such sessions never acknowledge answers, so many of them with a few answers each can fill the
+    // memory.
     if (call !== undefined && (gives.has(op) || op === 'license.checkout')) return full
   }
-  // Whoever gives something back ends waits, so only many answers refuse that.
+  // Choose which of the session's items count against the memory limit. Its waiting requests count only if the new
+  // command may wait too. A command such as a release ends waits, so only many stored answers can cause its refusal.
   const counted = 'waitMs' in operation ? outstanding : session.answers.size
   return counted < BLOCK_SIZE ? undefined : full
 }

@@ -2,8 +2,8 @@ import type { Row, RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 
 /**
- * One dead thread must not hold its locks as long as its application server lives: when this time is over, its owner is
- * released. Row `L/<session>/<owner>`.
+ * The lease of one owner in a session without a connection. When the lease runs out, the owner is released, so that a
+ * dead thread does not keep its locks for as long as its application server runs. Its row is `L/<session>/<owner>`.
  */
 export class OwnerLease implements Row, Timed {
   readonly timer = 'lease'

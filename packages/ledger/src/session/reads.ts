@@ -22,7 +22,7 @@ export const sessionList: Read<'session.list'> = (
 ) => {
   const max = pageSize(limit, core.limits.listMax)
   const views: ResultOf<'session.get'>[] = []
-  // The table is in the order of the numbers.
+  // The table of sessions is already in the order of their ids, so the page needs no sorting.
   for (const session of sessions.table.values()) {
     if ((after !== undefined && session.id <= after) || !mayUse(session.namespace)) continue
     if (views.length === max) return { ok: true, value: { sessions: views, next: views[max - 1]!.session } }
@@ -33,7 +33,10 @@ export const sessionList: Read<'session.list'> = (
 
 type Values = NonNullable<ResultOf<'request.get'>['result']>
 
-/** Who asks has the key of the session: the leader has looked at it. */
+/**
+ * Returns the state or the stored answer of a request, by its idempotency key. The leader has already checked that the
+ * caller has the session's secret key.
+ */
 export const requestGet: Read<'request.get'> = ({ sessions }, { session: id, request }) => {
   const session = sessions.table.get(id)
   if (session === undefined) return refuse('sessionUnknown', { session: id })
@@ -67,7 +70,8 @@ function viewOf(session: Session): ResultOf<'session.get'> {
     openedMs: session.openedMs,
     grants: session.grantCount,
     ...(credential && { principal: credential.name }),
-    // That of a token is a part of its hash, which only administrators see.
+    // Show the serial only for a certificate. The serial of a token is a part of its hash, which only administrators
+    // may see.
     ...(credential && !credential.serial.startsWith('token:') && { serial: credential.serial }),
   }
 }

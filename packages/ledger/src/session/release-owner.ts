@@ -7,7 +7,8 @@ import type { State } from '../state.ts'
 import { letGo } from './give-up.ts'
 import { endLease } from './leases.ts'
 
-// owner.release: a user's log-out or a thread's end. Waits are answered `canceled` and not counted.
+// `owner.release` releases everything that one owner holds, when a user logs out or a thread ends. The owner's waiting
+// requests get the refusal `canceled`, and are not included in the returned count.
 
 export const ownerRelease: SessionCommand<'owner.release'> = {
   look: () => READY,
@@ -17,7 +18,12 @@ export const ownerRelease: SessionCommand<'owner.release'> = {
   },
 }
 
-/** Its lease ends, too: whoever comes under this name later is another one. @returns how many things it held */
+/**
+ * Releases everything that an owner holds, and cancels its waiting requests. Its lease ends too, because a later owner
+ * with the same name is a different user or thread.
+ *
+ * @returns the number of holdings that the owner had
+ */
 export function releaseOwner(state: State, session: Session, name: string): number {
   const owner = session.owners.get(name)
   const lease = session.leases.get(name)
@@ -25,7 +31,8 @@ export function releaseOwner(state: State, session: Session, name: string): numb
   let numbers = 0
   for (let each = owner?.firstHolding; each !== undefined; each = each.nextOfOwner)
     if (each.kind === 'reservation') numbers += 1
-  // Only numbers can wait for a job: the next owner of this name would take a lock that is left for its own.
+  // If the owner has very many reserved numbers, leave them to a background job. Other holdings are never left to a
+  // job, because the next owner with the same name would treat a leftover lock as its own.
   const later = level >= CAPACITY_LEVEL && numbers > limits.stepMax ? numbers : 0
   const holdings: Holding[] = []
   for (let each = owner?.firstHolding; each !== undefined; each = each.nextOfOwner)
@@ -38,7 +45,8 @@ export function releaseOwner(state: State, session: Session, name: string): numb
 }
 
 export const releaseNumbersStep: Step<'releaseNumbers'> = (state, job) => {
-  // If the session has ended meanwhile, its end gives the rest back.
+  // The owner is undefined if its session has ended since the job began. The end of the session then releases the
+  // remaining numbers.
   const owner = state.sessions.table.get(job.session)?.owners.get(job.owner)
   for (let count = 0; count < heavyStepMax(state.core.limits); count += 1) {
     const oldest = owner?.firstHolding

@@ -4,9 +4,10 @@ import { noteResumedSession } from '../recovery/interruptions.ts'
 import { invalid, refuse } from '../result.ts'
 import { hexOf, opened } from './open.ts'
 
-// session.resume: a broken connection does not end the session (O5). The generation grows, so commands of
-// the replaced connection, and an expiry that was proposed before, are ignored. Waiting requests go on
-// waiting; the client sends its outstanding requests again and gets the first answers.
+// `session.resume` continues a session on a new connection, because a broken connection does not end a session
+// (invariant O5). It raises the session's generation, so commands from the old connection and any expiry proposed
+// earlier are ignored. Waiting requests keep waiting. The client sends its outstanding requests again, and gets the
+// stored answers.
 
 export const sessionResume: OpeningCommand<'session.resume'> = ({ sessions }, operation) => {
   const { core } = sessions

@@ -3,12 +3,12 @@ import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
 import type { Owner, Session } from '../graph.ts'
 
-/** All sessions, by number and by key. */
+/** All sessions of the ledger, indexed by id and by the client's random key. */
 export class Sessions {
   readonly core: Core
   readonly table = new Map<number, Session>()
   readonly byKey = new Map<string, Session>()
-  /** Those that have ended, until a job has given back all that they held. */
+  /** The sessions that have ended, but whose holdings a background job is still releasing. */
   readonly ending = new Map<number, Session>()
 
   constructor(core: Core) {
@@ -23,7 +23,10 @@ export class Sessions {
     session.account.charge('sessions', bytesOf(session))
   }
 
-  /** From now on nobody finds it, but it keeps its row and its holdings. */
+  /**
+   * Begins to end a session whose holdings a background job will release. Requests can no longer find the session, but
+   * it keeps its row and its holdings.
+   */
   beginEnd(session: Session): void {
     this.#hide(session)
     session.isEnding = true
@@ -39,17 +42,18 @@ export class Sessions {
 
   #hide(session: Session): void {
     this.table.delete(session.id)
-    // A later session may have the key of one that is ending.
+    // Delete the index entry only if it points to this session. A newer session may have the same key as one that is
+    // ending.
     if (this.byKey.get(session.key) === session) this.byKey.delete(session.key)
     session.account!.sessionCount -= 1
   }
 
-  /** Whether it may still hold something. */
+  /** Returns whether the session is open or still ending, so that it may still hold something. */
   isKnown(session: Session): boolean {
     return (this.table.get(session.id) ?? this.ending.get(session.id)) === session
   }
 
-  /** Forgets answers that the client has. Unknown ids do no harm. */
+  /** Deletes the stored answers that the client has acknowledged. Unknown ids are ignored. */
   acknowledge(session: Session, ids: readonly number[]): void {
     for (const id of ids) this.forget(session, id)
   }
@@ -65,7 +69,10 @@ export class Sessions {
     return this.get(sessionId).owner(name)
   }
 
-  /** Of a stored row: it must be there. */
+  /**
+   * Returns the open or ending session with this id, and throws if there is none. It is meant for ids from stored rows,
+   * whose session must exist.
+   */
   get(id: number): Session {
     const session = this.table.get(id) ?? this.ending.get(id)
     assert(session !== undefined, `there is no session ${id}`)

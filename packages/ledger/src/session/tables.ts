@@ -44,7 +44,7 @@ const sessionShape = numbered(
 )
 export type SessionRow = TypeOf<typeof sessionShape>
 
-/** In the order of their numbers, in which lists show them. */
+/** The stored table of sessions. They are restored in the order of their ids, because lists show them in that order. */
 export const sessionTable: Table<'s', SessionRow> = {
   shape: sessionShape,
   order: byKey,
@@ -83,10 +83,10 @@ const answerShape: Shape<AnswerFields> = (key, value) => {
   return value as AnswerFields
 }
 
-/** Keys: `a/<session>/<id>`. */
+/** The stored table of unacknowledged answers. Its keys are `a/<session>/<id>`. */
 export const answerTable: Table<'a', AnswerFields> = {
   shape: answerShape,
-  // In which they are forgotten.
+  // Restore the answers oldest first, which is the order in which they expire.
   order: ({ value }) => value.atMs ?? 0,
   *rows({ sessions }) {
     for (const session of sessions.table.values()) yield* session.answers.values()
@@ -107,7 +107,7 @@ export const answerTable: Table<'a', AnswerFields> = {
 const leaseShape = rowOf({ leaseMs: count, deadlineMs: ms, order: count })
 type LeaseRow = TypeOf<typeof leaseShape>
 
-/** Keys: `L/<session>/<owner>`; the owner may have a slash. */
+/** The stored table of owner leases. Its keys are `L/<session>/<owner>`, and the owner's name may contain a slash. */
 export const leaseTable: Table<'L', LeaseRow> = {
   shape: leaseShape,
   *rows({ sessions }) {

@@ -1,6 +1,9 @@
 import type { Waiter } from '../graph.ts'
 
-/** Waiters to be looked at, smallest order first, each once. Small: a heap without places will do. */
+/**
+ * A priority queue of the waiting requests that must be checked for a grant, oldest first and without duplicates. It
+ * stays small, so a plain heap that stores no positions is enough.
+ */
 export class Candidates {
   readonly #heap: Waiter[] = []
 

@@ -15,9 +15,12 @@ import {
   tuple,
 } from '../row-shape.ts'
 
-// What a request waits for, as its row has it.
+// This file has the stored form of what a waiting request asks for.
 
-/** Texts for people. */
+/**
+ * The validator for the descriptive fields of a license check-out, which are only shown to people. It accepts any
+ * object.
+ */
 export const about: Field<About> = record({}) as Field<About>
 
 const license = record({
@@ -36,21 +39,27 @@ const license = record({
   isRequest: optional(flag),
   hostAddress: optional(text),
 })
-/** The request, without what the waiter's row says. */
+/**
+ * The stored form of a waiting license check-out, without the fields that every waiting request's row has, such as
+ * owner and wait time.
+ */
 export type LicenseClaim = TypeOf<typeof license>
 
 const claims = {
   license,
-  /** The whole command, which waits for a job. */
+  /** The complete command of a request that waits for a background job to finish. */
   command: record({ op: text }) as Field<CommandRequest>,
-  /** [name, exclusive] */
+  /** The locks that the request waits for, each as [name, exclusive]. */
   locks: list(tuple(text, flag)),
-  /** [name, permits] */
+  /** The semaphores that the request waits for, each as [name, permits]. */
   semaphores: list(tuple(text, count)),
 }
 type Claims = { readonly [K in keyof typeof claims]: TypeOf<(typeof claims)[K]> }
 
-/** One of the kinds that can be waited for. */
+/**
+ * The stored form of what a request waits for. It has exactly one of the fields `license`, `command`, `locks` and
+ * `semaphores`.
+ */
 export type ClaimsRow = { readonly [K in keyof Claims]: Pick<Claims, K> }[keyof Claims]
 
 export const oneClaim: Field<ClaimsRow> = {

@@ -1,6 +1,9 @@
 import type { Waiter } from '../graph.ts'
 
-/** One who waits in a circle, and the name (or for licenses the product) at which it waits for the next. */
+/**
+ * One owner in a deadlock cycle, with the name of the resource (for licenses, also the product) for which it waits on
+ * the next owner.
+ */
 export type CycleMember = {
   readonly session: number
   readonly owner: string
@@ -11,14 +14,18 @@ export type CycleMember = {
 export type Cycle = {
   readonly victim: Waiter
   readonly members: readonly CycleMember[]
-  /** A request that keeps what another waits for, and is itself in the cycle only by its place in the queue of a lock. */
+  /**
+   * A request that can break the deadlock cycle by overtaking a lock queue, if there is one. It holds something that
+   * another request waits for, and itself waits only because of its position in that queue.
+   */
   readonly passer: Waiter | undefined
 }
 
 /**
- * The victim is the waiter with the lowest priority. With equal priorities, it is the youngest one.
+ * Builds the description of a deadlock cycle, and chooses its victim: the waiting request with the lowest priority, or
+ * the youngest among equals.
  *
- * @param isBehind for each waiter, whether it waits for the next one only because of their places in a queue
+ * @param isBehind for each request, whether it waits for the next one only because of their positions in a queue
  */
 export function cycleOf(
   waiters: readonly Waiter[],

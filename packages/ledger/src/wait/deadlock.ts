@@ -4,18 +4,19 @@ import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 import { KnotSearch } from './knot.ts'
 
 /**
- * Looks for a circle of waits. A waiter waits for the owners whose holds block its claims, and so for
- * everything that these owners wait for. In each queue where its place counts, it also waits for the requests
- * ahead of it. A circle closes at something that the owner holds, or at a request behind its waiter. The
- * search is breadth first, so it finds a shortest circle. It follows edges in the order of claims, holders,
- * and the waiters of each holder. A hold of the whole owner depends on all its waiters. A lock of one task
- * depends only on the waiters of that task (`isKeptBy`), so tasks that take one lock each are in no circle.
- * `overdue.ts` has the exception.
+ * Searches for a deadlock: a cycle of waiting requests. A request waits for the owners whose holds block it, and so for
+ * everything that these owners wait for. In each queue where its position counts, it also waits for the requests ahead
+ * of it. A cycle closes at a hold of the starting owner, or at a request that is queued behind the starting request.
+ * The search is breadth first, so it finds a shortest cycle. It follows edges in the order of claims, holders, and the
+ * waiting requests of each holder.
  *
- * A holder of permits blocks only if the claim cannot be met without its permits. So every circle that is
- * found is real, but circles through permits that any of several holders could give end by time-out. A
- * request that waits for a license can go on with any unit. If the search met such a request, a search for
- * knots follows.
+ * A hold of the whole owner depends on all waiting requests of that owner. A lock of one task depends only on the
+ * requests of that task (`isKeptBy`), so tasks that take one lock each are in no cycle. `overdue.ts` has the exception.
+ *
+ * A holder of semaphore permits blocks a request only if the request cannot be met without these permits. So every
+ * cycle that is found is real, but a cycle through permits that any of several holders could release ends only by
+ * timeout. A request that waits for a license can use any unit. If the search reaches such a request and finds no
+ * cycle, `KnotSearch` runs next.
  */
 export class DeadlockSearch {
   readonly #stepsMax: number
@@ -23,7 +24,7 @@ export class DeadlockSearch {
   readonly #knots: KnotSearch
   #search = 0
   #steps = 0
-  /** Of the waiter whose edges are followed. */
+  /** The number of search steps that each edge costs, for the waiting request whose edges are being followed. */
   #weight = 1
 
   constructor(stepsMax: number) {
@@ -31,7 +32,10 @@ export class DeadlockSearch {
     this.#knots = new KnotSearch(stepsMax)
   }
 
-  /** Cheap look before a new waiter's search: a circle needs someone who waits for what its owner holds. */
+  /**
+   * Returns whether any request waits for something that the owner holds. Otherwise a new wait of this owner cannot
+   * close a deadlock cycle, so this cheap check saves the search.
+   */
   canClose(owner: Owner): boolean {
     for (let held = owner.firstHolding; held !== undefined; held = held.nextOfOwner) {
       if (held.isWaitedFor) return true
@@ -39,20 +43,28 @@ export class DeadlockSearch {
     return false
   }
 
-  /** The same before a search from all waiters of the owner: or someone who stands behind one of them. */
+  /**
+   * Returns whether any existing wait of the owner can be part of a deadlock cycle, as a cheap check before the search.
+   * That needs a request that waits for something the owner holds, or that is queued behind one of the owner's
+   * requests.
+   */
   canCloseLate(owner: Owner): boolean {
     if (owner.firstWaiter === undefined) return false
     return this.canClose(owner) || waitersOf(owner).some(isAhead)
   }
 
-  /** A circle through the owner's new waiter, or through any of its waiters. */
+  /**
+   * Finds a deadlock cycle through the waiting request `from`, or through any waiting request of the owner if `from` is
+   * undefined.
+   */
   find(owner: Owner, from: Waiter | undefined): Cycle | undefined {
     this.#steps = 0
     const starts = from === undefined ? waitersOf(owner) : [from]
     const { cycle, hasChoice } = this.#round(owner, starts)
     if (cycle !== undefined) return cycle
     if (starts.length > 1) {
-      // From several at once it is not known whose place or whose lock it is at which the way ends.
+      // Repeat the search from single requests of the owner. A search from several requests at once cannot detect a
+      // cycle that ends at the queue position or the task's lock of one particular request.
       for (const start of starts) {
         const mayClose = isAhead(start) || start.within.length > 0 || start.isOverdue
         const late = mayClose ? this.#round(owner, [start]).cycle : undefined
@@ -116,7 +128,7 @@ export class DeadlockSearch {
 
 interface Round {
   readonly cycle: Cycle | undefined
-  /** Someone was met who may go on with any of several units. */
+  /** True if the deadlock search reached a request that any of several license units can satisfy. */
   readonly hasChoice: boolean
 }
 
@@ -124,7 +136,10 @@ function isAhead({ claims }: Waiter): boolean {
   return claims.some(({ next }) => next !== undefined)
 }
 
-/** From its last claim, at which it closes, back to the first. */
+/**
+ * Builds the deadlock cycle that the search has found, by following the path back from the waiting request that closes
+ * the cycle to the first request.
+ */
 function circle(last: Claim): Cycle {
   const claims: Claim[] = []
   const members: CycleMember[] = []

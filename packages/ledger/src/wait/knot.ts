@@ -3,32 +3,33 @@ import { nameOf } from '../names.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 
 /**
- * Looks for a circle of waits in which some requests wait for something that any of several owners could
- * give: a unit of a license. Such a waiter is stuck only if all these owners are stuck too. So the search
- * first collects all owners that may be stuck together with the new waiter. Then it removes those that can go
- * on, as long as there are any. An owner that waits for nobody is expected to return everything that it has.
- * The remaining owners wait for each other permanently, and the circle is a shortest path among them from the
- * waiter back to its owner.
+ * Searches for a deadlock in which some requests wait for a license unit, which any of several owners could release.
+ * Such a request is stuck only if all these owners are stuck too. So the search first collects all waiting requests
+ * that may be stuck together with the new one. Then it repeatedly removes those that can continue. An owner that waits
+ * for nothing is expected to release everything that it holds. The remaining requests wait for each other permanently.
+ * The reported cycle is a shortest path among them, from the new request back to its owner.
  *
- * An owner that asks for locks is one thread, because the same owner can take them again. But an owner may
- * stand for all requests of a web service. So if an owner waits for a unit and already has others, it counts
- * as working with them, and blocks nobody.
+ * An owner that asks for locks is assumed to be one thread, because locks are re-entrant for their owner. But an owner
+ * of licenses may represent all requests of a web service. So an owner that waits for a unit while it holds others is
+ * assumed to be working with them, and blocks no request.
  *
- * The place in the queue of a license does not count. So every circle that is found is real, but a circle
- * that only requests ahead in such a queue close ends by time-out. The same is true if the search takes too
- * many steps.
+ * Positions in a license queue are ignored. So every cycle that is found is real, but a cycle that exists only through
+ * the order of such a queue ends only by timeout. The same is true if the search exceeds its step limit.
  */
 export class KnotSearch {
   readonly #stepsMax: number
   #steps = 0
-  /** Of the waiter whose obstacles are collected. */
+  /** The number of search steps that each edge costs, for the waiting request whose blockers are being collected. */
   #weight = 1
 
   constructor(stepsMax: number) {
     this.#stepsMax = stepsMax
   }
 
-  /** A circle from one waiter of the owner, or from any of them, back to what the owner holds. */
+  /**
+   * Finds a deadlock cycle that leads back to something the owner holds. It starts at the request `from`, or at all
+   * waiting requests of the owner if `from` is undefined.
+   */
   find(owner: Owner, from: Waiter | undefined): Cycle | undefined {
     this.#steps = 0
     const starts = from === undefined ? waitersOf(owner) : [from]
@@ -71,7 +72,10 @@ export class KnotSearch {
     return undefined
   }
 
-  /** What holds the waiter up, as far as it is in the hands of those who are stuck, or at first of any who wait. */
+  /**
+   * Returns the holds, license units and earlier requests that block a waiting request. A blocker counts only if it
+   * depends on a request in `stuck`, or on any waiting request if `stuck` is undefined.
+   */
   #obstacles(waiter: Waiter, stuck: ReadonlySet<Waiter> | undefined): readonly Obstacle[] {
     const found: Obstacle[] = []
     this.#weight = waiter.stepWeight
@@ -99,20 +103,26 @@ export class KnotSearch {
     }
   }
 
-  /** Whether one of these waiters keeps its owner from giving back. */
+  /** Returns whether any of these waiting requests is stuck, which keeps its owner from releasing what it holds. */
   #holds(waiters: readonly Waiter[], isStuck: (waiter: Waiter) => boolean): boolean {
     this.#steps += this.#weight
-    // Whoever is not looked at may give what it has: nothing is found then, and nothing wrong.
+    // Beyond the step limit, assume that the owner can release what it holds. The search may then miss a deadlock, but
+    // never reports a false one.
     return this.#steps <= this.#stepsMax && waiters.some(isStuck)
   }
 }
 
 interface Obstacle {
-  /** Who must give something back. */
+  /** The owner that blocks the waiting request, by holding something or by being ahead in a queue. */
   readonly owner: Owner
-  /** What it must give back, if that is no unit of a license. */
+  /**
+   * The hold on a lock or semaphore that must be released. Absent if the blocker is a license unit or a request ahead
+   * in the queue.
+   */
   readonly hold?: ResourceHold
-  /** Or who must go first. */
+  /**
+   * The request ahead in the queue that must be granted first. Undefined if the blocker is a hold or a license unit.
+   */
   readonly ahead: Waiter | undefined
   readonly name: string
   readonly product: number | undefined
@@ -123,7 +133,7 @@ interface Step {
   readonly obstacle: Obstacle
 }
 
-/** Those who wait for locks or permits. */
+/** Returns the owner's waiting requests, except those for license units. */
 function threadsOf(owner: Owner): Waiter[] {
   return waitersOf(owner).filter(({ hasChoice }) => !hasChoice)
 }
@@ -132,7 +142,10 @@ function keepersOf(hold: ResourceHold): Waiter[] {
   return waitersOf(hold.owner).filter((waiter) => hold.isKeptBy(waiter))
 }
 
-/** Whose waits keep the obstacle where it is. */
+/**
+ * Returns the waiting requests that must end before this blocker (a hold, a license unit or an earlier request) can go
+ * away.
+ */
 function nextOf({ owner, ahead, hold }: Obstacle): Waiter[] {
   if (ahead !== undefined) return [ahead]
   return hold === undefined ? threadsOf(owner) : keepersOf(hold)

@@ -1,12 +1,16 @@
 import { type Owner, ResourceHold } from '../graph.ts'
 
-// A client cannot always see which task holds a lock, so `within` may lack a token, and a circle would stay for ever. A wait
-// without a limit therefore becomes overdue: from then on it keeps every lock that its owner has held since before it began,
-// except those whose task the client follows.
+// The time after which a lock request without a time limit becomes overdue. A client cannot always detect which task
+// holds a lock, so a request's list of held locks (`within`) may be incomplete, and a deadlock would last forever. So
+// the deadlock search assumes that an overdue request keeps every lock that its owner held before the request began,
+// except locks whose task the client tracks.
 
 export const OVERDUE_MS = 10_000
 
-/** Whether the asking task may hold a lock that it has not named. An empty list says that it certainly holds none. */
+/**
+ * Returns whether the requesting task may hold a lock whose token it has not listed in `within`. An empty list means
+ * that the task certainly holds no lock.
+ */
 export function mayHoldMore(owner: Owner, within: readonly number[] | undefined): boolean {
   if (within?.length === 0) return false
   for (let held = owner.firstHolding; held !== undefined; held = held.nextOfOwner) {

@@ -1,9 +1,10 @@
 import type { Resource, Waiter } from '../graph.ts'
 
-// A place in the queue of a lock never causes a deadlock. If a cycle leads through one, the request that keeps the others waiting
-// passes: from then on it waits only for holders. Older requests that are free still go first, and later ones stay behind it.
+// The order of a lock queue never causes a deadlock. If a cycle leads through a queue position, the request that keeps
+// the others waiting "passes": from then on it waits only for the lock's holders. Older requests that can be granted
+// still go first, and later requests stay behind it.
 
-/** The waiters that pass, by the locks that they wait for. */
+/** An index, by lock, of the waiting requests that may overtake the lock's queue to avoid a deadlock. */
 export class Passers {
   readonly #byResource = new Map<Resource, Set<Waiter>>()
 
@@ -27,8 +28,9 @@ export class Passers {
 }
 
 /**
- * The waiter, and the requests of its owner that stand ahead of it. They pass together: otherwise an earlier one would be answered
- * first, with the second count, and clients take that order for a loss.
+ * Returns a waiting request together with the earlier requests of its owner in the same queues. They must overtake
+ * these queues together. Otherwise an earlier request would be answered first, but with re-entrance count 2, and
+ * clients interpret this order as a lost lock.
  */
 export function withOwnAhead(waiter: Waiter): Waiter[] {
   const found: Waiter[] = []

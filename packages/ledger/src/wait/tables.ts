@@ -15,7 +15,7 @@ const shape = rowOf({
   id: count,
   waitMs: ms,
   priority: whole,
-  /** -1 for a request that has no timer. */
+  /** The cluster time at which the waiting request's timer is due, or -1 if the request has no timer. */
   deadlineMs: ms,
   sinceMs: ms,
   body: count,
@@ -26,12 +26,18 @@ const shape = rowOf({
   claims: oneClaim,
   ofTask: optional(flag),
   scoped: optional(flag),
-  /** Of a request that repeats names: for each line, the index of its claim. */
+  /**
+   * Present if a lock request repeats names. For each item in the request's list of locks, it has the index in the list
+   * without duplicates.
+   */
   places: optional(list(count)),
 })
 export type WaiterRow = TypeOf<typeof shape>
 
-/** Waiters look at what they wait for, so this is the last table. */
+/**
+ * The stored table of waiting requests. They refer to the locks, semaphores and licenses that they wait for, so this
+ * table is restored after those.
+ */
 export const waiterTable: Table<'w', WaiterRow> = {
   shape,
   order: byKey,

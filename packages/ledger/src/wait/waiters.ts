@@ -11,29 +11,40 @@ import { Candidates } from './candidates.ts'
 import { DeadlockSearch } from './deadlock.ts'
 import { Passers, withOwnAhead } from './passers.ts'
 
-/** A caller that finds the namespace busy repeats the request under the same key, so this answer is not kept. */
+/**
+ * Returns true for the refusal `namespaceBusy`. That answer must not be stored, because the caller retries the request
+ * under the same idempotency key.
+ */
 export function isRepeatable(result: Result): boolean {
   return !result.ok && result.cause === 'namespaceBusy'
 }
 
 /**
- * Requests that wait, and the choice of the next one to go on. The rule: while the claims of some waiter are
- * all free, the waiter with the smallest order gets its grant. The search looks only at waiters that a change
- * may have freed.
+ * Manages the waiting requests, and chooses which one is granted next. As long as any request has all its resources
+ * free, the oldest such request is granted. Only the requests that a change may have unblocked are checked.
  */
 export class Waiters {
   readonly #core: Core
   readonly #hardlocks: Hardlocks
-  /** Resources of which something was given back, in no meaningful order. */
+  /**
+   * The locks and semaphores that have changed, so that their waiting requests must be checked for a grant. Their order
+   * has no meaning.
+   */
   readonly #touched: Resource[] = []
-  /** Lines in which someone may go on now. */
+  /** The license queues in which a waiting request may have become grantable. */
   readonly #lines: Line[] = []
   readonly #candidates = new Candidates()
   readonly #passers = new Passers()
-  /** Owners that wait, and in this step came to hold or queue otherwise: that closes a circle late. */
+  /**
+   * The owners that need a deadlock search at the end of the current command. They already wait, and a change of their
+   * holds or queue positions may have closed a cycle.
+   */
   readonly #suspects: Owner[] = []
   readonly #search: DeadlockSearch
-  /** The request being applied: it is answered by apply's return, not through the sink. */
+  /**
+   * The waiting request that the current command has just created. If its wait ends within that command, `Ledger.apply`
+   * returns the answer, instead of sending it to the answer callback.
+   */
   #applying: Waiter | undefined = undefined
   #early: Result | undefined = undefined
 
@@ -43,7 +54,10 @@ export class Waiters {
     this.#search = new DeadlockSearch(core.limits.deadlockStepsMax)
   }
 
-  /** The last step of a request that must wait. */
+  /**
+   * Begins the wait of a new request: adds it to its queues, and resolves any deadlock that this causes. Call it as the
+   * last action of the command.
+   */
   start(waiter: Waiter): void {
     this.enqueue(waiter)
     this.#core.rows.mark(waiter)
@@ -51,7 +65,10 @@ export class Waiters {
     if (this.#search.canClose(waiter.owner)) this.#breakCycles(waiter.owner, waiter)
   }
 
-  /** Also for restore, in the order of the waiters. */
+  /**
+   * Adds a waiting request to its owner, its session and its queues, and sets its timer. When the ledger is restored
+   * from its rows, call it for the oldest request first.
+   */
   enqueue(waiter: Waiter): void {
     waiter.owner.addWaiter(waiter)
     waiter.owner.session.waiting.set(waiter.id, waiter)
@@ -62,40 +79,44 @@ export class Waiters {
     if (Number.isFinite(waiter.deadlineMs)) this.#core.timers.set(waiter)
   }
 
-  /** Says that waiters of the resource may be free now. */
+  /** Schedules a check of the requests that wait for this lock or semaphore, because some may have become grantable. */
   touch(resource: Resource): void {
     if (resource.touched || resource.firstClaim === undefined) return
     resource.touched = true
     this.#touched.push(resource)
   }
 
-  /** Says that those who wait in the line may be free now. */
+  /** Schedules a check of the requests in this license queue, because some may have become grantable. */
   touchLine(line: Line): void {
     if (line.touched || line.isEmpty) return
     line.touched = true
     this.#lines.push(line)
   }
 
-  /** Says that this waiter may be free now, whatever its place. */
+  /** Schedules a check of whether this waiting request can be granted, whatever its position in the queue. */
   nominate(waiter: Waiter): void {
     this.#candidates.push(waiter)
   }
 
-  /** Says that the owner may wait for itself now, if it waits. */
+  /**
+   * Schedules a deadlock search for an owner that has waiting requests, because a change of its holds may have closed a
+   * cycle.
+   */
   suspect(owner: Owner): void {
-    // A release of many names needs one search.
+    // Skip an owner that was just scheduled for a deadlock search, so that a release of many locks causes only one
+    // search.
     if (this.#suspects.at(-1) === owner) return
     if (this.#search.canCloseLate(owner)) this.#suspects.push(owner)
   }
 
-  /** Ends a wait without a grant. */
+  /** Ends a waiting request with a refusal. */
   refuse(waiter: Waiter, refusal: Refusal): void {
     this.#dequeue(waiter)
     for (const claim of waiter.claims) claim.resource.vanishIfIdle()
     this.#complete(waiter, refusal)
   }
 
-  /** Ends a wait without claims with the result of its command. */
+  /** Ends the wait of a command that waited for a background job, and answers it with the result of its execution. */
   answer(waiter: Waiter, result: Result): void {
     this.#dequeue(waiter)
     this.#complete(waiter, result)
@@ -113,20 +134,21 @@ export class Waiters {
     this.#breakCycles(waiter.owner, waiter)
   }
 
-  /** Whether nothing stands against it any more. */
+  /** Returns whether a waiting request can be granted now. */
   canGo(waiter: Waiter): boolean {
     return !this.#isClosedFor(waiter) && waiter.isFree()
   }
 
   /**
-   * The cluster was without a hardlock for too long: whoever waits keeps the place, and gets nothing until there is one.
-   * Check-outs have a rule of their own.
+   * Returns true if the request must get no grant because the cluster has been without a hardlock (USB or TPM key) for
+   * too long. The request keeps its place in the queue until a hardlock is back. License check-outs have a separate
+   * rule.
    */
   #isClosedFor(waiter: Waiter): boolean {
     return this.#hardlocks.isOverForWaiters && !waiter.hasChoice
   }
 
-  /** Stores the answer until the client acknowledges it. */
+  /** Stores the answer of a request, so that a retry gets it again until the client acknowledges it. */
   remember(session: Session, id: number, body: number, result: Result, request = ''): void {
     const stored = resultToStore(result, this.#core.level)
     const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
@@ -136,7 +158,10 @@ export class Waiters {
     this.#core.rows.mark(answer)
   }
 
-  /** Grants whatever the step has freed. Runs at the end of every step. */
+  /**
+   * Grants all waiting requests that have become grantable, and runs the scheduled deadlock searches. It is called
+   * after every command, timer and job step.
+   */
   settle(): void {
     for (;;) {
       const isSettled = this.#touched.length === 0 && this.#lines.length === 0 && this.#suspects.length === 0
@@ -147,7 +172,10 @@ export class Waiters {
     }
   }
 
-  /** What became of the request being applied, if it did not stay waiting. */
+  /**
+   * Returns the result of the current command if it began to wait and was then granted or refused within the same
+   * command. Returns undefined if it still waits.
+   */
   takeEarly(): Result | undefined {
     const early = this.#early
     this.#applying = undefined
@@ -172,7 +200,10 @@ export class Waiters {
     }
   }
 
-  /** The head of the queue; and the sole holder's own waiters and those that pass, whose place does not matter. */
+  /**
+   * Schedules a check of the requests that may get this resource next: the head of its queue, and those whose position
+   * does not matter. These are the requests of its only holder, and the requests that may overtake the queue.
+   */
   #nominate(resource: Resource): void {
     if (resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
     if (resource.holdCount === 1) this.#nominateAllOf(resource.firstHold!.owner)
@@ -188,16 +219,19 @@ export class Waiters {
 
   #grant(waiter: Waiter): void {
     const { owner } = waiter
-    // A session takes its waiters along when it ends; this is the second look (O3).
+    // The waiting requests of a session are removed when the session ends. This assertion is a second check that an
+    // ended session gets no grant (invariant O3).
     assert(owner.session.alive, `request ${waiter.id} of the ended session ${owner.session.id} still waits`)
     const owners = owner.session.owners
     const isFirstHold = waiter.isPassing || waiter.claims.some((claim) => claim.queues())
     this.#dequeue(waiter)
-    // The owner may have vanished with its last wait; it holds again in this very step.
+    // Put the owner back into its session. Removing its last waiting request may have deleted it, and it is about to
+    // hold something again.
     owners.set(owner.name, owner)
     this.#complete(waiter, waiter.take())
     if (owner.firstWaiter === undefined) return
-    // What it holds from now on it may take again, ahead of the queue.
+    // The owner may re-enter a lock that it has just got, ahead of the queue. So if that lock has a queue, the owner's
+    // other waiting requests must be checked.
     const isWanted = waiter.claims.some(({ resource }) => resource.firstClaim !== undefined)
     if (isFirstHold && isWanted) this.#nominateAllOf(owner)
     this.suspect(owner)
@@ -214,7 +248,8 @@ export class Waiters {
       const { resource } = claim
       const wasFirst = resource.firstClaim === claim
       resource.removeClaim(claim)
-      // For whoever holds it, a place in the queue does not matter: only the next one may go on because of this.
+      // If the removed request was first in the queue, check the next one for a grant. No other request can benefit,
+      // because queue positions do not matter to owners that already hold the lock.
       if (wasFirst && resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
     }
   }
@@ -231,8 +266,9 @@ export class Waiters {
   }
 
   /**
-   * As long as the owner waits in a circle, through its new waiter or through any: a request passes its queues,
-   * or else one victim is refused, and the others go on.
+   * Resolves the deadlocks that involve the given waiting request, or any request of the owner if none is given. For
+   * each cycle, either one request is allowed to overtake its queues, or one victim is refused so that the others can
+   * continue.
    */
   #breakCycles(owner: Owner, waiter: Waiter | undefined): void {
     while (waiter?.gone !== true) {
