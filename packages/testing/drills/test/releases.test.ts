@@ -68,6 +68,15 @@ t.test(
   },
 )
 
+t.test('failures after a typed-in number are counted over the same number of invoices', async (t) => {
+  const typedIn = ['000002']
+  const failure = { ...duplicate, numbers: typedIn }
+  const [good, bad] = [calm.documents, documentsOf([failure, failure, failure, stored])]
+  const always = { typedIn, documents: bad }
+  t.strictSame(rules(always, { typedIn, documents: [good[0]!, good[1]!, bad[2]!] }), [])
+  t.strictSame(rules(always, { typedIn, documents: [bad[0]!, good[1]!, good[2]!] }), ['tries'])
+})
+
 t.test('one fast try shows that there is no timer', async (t) => {
   const slow = { ...calm, documents: documentsOf([{ ...stored, ms: 900 }]) }
   t.strictSame(rules({ documents: [...slow.documents.slice(0, 2), calm.documents[2]!] }), [])

@@ -156,10 +156,11 @@ function errorsOf(
 }
 
 function moreTries({ tables, events }: Program, release: Outcome, build: Outcome): Difference[] {
-  const [was, is] = [release, build].map(
-    ({ documents }) =>
-      documents.flatMap(({ kind, tries }) => (kind === 'faulty' ? [] : tries.filter(isFailure))).length,
-  ) as [number, number]
+  const failuresIn = (documents: readonly Document[]): number =>
+    documents.flatMap(({ kind, tries }) => (kind === 'faulty' ? [] : tries.filter(isFailure))).length
+  // A typed-in number can fail each later document too. So the build counts only as many of them as the release had.
+  const compared = untilTypedIn(build) + release.documents.length - untilTypedIn(release)
+  const [was, is] = [failuresIn(release.documents), failuresIn(build.documents.slice(0, compared))]
   // Users who work at the same time meet a taken number more or less often.
   if (is <= 2 * was + 2) return []
   const isUnclear =
@@ -168,6 +169,14 @@ function moreTries({ tables, events }: Program, release: Outcome, build: Outcome
     troublesOf(release).setAside.length > troublesOf(build).setAside.length
   const text = `sound invoices fail ${is} times, and failed ${was} times`
   return [{ rule: 'tries', text, about: isUnclear ? 'unclearRow' : undefined }]
+}
+
+/** Counts the documents before the first one that drew a typed-in number. */
+function untilTypedIn({ documents, typedIn }: Outcome): number {
+  const first = documents.findIndex(({ tries }) =>
+    tries.some(({ numbers = [] }) => numbers.some((number) => typedIn.includes(number))),
+  )
+  return first < 0 ? documents.length : first
 }
 
 function otherSettlements(release: Outcome, build: Outcome): Difference[] {
