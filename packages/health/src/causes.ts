@@ -3,18 +3,23 @@ import { keepsUsersOut } from './rules/blocked.ts'
 import { urgency } from './rules/worst.ts'
 import { isSurelyDown } from './silence.ts'
 
-/** The findings that have one cause. */
+/** A group of health findings that have the same root cause. */
 export interface Cause<F extends Finding = Finding> {
-  /** It names the cause and the cure. */
+  /** The main finding of the group. Its text names the cause and the fix. */
   readonly finding: F
-  /** They add facts, and are shown below it. */
+  /** The findings that add facts about the cause. They are shown below the main finding. */
   readonly details: readonly F[]
-  /** They follow from it, so only programs get them. */
+  /**
+   * The findings that are mere consequences of the main finding. They appear only in output for programs, such as JSON.
+   */
   readonly implied: readonly F[]
 }
 
 interface Family {
-  /** The first of these that is found stands for the cause. The others are details, unless they are implied. */
+  /**
+   * The finding codes that can be the main finding of a group, in order of priority. The first one that occurs becomes
+   * the main finding. The others become its details, unless they are listed in `implied`.
+   */
   readonly heads: readonly FindingCode[]
   readonly details?: readonly FindingCode[]
   readonly implied?: readonly FindingCode[]
@@ -25,7 +30,7 @@ interface Family {
 const AWAY = ['memberSilent', 'memberDiskFull'] as const
 const WITHOUT_LEADER = ['noLeader', 'notServed', 'serviceInterrupted', 'addressNowhere'] as const
 
-/** A finding belongs to the first family that takes it. */
+/** The rules for grouping health findings by cause. A finding goes to the first family in this list that matches it. */
 const families: readonly Family[] = [
   {
     heads: ['noMajority'],
@@ -85,7 +90,10 @@ const families: readonly Family[] = [
   { heads: ['counterUsedUp'], details: ['sequenceEnds'], belongs: ({ values }) => values.left === 0 },
 ]
 
-/** Each finding is in exactly one cause. Outages come first, then what is bad, users who are kept out, warnings, notes, and what is ok. */
+/**
+ * Groups health findings by their cause. Each finding is in exactly one group. The groups are sorted by urgency:
+ * outages, `bad` findings, users who get no license, warnings, notes, and `ok` findings.
+ */
 export function byCause<F extends Finding>(findings: readonly F[]): Cause<F>[] {
   const left = new Set(findings)
   const causes: Cause<F>[] = []
@@ -108,13 +116,16 @@ function rankOf({ finding, details }: Cause): number {
   return Math.min(...[finding, ...details].map(urgencyOf))
 }
 
-/** A lower rank is more urgent. */
+/** Returns the urgency of a finding as a rank for sorting. A lower rank is more urgent. */
 export function urgencyOf(finding: Finding): number {
   if (finding.outage) return -1
   return Math.min(urgency[finding.severity], keepsUsersOut(finding) ? urgency.warn - 0.5 : urgency.ok)
 }
 
-/** The members that may only be cut off are too few to have a leader of their own. */
+/**
+ * Returns true if no majority can exist on the other side of a network partition. That is so if the voters that did not
+ * answer, less those known to be down, are at most half of all voters.
+ */
 function isMajorityDown(all: readonly Finding[]): boolean {
   const down = all.filter(
     ({ code, problem }) => code === 'memberDiskFull' || (code === 'memberSilent' && isSurelyDown(problem)),

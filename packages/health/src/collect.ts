@@ -12,17 +12,21 @@ import {
 
 interface Limits {
   readonly examineMs: number
-  /** For each request to the leader. */
+  /** The timeout for each request to the leader. */
   readonly requestMs: number
-  /** For each long list. Absent: as long as its source allows. */
+  /** The time limit for reading each long, paged list from the leader. If undefined, each list uses its own default. */
   readonly listMs?: number
   readonly skipsNumbering?: boolean
 }
 
-/** A member gives its gateway and its disks 2 s each, side by side. A leader that is just going must not hold up the rest. */
+/**
+ * The timeouts for a full health check. A member's self-examination needs the longer one, because it checks its gateway
+ * and its disks in parallel, for up to 2 s each. Requests to the leader get the shorter one, so that a failing leader
+ * does not delay the rest of the check.
+ */
 const THOROUGH: Limits = { examineMs: 6_000, requestMs: 2_000 }
 
-/** All that the rules look at; undefined if no member answered. */
+/** Reads from the cluster all the facts that the health rules evaluate. Returns undefined if no member answered. */
 export async function collectFacts(
   admin: Admin,
   reports: readonly NodeReport[],
@@ -55,7 +59,8 @@ async function askLeader(
     answers.set(name, await answerOf(sources[name](leader, nowMs, listMs)))
   }
   await Promise.all(sourceNames.filter((name) => name !== 'numbering').map((name) => read(name, hurried)))
-  // A leader that did not answer for its licenses would only make this wait.
+  // Read the state of the sequences only if the leader answered the request for licenses. Otherwise this read would
+  // only wait for another timeout.
   if (answers.get('license') && !skipsNumbering)
     await read('numbering', listMs === undefined ? admin : hurried)
   return answers

@@ -2,7 +2,7 @@ import type { Numbering } from './facts.ts'
 import { checkCounters, checkFailingNumbers, checkStranded } from './rules/numbers.ts'
 import { checkUnexpectedNumbers } from './rules/periods.ts'
 
-/** All rules that look at single counters. */
+/** The health rules that evaluate each counter separately. */
 export const counterRules = [checkCounters, checkFailingNumbers, checkStranded, checkUnexpectedNumbers]
 
 export function hasFindings(counter: Numbering['counters'][number]): boolean {

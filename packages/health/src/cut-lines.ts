@@ -4,7 +4,7 @@ import type { Facts } from './facts.ts'
 type Seen = Pick<Facts, 'best' | 'isLed' | 'patients'>
 type Member = NodeStatus['members'][number]
 
-/** Two members that do not reach each other. Both run, because a third one is connected to both. */
+/** A broken network link between two members. Both members are running, because a third member is connected to both. */
 export interface CutLine {
   readonly ends: readonly [Member, Member]
   readonly third: NodeStatus
@@ -24,7 +24,10 @@ export function cutLines({ best, patients }: Seen): CutLine[] {
   })
 }
 
-/** The report to believe about a member: this one, unless its line to the member is cut. */
+/**
+ * Returns the status report to trust for the state of `member`. That is `status`, unless the network link between its
+ * author and `member` is broken. In that case it is the report of a third member that reaches both.
+ */
 export function reportOn(member: number, status: NodeStatus, cuts: readonly CutLine[]): NodeStatus {
   const cut = cuts.find(({ ends }) => ends.every(({ id }) => id === member || id === status.node))
   return cut?.third ?? status
@@ -34,7 +37,9 @@ export function isAtCutLine(facts: Seen, member: number): boolean {
   return cutLines(facts).some(({ ends }) => ends.some(({ id }) => id === member))
 }
 
-/** No leader has answered, but a member follows one on the other side of a cut line. */
+/**
+ * Returns true if no leader has answered, but a member follows a leader that is at one end of a broken network link.
+ */
 export function isLeaderBehindCut(facts: Seen): boolean {
   return (
     !facts.isLed &&

@@ -1,6 +1,9 @@
 import type { Examination, Facts } from './facts.ts'
 
-/** @deprecated The members leave out the names that a caller may not see. */
+/**
+ * Returns the facts without the details that contain names, such as those of counters and namespaces.
+ * @deprecated The members themselves omit the names that a caller may not see.
+ */
 export function withoutNames(facts: Facts): Facts {
   const patients = facts.patients.map(({ examination, ...patient }) => ({
     ...patient,

@@ -37,14 +37,17 @@ import { checkLeases, checkSiteNumbers } from './rules/sites.ts'
 import { checkLimits, checkRefusedCounters } from './rules/stops.ts'
 import { checkUnknown } from './rules/unknown.ts'
 
-/** What a finding is about: the members and their machines, the license key, the use of its units, locks, or numbering. */
+/**
+ * The subject area of a health finding: the members and their machines, the license key, the use of license units,
+ * locks, or numbering.
+ */
 export type Topic = (typeof TOPICS)[number]
 
 export interface TopicFinding extends Finding {
   readonly topic: Topic
 }
 
-/** Findings that are equally urgent are shown in this order. */
+/** All health rules, each with its topic. Findings that are equally urgent are shown in the order of this list. */
 export const checks: (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkService],
   ['cluster', checkLines],
@@ -125,7 +128,10 @@ const OF_ONE_CLIENT: ReadonlySet<FindingCode> = new Set([
   ...MEMORY_CODES,
 ])
 
-/** Whether the cluster was just seen to serve, and no outage is known. That of one client or counter does not count while others work. */
+/**
+ * Returns true if the cluster was recently observed to serve requests, and no finding reports an outage. An outage of a
+ * single client or counter is ignored while production sessions are open.
+ */
 export function isServing(facts: Facts): boolean {
   const outages = diagnose(facts).filter(({ outage }) => outage)
   return (
@@ -134,7 +140,7 @@ export function isServing(facts: Facts): boolean {
   )
 }
 
-/** What keeps one member from taking part. */
+/** Returns the `bad` findings that keep the member with this id from taking part in the cluster. */
 export function obstaclesOf(facts: Facts, id: number): Finding[] {
   const own = facts.best.members.find((member) => member.id === id)?.name
   return [cluster.checkMembers, checkHealth, cluster.checkConnections, checkLines]

@@ -1,7 +1,10 @@
 import type { Finding } from './finding.ts'
 import { catalogs } from './texts/index.ts'
 
-/** What a member has sent of a finding. Empty if this release has no words for its code. */
+/**
+ * Parses the JSON in which a member sent the values and the problem of a health finding. Returns an empty object if
+ * there is no JSON, or if this release has no text for the finding's code.
+ */
 export function parseDetail(
   code: string,
   detail: string | undefined,

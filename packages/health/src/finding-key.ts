@@ -2,15 +2,21 @@ import { isSentenceData, type SentenceData } from '@tranca/tool/sentences'
 import type { Finding } from './finding.ts'
 import { MEMORY_CODES } from './rules/capacity.ts'
 
-/** The keys of all findings about memory. What takes most of it may change, and the trouble stays the same. */
+/**
+ * All findings about memory use share the alarm key `MEMORY_TIGHT`, or `MEMORY_FULL` if they are `bad`. So the alarm
+ * stays the same when another kind of data becomes the largest.
+ */
 export const MEMORY_TIGHT = 'memoryTight'
 export const MEMORY_FULL = 'memoryFull'
 export const BLOCKED = ['usersWaiting', 'usersRefused']
 
-/** The values of a member's problem that say whom it is about. The others are figures and causes, which change. */
+/**
+ * The names of the values that identify the subject of a problem that a member reports. The other values are figures
+ * and causes, which change while the problem lasts.
+ */
 const SUBJECTS = ['name', 'by', 'serial', 'address', 'path', 'file']
 
-/** Two codes for one trouble. */
+/** Maps a problem code to another code for the same problem, so that both get the same alarm key. */
 const SAME: ReadonlyMap<string, string> = new Map([
   ['relaysOne', 'relays'],
   ['refreshFails', 'notRefreshed'],
@@ -29,7 +35,7 @@ export function headOf(problem: SentenceData): string {
   return [`#${SAME.get(code) ?? code}`, ...subjects].join(' ')
 }
 
-/** `#fork n2`: the code, and whom it is about. */
+/** Returns the key that identifies a problem reported by a member: its code and its subjects, such as `#fork n2`. */
 function problemKey(problem: SentenceData): string {
   const inner = Object.entries(problem.values).flatMap(([name, value]) =>
     name !== 'reason' && isSentenceData(value) ? subjectsOf(value) : [],
@@ -37,7 +43,10 @@ function problemKey(problem: SentenceData): string {
   return [headOf(problem), ...inner].join(' ')
 }
 
-/** Words of a key that say which trouble it is, for the codes whose older keys went on with an error of the network. */
+/**
+ * The number of leading words of an alarm key that identify the problem, by finding code. For these codes, keys stored
+ * by older releases continue with the text of a network error.
+ */
 const WORDS_OF_KEY: Readonly<Record<string, number>> = { memberSilent: 2, unreached: 3, pathBroken: 4 }
 
 export function withoutCauses(key: string): string {
@@ -45,7 +54,10 @@ export function withoutCauses(key: string): string {
   return words.slice(0, WORDS_OF_KEY[words[0]!]).join(' ')
 }
 
-/** The same for the same trouble, although its figures or the errors of the network change. */
+/**
+ * Returns the key by which alarms identify a finding. The key stays the same while the problem lasts, even if its
+ * figures or network errors change.
+ */
 export function keyOf({ code, severity, values, problem }: Finding): string {
   if (MEMORY_CODES.includes(code)) return severity === 'bad' ? MEMORY_FULL : MEMORY_TIGHT
   const { address, from, name, reason, to, unit, use } = values

@@ -1,24 +1,36 @@
 import type { SentenceData } from '@tranca/tool/sentences'
 import type { en } from './texts/en.ts'
 
-/** `info` is worth a look and needs no work: it raises no alarm. */
+/** The severity of a health finding. `info` is worth reading, but needs no action and raises no alarm. */
 export type Severity = 'ok' | 'info' | 'warn' | 'bad'
 
 export type FindingCode = keyof typeof en
 
-/** Times, durations and counts are numbers: whoever shows a finding formats them. A list has the arguments of a command. */
+/**
+ * The values that fill the text of a health finding. Times, durations and counts are plain numbers, which the
+ * displaying program formats. An array holds the arguments of a suggested command.
+ */
 export type Values = Readonly<Record<string, string | number | readonly string[] | undefined>>
 
-/** One fact about a cluster. The catalogs have its text, which says what is so and what to do. */
+/**
+ * One result of a health check of the cluster. The text catalogs have a text for its code, which describes the
+ * situation and says what to do.
+ */
 export interface Finding {
   readonly severity: Severity
   readonly code: FindingCode
   readonly values: Values
-  /** `values.reason` as data, where that is a sentence of a member. Decide by its code, not by the words. */
+  /**
+   * The structured form (code and values) of `values.reason`, if that reason is a message from a member. Programs
+   * should test this code, not the wording of the message.
+   */
   readonly problem?: SentenceData
-  /** This is a cause for which ERPs are not served now, in whole or in part. */
+  /** True if the finding is a reason why some or all ERPs are not being served. */
   readonly outage?: true
-  /** The system on which its advice is followed, as Node names it. Absent: Linux. */
+  /**
+   * The operating system on which the finding's advice is to be followed, as `process.platform` names it. Undefined
+   * means Linux.
+   */
   readonly platform?: string
 }
 
@@ -42,7 +54,10 @@ export function outage(code: FindingCode, values: Values = {}): Finding {
   return { severity: 'bad', code, values, outage: true }
 }
 
-/** The finding, with its `values.reason` as data where that is known. */
+/**
+ * Returns the finding with `problem` attached, which is the structured form of its `values.reason`. Returns the finding
+ * unchanged if `problem` is undefined.
+ */
 export function because(problem: SentenceData | undefined, finding: Finding): Finding {
   return problem === undefined ? finding : { ...finding, problem }
 }

@@ -1,4 +1,4 @@
-// Only for the other packages of this project.
+// These exports are only for the other packages of this project. They are not a public API.
 export { mayTakeOver, outlookOf } from '@tranca/node/internal/survival'
 export { cutLines, isLeaderBehindCut, reportOn } from './cut-lines.ts'
 export { checks, isServing, obstaclesOf } from './diagnose.ts'

@@ -3,8 +3,9 @@ import type { Facts } from './facts.ts'
 import type { Finding } from './finding.ts'
 
 /**
- * Marks a finding whose advice is followed on Windows. The system is that of the member that the finding names. Otherwise
- * it is the one that all members have, or else that of this program.
+ * Sets `platform` on a finding whose advice is to be followed on Windows. Uses the operating system of the member that
+ * the finding names or, if it names none, the system that all members share. If that is unknown or mixed, uses the
+ * system of this process.
  */
 export function withPlatform<T extends Finding>({ patients }: Facts, finding: T): T {
   const named = patients.filter(({ status }) => status.name === finding.values.name)

@@ -15,9 +15,9 @@ import { occasionOf } from './rules/past.ts'
 import { needsPerson, worstFirst } from './verdict/assess.ts'
 
 /**
- * One round of a member's own evaluation.
+ * Runs the health rules once on behalf of a member, which evaluates the cluster periodically, and returns the findings.
  *
- * @throws TrancaError if the member itself does not answer
+ * @throws TrancaError if that member itself does not answer
  */
 export async function evaluate(
   admin: Admin,
@@ -65,7 +65,10 @@ function roundOf(facts: Facts): FindingRound {
   }
 }
 
-/** Alarms keep their released keys. These also tell tenants and installations apart. */
+/**
+ * Returns the key of a finding in a member's periodic health check. It extends the alarm key with the namespace, the
+ * installation type and the time of a past event. The alarm key itself must stay as it was released.
+ */
 function roundKeyOf(finding: Finding): string {
   const { installation, namespace } = finding.values
   return [keyOf(finding), namespace, installation, occasionOf(finding)]

@@ -5,7 +5,10 @@ export const NOBODY_THERE = silences.english('nobodyThere')
 
 type Meaning = Exclude<keyof typeof silences.texts, 'other'>
 
-/** What the codes of the system, of TLS and of the client mean to whoever runs a command. The first one that fits counts. */
+/**
+ * Maps error codes of the system, of TLS and of the client library to explanations of why a member did not answer. Each
+ * row has an explanation and then its codes. The first matching row is used.
+ */
 const meanings: readonly (readonly [Meaning, ...string[]])[] = [
   ['diskFull', 'diskFull'],
   ['nobodyThere', 'ECONNREFUSED'],
@@ -30,7 +33,10 @@ const meanings: readonly (readonly [Meaning, ...string[]])[] = [
 
 const CAUSES_MAX = 8
 
-/** Of an error and its causes. The system also writes its code into the message, which may be all that was passed on. */
+/**
+ * Returns the codes and names of an error and of its nested causes. Also extracts system codes such as `ECONNREFUSED`
+ * from the message, because the message may be all that was passed on.
+ */
 function codesOf(error: Error): unknown[] {
   const codes: unknown[] = [...(error.message.match(/\bE[A-Z_]{4,}\b/g) ?? [])]
   let each: unknown = error
@@ -45,7 +51,10 @@ function codesOf(error: Error): unknown[] {
   return codes
 }
 
-/** Why an address did not answer. The address stands before it already. */
+/**
+ * Returns a translatable message that explains why an address did not answer. The message omits the address, because
+ * the surrounding text already shows it.
+ */
 export function silenceProblem(error: Error): SentenceData {
   const codes = codesOf(error)
   const [meaning] = meanings.find(([, ...signs]) => signs.some((sign) => codes.includes(sign))) ?? []
@@ -59,12 +68,15 @@ export function silenceProblem(error: Error): SentenceData {
   )
 }
 
-/** The same in English. */
+/** Returns the English text that explains why an address did not answer. */
 export function silenceOf(error: Error): string {
   return silenceProblem(error).text
 }
 
-/** Its machine has answered that no member runs there. Any other silence may be a cut line. */
+/**
+ * Returns true if the error proves that a member is down: its machine refused the connection, or reported a full disk.
+ * Any other failure to answer may be a broken network link.
+ */
 export function isSurelyDown(problem: SentenceData | undefined): boolean {
   return problem?.code === 'silence.nobodyThere' || problem?.code === 'silence.diskFull'
 }

@@ -2,7 +2,10 @@ import type { Facts } from './facts.ts'
 
 type Seen = Pick<Facts, 'best' | 'isLed' | 'patients' | 'silent'>
 
-/** The ids of the members whose answer was only late: another member is connected to them. */
+/**
+ * Returns the ids of the members that are slow but not down: the request to them timed out, but another member is
+ * connected to them.
+ */
 export function slowMembers({ best, patients, silent }: Seen): number[] {
   const isHeard = (id: number) =>
     patients.some(({ status }) => status.members.some((member) => member.id === id && member.alive))
@@ -14,7 +17,10 @@ export function slowMembers({ best, patients, silent }: Seen): number[] {
     .map(({ id }) => id)
 }
 
-/** No leader has answered, but all that did follow the same one, and its answer was only late. */
+/**
+ * Returns true if the leader is slow but not down: the request to it timed out, but all members that answered still
+ * follow it.
+ */
 export function isLeaderSlow(facts: Seen): boolean {
   const leader = facts.best.leader?.node
   if (facts.isLed || leader === undefined) return false

@@ -12,13 +12,22 @@ export type LeaderFacts = Pick<
   'license' | 'products' | 'key' | 'past' | 'blocked' | 'sites' | 'gateUnits' | 'numbering'
 >
 
-/** Each source is named after the fact that shows that it was read. */
+/**
+ * The name of a query that the health check sends to the leader. Each query is named after the field of the facts that
+ * is set once it has been answered.
+ */
 export type SourceName = Exclude<keyof LeaderFacts, 'products'>
 
-/** @param budgetMs after this time, a long list asks for no further page */
+/**
+ * A function that reads some facts for the health rules from the leader.
+ * @param budgetMs the time after which no further page of a long list is requested
+ */
 type Source = (leader: Reader, nowMs: number, budgetMs?: number) => Promise<LeaderFacts>
 
-/** All that the rules need from the leader. Callers choose only how often they read, and how long they wait. */
+/**
+ * The queries for all the facts that the health rules need from the leader. Callers choose only how often to run them,
+ * and how long to wait.
+ */
 export const sources: Readonly<Record<SourceName, Source>> = {
   async license(leader) {
     const { products, validity } = await leader.request({ op: 'license.list' })
@@ -48,14 +57,20 @@ export const sources: Readonly<Record<SourceName, Source>> = {
 
 export const sourceNames = Object.keys(sources) as readonly SourceName[]
 
-/** What was read beyond the members' reports. */
+/** The data that a health check has read in addition to the members' status reports. */
 export interface Details {
   readonly members: MemberFacts
-  /** The sources that were asked. Undefined: this one gave no answer. */
+  /**
+   * The results of the queries that were sent to the leader, by query name. A value is undefined if that query got no
+   * answer.
+   */
   readonly answers: ReadonlyMap<SourceName, LeaderFacts | undefined>
 }
 
-/** Undefined if no member answered. */
+/**
+ * Combines the members' status reports and the further details into the facts for the health rules. Returns undefined
+ * if no member answered.
+ */
 export function joinFacts(
   reports: readonly NodeReport[],
   { answers, members }: Details,

@@ -2,19 +2,28 @@ import type { NodeStatus } from '@tranca/client'
 import { type Loss, lossesOf, outlookOf, type Voter } from '@tranca/node/internal/survival'
 import type { CutLine } from './cut-lines.ts'
 
-/** How many machines may still fail. */
+/** The counts of voters that show how many more machines may fail before the cluster loses its majority. */
 export interface Votes {
-  /** Voters that the leader can reach, that have their data and can write; without a leader, the voters that answer. */
+  /**
+   * The number of working voters: those that the leader reaches, that have their data, and that can write. Without a
+   * leader, it is the number of voters that answered.
+   */
   readonly there: number
   readonly all: number
-  /** Machines that may fail before there is no leader; below 0: there is no majority now. */
+  /**
+   * The number of voters that may still fail without loss of the majority. It is negative if the majority is already
+   * lost.
+   */
   readonly spare: number
 }
 
-/** In these states a member confirms no entry. */
+/** The replication states in which a follower acknowledges no log entries. */
 const WITHOUT_DATA: ReadonlySet<string | undefined> = new Set(['snapshot', 'stuck', 'forked'])
 
-/** The voters as one member reports them. Only a leader knows the state of the others. */
+/**
+ * Returns the voters as one member's status describes them. Only a leader's status includes the replication state of
+ * the other members.
+ */
 export function votersOf({ members, hardlock }: NodeStatus, cuts: readonly CutLine[] = []): Voter[] {
   return members
     .filter(({ role }) => role === 'voter')
@@ -31,12 +40,18 @@ export function votersOf({ members, hardlock }: NodeStatus, cuts: readonly CutLi
     }))
 }
 
-/** What each single loss would do to the cluster of this leader. */
+/**
+ * Returns the effect on the cluster of each single loss (of a member, a location or a hardlock key), based on the
+ * leader's status.
+ */
 export function lossesIn(leader: NodeStatus, cuts: readonly CutLine[] = []): Loss[] {
   return lossesOf(votersOf(leader, cuts), { needsHardlock: leader.hardlock !== undefined })
 }
 
-/** The name of a member that the cluster cannot lose, because the others do not reach each other. */
+/**
+ * Returns the name of a member that the cluster cannot lose, because the other members do not reach each other. Returns
+ * undefined if there is none.
+ */
 export function bridgeIn(leader: NodeStatus, cuts: readonly CutLine[]): string | undefined {
   return lossesIn(leader, cuts).find(({ kind, stop }) => kind === 'member' && stop === 'lineCut')?.name
 }
@@ -48,7 +63,11 @@ export function hungVoters({ members }: NodeStatus): string[] {
     .map(({ name }) => name)
 }
 
-/** The leader's report decides, if there is a leader: only it knows its followers. */
+/**
+ * Counts the working voters, and how many of them may still fail. If `best` is the leader's status, it decides which
+ * voters work, because only the leader tracks its followers. Otherwise a voter is counted as working if it is in
+ * `answered`.
+ */
 export function votesOf(best: NodeStatus, isLeader: boolean, answered: ReadonlySet<number>): Votes {
   const voters = votersOf(best).map((voter) =>
     isLeader ? voter : { ...voter, isWorking: answered.has(voter.id) },

@@ -8,15 +8,24 @@ import { describe, type Style } from './texts/index.ts'
 type Page = ResultOf<'history.list'>
 type Line = Page['lines'][number]
 
-/** More equal starts or elections than this, each soon after the last, are one entry. */
+/**
+ * The threshold for merging repeated member starts or elections into one timeline entry: more than `count` equal
+ * events, each less than `withinMs` after the previous one.
+ */
 const REPEATED = { count: 5, withinMs: 600_000 }
 
-/** A client gives up its session in an outage of this length. The cluster learns of it only afterwards, when the session expires. */
+/**
+ * The limits for attributing lost sessions to an outage. A client may give up its session in an outage of at least
+ * `outageMs`. The cluster detects that only when the session expires, up to `noticedMs` after the outage.
+ */
 const LOSS = { outageMs: 5_000, noticedMs: 120_000 }
 
-/** One line of the history, or one incident from its beginning (`atMs`) to its end (`untilMs`). */
+/**
+ * An entry of the cluster's timeline: one line of the history, or one incident from its beginning (`atMs`) to its end
+ * (`untilMs`).
+ */
 export interface TimelineEntry extends Line {
-  /** Absent: it is no fault. */
+  /** The severity of the timeline entry. Undefined if the entry is not a fault. */
   readonly severity?: 'warn' | 'bad'
   readonly isLasting?: true
 }
@@ -27,7 +36,10 @@ export interface TimelineRange {
   readonly onlyFaults?: boolean | undefined
 }
 
-/** The history as one page, the latest line first. */
+/**
+ * Reads the cluster's history, and merges its pages into one, with the latest line first. Stops after the page that
+ * reaches `linesMax` lines.
+ */
 export async function readHistory(admin: Admin, linesMax = Number.POSITIVE_INFINITY): Promise<Page> {
   let all: Page | undefined
   for await (const page of pagesOf(admin, { op: 'history.list', timeline: true })) {
@@ -37,7 +49,7 @@ export async function readHistory(admin: Admin, linesMax = Number.POSITIVE_INFIN
   return all!
 }
 
-/** The latest first. */
+/** Builds the timeline of events and incidents from the cluster's history, with the latest entry first. */
 export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}): TimelineEntry[] {
   const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, onlyFaults } = range
   const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
@@ -46,7 +58,7 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
   const silences = [...open, ...lines].filter(({ kind }) => kind === 'sessions.silent')
   const restores = lines.filter(({ kind }) => kind === 'cluster.restored')
   const entries = [...open, ...lines]
-    // The last line of an incident also has its beginning.
+    // Drop the history line that opens an incident, because the incident's last line also has its start time.
     .filter(({ incident, kind }) => incident === undefined || !kind.endsWith('.began'))
     .filter((line) => !repeatsSilence(line, silences))
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
@@ -54,26 +66,36 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
     .map((entry): TimelineEntry => (standsForOutage(entry, outages) ? { ...entry, severity: 'bad' } : entry))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
       if (onlyFaults && severity === undefined) return false
-      // A warning that only stood all the time is nothing that happened.
+      // Show a warning only if it began or ended within the time range. A warning that merely lasted through the whole
+      // range is not an event.
       if (kind.startsWith('finding.') && severity === 'warn') return isWithin(atMs) || isWithin(untilMs)
       return atMs < toMs && untilMs >= fromMs
     })
   return folded(entries).sort((a, b) => b.atMs - a.atMs)
 }
 
-/** What the finding of this line said; undefined if it has none, or one that this version does not know. */
+/**
+ * Returns the title of the health finding that a history line records. Returns undefined if the line has no finding, or
+ * one whose code this release does not know.
+ */
 export function findingTitle({ name, detail }: Line, style: Style): string | undefined {
   const { values, ...more } = parseDetail(name, detail)
   return values && describe({ ...more, code: name as FindingCode, values }, style).title
 }
 
-/** They are no faults. Only a history that lacks no line tells them from restarts. */
+/**
+ * Returns the history lines of each member's very first start, which is not a fault. Returns an empty set if the
+ * history is incomplete, because a first start then cannot be distinguished from a restart.
+ */
 function firstStartsOf(lines: readonly Line[]): ReadonlySet<Line> {
   const starts = lines[0]?.id === lines.length ? lines.filter(({ kind }) => kind === 'member.started') : []
   return new Set(new Map(starts.map((line) => [line.name, line])).values())
 }
 
-/** The line of the silent sessions has the exact times, and the users. */
+/**
+ * Returns true if the history line records a `clientsCutOff` finding that a `sessions.silent` incident already covers.
+ * The incident is preferred, because it has the exact times and the users.
+ */
 function repeatsSilence({ kind, name, sinceMs: foundMs = 0 }: Line, silences: readonly Line[]): boolean {
   return (
     kind === 'finding.ended' &&
@@ -82,7 +104,10 @@ function repeatsSilence({ kind, name, sinceMs: foundMs = 0 }: Line, silences: re
   )
 }
 
-/** A finding is noticed only at the next check. A drain has lines with the exact times. */
+/**
+ * Corrects the start and end times of a `drained` finding, using the history lines of the drain and the undrain. These
+ * lines have the exact times, whereas a finding is detected only at the next health check.
+ */
 function withDrainTimes(line: Line, lines: readonly Line[]): Line {
   if (line.kind !== 'finding.ended' || line.name !== 'drained') return line
   const { sinceMs = line.atMs, untilMs = Number.POSITIVE_INFINITY } = line
@@ -96,14 +121,20 @@ function withDrainTimes(line: Line, lines: readonly Line[]): Line {
   }
 }
 
-/** A restore is itself a write, so the outage before it seems to begin there. The restored data does not show its real beginning. */
+/**
+ * Sets the reason `restored` on an outage that appears to begin at a restore. A restore is itself a write, so the
+ * outage before it seems to begin at that moment. The restored data does not show when the outage really began.
+ */
 function withRestore(entry: TimelineEntry, restores: readonly Line[]): TimelineEntry {
   const isCutShort =
     entry.kind === 'service.interrupted' && restores.some(({ atMs }) => atMs === entry.sinceMs)
   return isCutShort ? { ...entry, reason: 'restored' } : entry
 }
 
-/** Sessions that are found lost just after an outage may have been lost from its beginning. */
+/**
+ * Moves an entry about lost sessions to the start of an outage that ended shortly before it. The sessions may have been
+ * lost from that moment, although the cluster detected the loss later.
+ */
 function withOutage(entry: TimelineEntry, outages: readonly Line[]): TimelineEntry {
   if (entry.kind !== 'sessions.lost') return entry
   const outage = outages.find(
@@ -113,7 +144,10 @@ function withOutage(entry: TimelineEntry, outages: readonly Line[]): TimelineEnt
   return outage ? { ...entry, kind: 'sessions.interrupted', atMs: outage.sinceMs! } : entry
 }
 
-/** Below feature level 8, as during an upgrade, an outage has no line of its own. The election that ended it tells of it. */
+/**
+ * Returns true if the history line is an election that ended an outage which has no line of its own. That happens below
+ * feature level 8, for example during an upgrade. The election then represents the outage in the timeline.
+ */
 function standsForOutage({ kind, reason, atMs, value }: Line, outages: readonly Line[]): boolean {
   return (
     kind === 'leader.changed' &&

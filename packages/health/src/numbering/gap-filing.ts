@@ -1,18 +1,29 @@
 import type { Gap } from './lists.ts'
 
-// What a tax authority must hear of numbers that were never used. In Brazil: until the 10th of the month after.
+// Gaps (document numbers that were never used) must be declared to the tax authority. In Brazil, the deadline is the
+// 10th of the following month.
 
 const done: ReadonlySet<string> = new Set(['accepted', 'filed', 'used'])
 
-/** Somebody must still declare it. Nobody could issue unauthorized numbers, so no authority waits for them. */
+/**
+ * Returns true if a numbering gap must still be declared to the tax authority. Numbers outside the authorized ranges
+ * could never be issued, so they need no declaration.
+ */
 export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kind' | 'filing'>): boolean =>
   mustFile && kind !== 'unauthorized' && !done.has(filing?.state ?? '')
 
-/** A number that was issued and is on no document stays in sight. Without `mustFile`, it has no deadline and raises no alarm. */
+/**
+ * Returns true if a numbering gap should be listed as open. That includes numbers that were issued but are on no
+ * document, unless their sequence is exempt from declarations. Without `mustFile`, such a gap has no deadline and
+ * raises no alarm.
+ */
 export const isOpenGap = (gap: Gap): boolean =>
   isToFile({ ...gap, mustFile: gap.mustFile || (gap.kind === 'declared' && !gap.isExempt) })
 
-/** The cluster says `gap` also of numbers that were recorded as used after a restore. */
+/**
+ * Returns the real state of a number that lies in a gap record. The cluster reports `gap` for all such numbers, even
+ * for those that were recorded as used after a restore.
+ */
 export function stateInGap({
   kind,
   filing,
@@ -24,23 +35,26 @@ export function stateInGap({
 
 type Dated = Pick<Gap, 'wallMs' | 'utcOffsetMinutes'>
 
-/** The last day, at noon. Months are those of the sequence: servers mostly have the time of Greenwich. */
+/**
+ * Returns noon of the last day for declaring a gap to the tax authority: the 10th of the following month. Months follow
+ * the time zone of the sequence, because most servers run in UTC.
+ */
 export function dueMs({ wallMs, utcOffsetMinutes }: Dated): number {
   const offsetMs = utcOffsetMinutes * 60_000
   const at = new Date(wallMs + offsetMs)
   return Date.UTC(at.getUTCFullYear(), at.getUTCMonth() + 1, 10, 12) - offsetMs
 }
 
-/** The last day ends half a day after its noon. */
+/** The time from noon of a deadline's last day, which `dueMs` returns, to the end of that day. */
 const halfDayMs = 12 * 3_600_000
 
 export const isOverdue = (gap: Dated, nowMs: number): boolean => dueMs(gap) + halfDayMs <= nowMs
 
 export interface GapsDue {
   readonly count: number
-  /** Of these, how many should have been declared by now. */
+  /** The number of undeclared gaps whose deadline at the tax authority has passed. */
   readonly overdue: number
-  /** The next last day; 0 without a gap. */
+  /** The earliest upcoming deadline for declaring a gap to the tax authority, or 0 if there is none. */
   readonly nextMs: number
 }
 

@@ -6,26 +6,32 @@ export type Counter = ResultOf<'sequence.list'>['sequences'][number] & { readonl
 
 type GapRecord = ResultOf<'sequence.gaps'>['gaps'][number]
 export type Gap = Omit<GapRecord, 'kind'> & {
-  /** `free`: no document will get these numbers, and they have no record yet. Then the id is below zero. */
+  /**
+   * The kind of the gap. `free` means unused numbers that no document will get, and that have no gap record yet. Such a
+   * gap has no real id: `gapBatches` gives it 0, and the monitor a negative one.
+   */
   readonly kind: GapRecord['kind'] | 'free'
   readonly namespace: string
   readonly prefix: string
-  /** Time zone of the sequence. */
+  /** The time zone of the sequence, as an offset from UTC. */
   readonly utcOffsetMinutes: number
-  /** A tax authority must hear of it. */
+  /** True if the gaps of this sequence must be declared to the tax authority. */
   readonly mustFile: boolean
-  /** A person has said that its sequence needs no declarations. */
+  /** True if a person has configured that the gaps of this sequence need no declaration to the tax authority. */
   readonly isExempt?: boolean
 }
 
-/** Sequences whose gaps are asked for together. */
+/** The number of sequences whose gaps are requested concurrently. */
 const readsAtOnce = 16
 
 export async function namespacesOf(admin: Reader): Promise<readonly string[]> {
   return (await collect(admin, { op: 'namespace.list' }, 'namespaces')).rows
 }
 
-/** The gaps of a few sequences at a time. Stranded numbers have no id yet. */
+/**
+ * Yields the numbering gaps of the counters' sequences, a few sequences at a time. Stranded numbers (free numbers that
+ * no document will get) have no gap record yet, so they get the id 0.
+ */
 export async function* gapBatches(
   admin: Reader,
   counters: readonly Counter[],

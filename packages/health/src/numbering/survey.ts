@@ -10,16 +10,30 @@ type Reconciliation = ResultOf<'sequence.reconciliations'>['reconciliations'][nu
   readonly namespace: string
 }
 
-/** An alarm job has two minutes for all its work. */
+/**
+ * The default time limit for reading the state of all sequences. It must fit into the two minutes that an alarm job has
+ * for all its work.
+ */
 const DEADLINE_MS = 40_000
-/** Rows of one kind that are kept. */
+/**
+ * The limit on the rows that the health check keeps in each of its lists of counters and of comparisons with documents.
+ */
 const KEPT_MAX = 10_000
-/** Beyond that, each namespace still keeps so many, so that none hides the troubles of another. */
+/**
+ * The number of rows that each namespace may still add after a list has reached `KEPT_MAX`, so that one namespace
+ * cannot hide the problems of another.
+ */
 const KEPT_OF_EACH = 10
-/** A round trip costs the leader more than the read of a small namespace, so this many are asked for together. More would hold up its turns. */
+/**
+ * The number of namespaces that are requested concurrently. A round trip costs the leader more than reading a small
+ * namespace, so batching helps. A larger batch would delay the leader's event loop.
+ */
 const NAMESPACES_AT_ONCE = 8
 
-/** Reads only the counters that need attention, and keeps only the comparisons that do. */
+/**
+ * Reads the state of numbering in all namespaces for the health rules. Reads only the counters that need attention.
+ * Keeps only the comparisons with ERP documents that need attention, and sums up the others.
+ */
 export async function surveyNumbering(admin: Reader, nowMs: number, budgetMs = DEADLINE_MS) {
   const survey = new Survey(admin, nowMs, budgetMs)
   const unread: string[] = []
@@ -50,7 +64,10 @@ function listsOf(admin: Reader, namespace: string): Lists {
   }
 }
 
-/** Asks for the first page now. Its error comes when the pages are read. */
+/**
+ * Requests the first page immediately, and returns an iterable of all pages. An error of that first request is thrown
+ * only when the caller iterates.
+ */
 function prefetched<Page>(pages: AsyncGenerator<Page>): AsyncIterable<Page> {
   const first = pages.next()
   first.catch(() => {})
@@ -60,11 +77,14 @@ function prefetched<Page>(pages: AsyncGenerator<Page>): AsyncIterable<Page> {
   })()
 }
 
-/** Rows that come namespace after namespace. */
+/**
+ * A list of rows with a size limit, in which every namespace can still store a few rows. Rows must be added one
+ * namespace after another.
+ */
 class Kept<Row extends { readonly namespace: string }> {
   readonly rows: Row[] = []
 
-  /** False: there is no room for it. */
+  /** Adds a row to the list. Returns false, and drops the row, if the list is full. */
   add(row: Row): boolean {
     const isFull = this.rows.length >= KEPT_MAX && this.rows.at(-KEPT_OF_EACH)!.namespace === row.namespace
     if (!isFull) this.rows.push(row)
@@ -89,7 +109,10 @@ class Survey {
     this.due = gapsDue([], nowMs)
   }
 
-  /** Returns the namespaces of which something, or everything, is not read. */
+  /**
+   * Reads the counters and the document comparisons of these namespaces. Returns the namespaces that were not read
+   * completely.
+   */
   async read(namespaces: readonly string[]): Promise<readonly string[]> {
     if (this.#isLate) return namespaces
     const unread: string[] = []
@@ -118,7 +141,8 @@ class Survey {
     const kept = this.counters.rows.length
     let isWhole = true
     for await (const page of counters) {
-      // An older leader ignores the filter, and its healthy counters must not use up the room.
+      // Filter the counters again on this side. A leader of an older release ignores the request's filter, and its
+      // healthy counters must not fill the limited list.
       const wanted = page.sequences.filter((one) => hasFindings(one) || (one.mustFile && one.gaps > 0))
       isWhole =
         wanted.every((counter) => this.counters.add({ ...counter, namespace })) &&
@@ -141,7 +165,7 @@ class Survey {
         if (page.next !== undefined && this.#isLate) return false
       }
     } catch (error) {
-      // A leader of an older version keeps none.
+      // Ignore `unknownOperation`: a leader of an older release stores no comparisons with the ERP's documents.
       if (!(error instanceof RefusedError && error.code === 'unknownOperation')) throw error
     }
     return isWhole

@@ -3,18 +3,21 @@ import { probeClientPort } from './client-port.ts'
 import { probeHttpPort } from './http-port.ts'
 import type { ProbeOptions, ProbeResult } from './steps.ts'
 
-/** What an ERP would have met. Like a client library, it finds the leader and waits out a failover. */
+/**
+ * The result of a probe that tests the cluster as an ERP would use it. Like a client library, such a probe finds the
+ * leader and retries during a failover.
+ */
 export interface ErpResult {
-  /** The try that was served, else the one that came furthest. */
+  /** The probe attempt that succeeded or, if none did, the one that passed the most steps. */
   readonly result: ProbeResult
-  /** The leader answered only through another member. */
+  /** True if the probe reached the leader only through a follower that relayed its requests. */
   readonly isRelayed: boolean
-  /** The other addresses at which it could not log in. */
+  /** The probe attempts at other addresses that failed before or during the login. */
   readonly unreached: readonly ProbeResult[]
 }
 
 const RETRY_MS = 250
-/** What a failover causes for a moment. */
+/** The failure reasons that a failover causes temporarily. The probe retries after these. */
 const PASSING: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
@@ -62,12 +65,18 @@ function hasSession({ passed }: ProbeResult): boolean {
   return passed.includes('session')
 }
 
-/** That a follower does not lead says less than any failure at the leader. */
+/**
+ * Returns a score for choosing the most informative probe attempt: the number of steps passed. A redirect from a
+ * follower scores lowest, because any failure at the leader says more.
+ */
 function progressOf({ failure, passed }: ProbeResult): number {
   return failure?.leader === undefined ? passed.length : -1
 }
 
-/** A try gets half of the time that is left, so that an address that is silent leaves time for the others. */
+/**
+ * Repeats a round of probes while it fails for a temporary reason and enough of `totalMs` is left. Each attempt gets
+ * half of the remaining time, so that an address that does not answer leaves time for the others.
+ */
 async function patiently(
   totalMs: number,
   round: (timeoutMs: () => number) => Promise<ErpResult>,

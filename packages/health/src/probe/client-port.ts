@@ -25,7 +25,10 @@ import {
   systemFailure,
 } from './steps.ts'
 
-/** One try at one client port. The client library would try again and elsewhere, and so hide the step that fails. */
+/**
+ * Probes the client port of one member, once. Does not use the client library, which would retry at other members and
+ * so hide the step that fails.
+ */
 export function probeClientPort(options: ProbeOptions): Promise<ProbeResult> {
   const { as, client, relay, token: auth } = options
   const steps = new Steps(options)
@@ -61,7 +64,10 @@ export function probeClientPort(options: ProbeOptions): Promise<ProbeResult> {
   })
 }
 
-/** No session has the number 0. Only the ledger says so, after a majority has the request on disk; it changes nothing. */
+/**
+ * Tests that the cluster can commit a write, without changing any state. Asks to resume session 0, which never exists.
+ * Only the ledger sends the expected refusal, after a majority has the request on disk.
+ */
 async function commitNothing(wire: Wire, key: Uint8Array): Promise<void> {
   try {
     await wire.ask('session.resume', { session: 0, key, outstanding: [] })
@@ -70,7 +76,7 @@ async function commitNothing(wire: Wire, key: Uint8Array): Promise<void> {
   }
 }
 
-/** One request at a time. */
+/** A minimal client of the binary protocol on one socket. It supports one request at a time. */
 class Wire {
   readonly #socket: Socket
   readonly #frames = new FrameReader()
@@ -93,7 +99,7 @@ class Wire {
     return this.#send() as Promise<ResultOf<N>>
   }
 
-  /** A member answers it before the hello. */
+  /** Sends a ping and waits for the pong. A member answers a ping even before the client has logged in with `hello`. */
   async ping(): Promise<void> {
     encodePing(this.#writer, 1)
     await this.#send()
@@ -124,9 +130,10 @@ class Wire {
     else if (frame.kind === 'refused') {
       const { cause, detail } = frame
       const leader = (detail.leader as { address?: string } | undefined)?.address
-      // Some refusals have a more exact reason.
+      // Some refusals have a more exact reason in `detail.why`. Prefer it to the general cause.
       const error = new StepError(typeof detail.why === 'string' ? detail.why : cause, { leader })
-      // A member without room refuses before it is asked.
+      // A member that has no capacity for the connection sends a refusal with id 0, without waiting for a request.
+      // Treat that as a failure of the whole connection.
       if (frame.id === 0) this.#fail(error)
       else this.#waiting?.reject(error)
     }

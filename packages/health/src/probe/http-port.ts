@@ -16,7 +16,7 @@ const ANSWER_SIZE_MAX = 1024 * 1024
 
 type Answer = Readonly<Record<string, unknown>>
 
-/** One try at one gateway, over one connection if the other end keeps it. */
+/** Probes one HTTP gateway, once. All requests use one connection, unless the server closes it. */
 export function probeHttpPort(options: ProbeOptions): Promise<ProbeResult> {
   const { as, client } = options
   const steps = new Steps(options)
@@ -26,7 +26,7 @@ export function probeHttpPort(options: ProbeOptions): Promise<ProbeResult> {
       exchange(agent, options, { method, path, body })
     if (as.kind === 'member' && !as.canLogIn) return askForNothing(ask)
     await steps.step('login', async () => {
-      // The gateway must ask the leader for the validity.
+      // A member's probe requests the license validity, because the gateway must contact the leader to answer that.
       if (as.kind === 'member') judgeAnswer(await ask('GET', '/v1/licenses/validity'), 'state')
       else judgeAnswer(await ask('GET', '/v1/me'), 'role')
     })
@@ -46,13 +46,16 @@ export function probeHttpPort(options: ProbeOptions): Promise<ProbeResult> {
   })
 }
 
-/** One agent makes all requests: it destroys a socket of its own on which anything arrives while it is idle. */
+/**
+ * Creates the one HTTP agent that sends all requests of a probe, starting with the open socket `first`. Several agents
+ * could not share the socket, because an agent destroys its idle socket when any data arrives on it.
+ */
 function agentFor(first: Socket, signal: AbortSignal, options: ProbeOptions): Agent {
   const unused = [first]
   const unrecorded = { signal, step: <T>(_: string, work: () => Promise<T>) => work() }
   return Object.assign(new Agent({ keepAlive: true, maxSockets: 1 }), {
     createConnection(_: unknown, done: (error: Error | null, socket?: Socket) => void): Socket | undefined {
-      // A proxy may close the connection after each answer.
+      // Open a new socket if the first one has been used, because a proxy may close the connection after each response.
       if (unused.length === 0) openSocket(unrecorded, options).then((socket) => done(null, socket), done)
       return unused.pop()
     },
@@ -65,7 +68,10 @@ function judgeAnswer(answer: Answer, field: string): string {
   return value
 }
 
-/** A gateway refuses a path that does not exist without a login and without the cluster. */
+/**
+ * Checks that a Tranca gateway answers, by requesting a path that does not exist. A gateway replies `notFound` without
+ * needing a login or the cluster.
+ */
 async function askForNothing(ask: (method: string, path: string) => Promise<Answer>): Promise<void> {
   try {
     await ask('GET', '/v1/probe')
@@ -113,7 +119,7 @@ function answerOf(status: number, text: string): Answer | StepError {
   try {
     answer = JSON.parse(text)
   } catch {
-    // The page of a proxy, or of another program.
+    // The body is not JSON. It is probably a page from a proxy or from another program.
   }
   if (status < 300) return answer ?? new StepError('otherProgram')
   if (status === 401 && answer?.reason === 'CERT_HAS_EXPIRED') return new StepError('certificateEnded')

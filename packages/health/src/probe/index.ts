@@ -1,4 +1,5 @@
-// What an ERP does, step by step: for the members' own probe and for `tranca probe`.
+// Probes that test the cluster step by step, as an ERP would use it. Both the members' periodic self-test and
+// `tranca probe` use them.
 export { probeCluster, probeGateway } from './as-erp.ts'
 export { probeClientPort } from './client-port.ts'
 export { probeHttpPort } from './http-port.ts'

@@ -3,7 +3,10 @@ import { connect as connectTls } from 'node:tls'
 import { isLoopback, parseAddress } from '@tranca/protocol'
 import { type ProbeOptions, StepError, type Steps, systemFailure } from './steps.ts'
 
-/** The steps `connect` and `tls`. The socket is closed when the probe ends. */
+/**
+ * Opens the socket of a probe, and records that as the steps `connect` and, with TLS, `tls`. The socket is closed when
+ * the probe ends.
+ */
 export async function openSocket(
   steps: Pick<Steps, 'signal' | 'step'>,
   { address, tls, token }: ProbeOptions,

@@ -1,14 +1,20 @@
 import type { ConnectionOptions } from 'node:tls'
 import type { Behalf, FieldsOf, ResultOf } from '@tranca/protocol'
 
-/** What an ERP does, in this order. `login` is the hello of the client port, or the credentials of an HTTP request. */
+/**
+ * The steps of a probe, in the order in which an ERP performs them. `login` is the `hello` request on the client port,
+ * or the check of the credentials of an HTTP request.
+ */
 export type Step = 'connect' | 'tls' | 'login' | 'session' | 'write' | 'license'
 
 export type Health = ResultOf<'health'>['health']
 
 export interface ProbeFailure {
   readonly step: Step
-  /** A cause of the protocol, a code of the system, or `timeout`, `closed`, `otherProgram`, `otherCluster`. */
+  /**
+   * The code of the probe's failure: a refusal cause of the protocol, a system error code, or one of the probe's own
+   * codes, such as `timeout`, `closed`, `otherProgram` and `otherCluster`.
+   */
   readonly reason: string
   /** The leader's address, if the member that answered named it. */
   readonly leader?: string
@@ -19,54 +25,71 @@ export interface ProbeResult {
   readonly passed: readonly Step[]
   readonly failure?: ProbeFailure
   readonly tookMs: number
-  /** The member that answered at a client port. */
+  /** The name of the member that answered the probe at a client port. */
   readonly member?: string
-  /** Where that member listens for HTTP, if the probe was a member's. */
+  /**
+   * The HTTP address of the member that answered the probe. Set only in the probes that members run, not in those that
+   * act as an ERP.
+   */
   readonly http?: string
-  /** State of the license key. */
+  /** The state of the license key, such as `valid` or `expired`. */
   readonly license?: string
-  /** A probe draws no number and takes no lock. The leader's health says whether they would be refused. */
+  /**
+   * The leader's health report. A probe requests no number and no lock, so only this report shows whether such requests
+   * would be refused.
+   */
   readonly health?: Health
 }
 
 export interface ProbeOptions {
-  /** `host:port`. */
+  /** The address to probe, as `host:port`. */
   readonly address: string
-  /** For all steps together. */
+  /** The time limit for all steps of the probe together. */
   readonly timeoutMs: number
   readonly signal?: AbortSignal | undefined
   readonly tls?: ConnectionOptions | undefined
   readonly token?: string | undefined
-  /** Name shown to people. */
+  /** The client name under which the probe connects. Administrators see this name. */
   readonly client: string
-  /** Asks a follower to relay to the leader. */
+  /** True to ask a follower to relay the probe's requests to the leader. */
   readonly relay?: boolean
   readonly as: ErpProbe | MemberProbe
 }
 
-/** Opens a real session, so that the rights and limits of these credentials count. */
+/**
+ * The options of a probe that acts as an ERP. It opens a real session, so that the rights and limits of its credentials
+ * apply.
+ */
 interface ErpProbe {
   readonly kind: 'erp'
   readonly namespace: string
-  /** Asks whether a check-out of it would be granted. Absent: only whether the key is valid. */
+  /**
+   * The feature for which the probe asks whether a license would be granted. If undefined, the probe checks only that
+   * the license key is valid.
+   */
   readonly feature?: Pick<FieldsOf<'license.explain'>, 'feature' | 'user'> | undefined
 }
 
-/** Leaves no session and no event. Whether licenses are granted is known to every member without a probe. */
+/**
+ * The options of a probe that a member runs. It creates no session and no event. It skips the license step, because
+ * every member already has the data that decides whether licenses are granted.
+ */
 interface MemberProbe {
   readonly kind: 'member'
   readonly cluster: string
   readonly behalf: Behalf
-  /** False: it has no credentials for this port, and only finds out whether Tranca answers there. */
+  /**
+   * False if the probing member has no credentials for the port. The probe then checks only that Tranca answers there.
+   */
   readonly canLogIn: boolean
 }
 
 export const SESSION_TTL_MS = 10_000
 
-/** Ends a step. */
+/** The error with which a step of a probe fails. */
 export class StepError extends Error {
   readonly code: string
-  /** Absent: the step that runs. */
+  /** The probe step that failed. Undefined means the step that was running when the error was thrown. */
   readonly step: Step | undefined
   readonly leader: string | undefined
 
@@ -78,7 +101,7 @@ export class StepError extends Error {
   }
 }
 
-/** Runs the steps of one probe within its time, and records how far they came. */
+/** Runs the steps of one probe within its timeout, and records which steps passed. */
 export class Steps {
   readonly signal: AbortSignal
   readonly found: { member?: string; http?: string; license?: string; health?: Health } = {}
@@ -100,7 +123,10 @@ export class Steps {
     return value
   }
 
-  /** Never rejects for what the other end does. At the end `signal` is aborted, which closes the sockets. */
+  /**
+   * Runs the probe and returns its result. A failure of the server or the network is part of the result, and never
+   * rejects the promise. At the end, aborts `signal`, which closes the sockets.
+   */
   async run(work: () => Promise<void>): Promise<ProbeResult> {
     const { signal, timeoutMs } = this.#options
     let giveUp = () => {}
@@ -115,7 +141,8 @@ export class Steps {
     } catch (error) {
       if (!(error instanceof StepError)) throw error
       const { code, leader, step = this.#current } = error
-      // A port with TLS hangs up on plain text.
+      // A TLS port closes the connection when it receives plain text. So a close during a login without TLS suggests
+      // that TLS is required.
       const isHungUp = step === 'login' && !this.#options.tls && (code === 'closed' || code === 'ECONNRESET')
       const reason = isHungUp ? 'needsTls' : code
       return { ...this.#result(), failure: { step, reason, ...(leader !== undefined && { leader }) } }
@@ -133,7 +160,7 @@ export class Steps {
   }
 }
 
-/** The code of an error of the system, as the end of a step. */
+/** Converts a socket or TLS error into the `StepError` that fails a probe step, based on the error's code. */
 export function systemFailure(error: Error): StepError {
   const { code = 'failed' } = error as NodeJS.ErrnoException
   return new StepError(SAME_REASON[code] ?? code)
@@ -150,7 +177,11 @@ const SAME_REASON: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'timeout',
 }
 
-/** @throws StepError unless a check-out could be granted. A cluster without a key may be meant for locks and numbers only. */
+/**
+ * Records the state of the license key from a response, and checks that a license could be granted. A missing key alone
+ * is not a failure, because the cluster may be used only for locks and numbers.
+ * @throws StepError if a license would be refused, or if the response has no license state
+ */
 export function judgeLicense(steps: Steps, answer: Readonly<Record<string, unknown>>): void {
   const state = answer.validity ?? answer.state
   if (typeof state !== 'string') throw new StepError('otherProgram')

@@ -2,12 +2,15 @@ import type { NodeHealth } from '@tranca/client'
 import { readEnglish, UNKNOWN } from '@tranca/messages'
 import { isSentenceData, type SentenceData } from '@tranca/tool/sentences'
 
-/** What a member reports of itself. `bad`: it cannot do its work. */
+/** A problem that a member reports about itself. The severity `bad` means that the member cannot do its work. */
 export interface Problem extends SentenceData {
   readonly severity: 'bad' | 'warn'
 }
 
-/** Also of a member that sends only words. A severity that this release does not know counts as `bad`. */
+/**
+ * Returns the problems in a member's health report. For an older member that sends only English sentences, parses these
+ * into codes. A severity that this release does not know is treated as `bad`.
+ */
 export function problemsOf(
   health: Pick<NodeHealth, 'problems' | 'reasons' | 'warnings'> | undefined,
 ): Problem[] {
@@ -22,7 +25,7 @@ export function problemsOf(
   ]
 }
 
-/** Equal for two sentences with the same code and values, however they are worded. */
+/** Returns a string that is equal for two messages with the same code and values, even if their wording differs. */
 export function identityOf({ code, values, text }: SentenceData): string {
   if (code === UNKNOWN) return text
   const plain = (value: unknown): string => {

@@ -1,11 +1,15 @@
 import type { Examination, Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 
-// Whether an alarm would arrive. Each member's alarm job reports to all nodes, also when its own node is stopped.
+// These health rules check whether an alarm would be delivered. Each member's alarm job reports its state to all
+// members, even while its own member is stopped.
 
 type Job = NonNullable<Examination['alarms']>['jobs'][number]
 
-/** The job runs every minute, and may take two. */
+/**
+ * The time without a report after which a member's alarm job is considered not to be running. The job starts every
+ * minute, and may take two minutes.
+ */
 const IDLE_MS = 180_000
 
 export function checkAlarms({ best, patients }: Facts): Finding[] {
@@ -24,7 +28,8 @@ export function checkAlarms({ best, patients }: Facts): Finding[] {
     if (running.includes(member))
       return job!.targets === 0 && failures.length === 0 ? [warn('alarmsNone', { name })] : failures
     const alarms = patient?.examination?.alarms
-    // The member is silent, or its version has no reports.
+    // If the member did not answer, or its version does not report on alarm jobs, return only the known delivery
+    // failures.
     if (patient === undefined || alarms === undefined) return failures
     if (alarms.isConfigured === false) return [warn('alarmsNone', { name })]
     if (patient.status.uptimeMs < IDLE_MS) return failures
@@ -37,7 +42,10 @@ export function checkAlarms({ best, patients }: Facts): Finding[] {
   return [ok('alarms', { names: running.map(({ name }) => name).join(', ') })]
 }
 
-/** A member sends only to its own targets, so the others could not send what it has missed. */
+/**
+ * Warns if the members' alarm jobs have different recipients. Each member sends only to the recipients in its own
+ * configuration, so the other members could not deliver an alarm that it failed to send.
+ */
 function differences(running: readonly { name: string; job: Job | undefined }[]): Finding[] {
   const [first, ...rest] = running.filter(({ job }) => job?.digest !== undefined)
   const names = rest.filter(({ job }) => job?.digest !== first?.job?.digest).map(({ name }) => name)

@@ -8,13 +8,18 @@ import { hungVoters, votersOf } from '../survival.ts'
 
 type Member = NodeStatus['members'][number]
 
-/** Too short for an alarm, but nobody should make the cluster depend on such a disk. */
+/**
+ * The time limit for a pending disk write in the check before a member is stopped. A member whose write has waited this
+ * long is not counted for the majority. The wait is too short for an alarm, but the cluster should not depend on such a
+ * disk.
+ */
 const WRITE_WAIT_MAX_MS = 2_000
 
 /**
- * Whether the cluster goes on when this member stops: a majority of the voters remains, and one of them may lead.
+ * Checks whether the cluster keeps working if `member` stops: a majority of the voters must remain, and one of them
+ * must be allowed to lead.
  *
- * @param isForever the member is removed, and no longer counts among the voters
+ * @param isForever true if the member is being removed, so that it is not counted among the voters afterwards
  */
 export function checkBeforeStop(
   { best, isLed, patients = [] }: Pick<Facts, 'best' | 'isLed'> & Partial<Pick<Facts, 'patients'>>,
@@ -53,7 +58,10 @@ export function checkBeforeStop(
   return [verdict, ...checkNextStart(patients, name)]
 }
 
-/** A member that has refused its configuration may stop, but it would not come back. */
+/**
+ * Warns if the named member has refused to reload its configuration. Such a member can be stopped, but would fail to
+ * start again.
+ */
 function checkNextStart(members: Facts['patients'], name: string): Finding[] {
   return problemsOf(members.find(({ status }) => status.name === name)?.health)
     .filter(({ code }) => code === 'reloadRefused')

@@ -4,25 +4,31 @@ import { worst } from './worst.ts'
 
 type Blocked = NonNullable<Facts['blocked']>[number]
 
-/** A `max` rule is meant to make requests wait for a moment. */
+/**
+ * The wait after which license requests that are queued by a `max` rule (a configured cap on units) cause a warning.
+ * Short waits are the intended effect of such a rule.
+ */
 const LONG_WAIT_MS = 60_000
-/** The findings about the key report these causes. */
+/**
+ * The causes of license refusals that come from the license key itself. The findings about the key already report them.
+ */
 const OF_KEY = ['notLicensed', 'expired', 'restricted', 'noHardlock']
-/** With these causes, nobody has decided to keep this user out. */
+/** The causes of license refusals that are not deliberate: no administrator has decided to exclude the user. */
 const UNINTENDED = ['exhausted', 'reservedForOthers', 'notDistributed', 'invalid']
 
-/** Reports people who wait or are refused, however full their product is. */
+/** Reports the users who wait for a license or are refused one, even if the product still has free units. */
 export function checkBlocked({ blocked = [], products = [], sites }: Facts): Finding[] {
   const found = blocked.flatMap((one) => {
     const { product, name, installation, cause, waiting, waitedMs, refused } = one
     if (OF_KEY.includes(cause)) return []
-    // An ended lease has its own finding.
+    // Skip production users of a product whose lease from the central cluster has ended, because another finding
+    // reports that.
     const hasEnded = sites?.leases.some(
       (each) => each.isOwn && each.kind === 'ended' && each.product === product,
     )
     if (hasEnded && installation === 'production') return []
     const pool = products.find((each) => each.product === product && each.installation === installation)
-    // A full product has its own alarm.
+    // A product with no free units has its own alarm, so its blocked users are reported only as a note.
     const isFull = pool !== undefined && pool.total > 0 && pool.available === 0
     const mayAlarm = installation !== 'homologation' && !isFull
     const values = {
@@ -42,13 +48,16 @@ export function checkBlocked({ blocked = [], products = [], sites }: Facts): Fin
   return worst(found, 'moreBlocked')
 }
 
-/** People cannot work, and nobody has decided that. Beside a full product, which has the alarm, this is only a note. */
+/**
+ * Returns true if the finding reports users who get no license although no administrator intended that. Homologation
+ * (test) installations are ignored. The finding may be a mere note, if its product is full and has its own alarm.
+ */
 export function keepsUsersOut({ code, values: { cause, installation } }: Finding): boolean {
   const isBlocked = code === 'usersRefused' || code === 'usersWaiting'
   return isBlocked && installation !== 'homologation' && UNINTENDED.includes(String(cause))
 }
 
-/** The arguments with which `license explain` repeats a request. */
+/** Returns the arguments with which `tranca license explain` reproduces an example of the blocked license requests. */
 function requestOf({ product, example }: Blocked): Values {
   const { module, feature, units, ...who } = example
   const wanted = module === undefined ? feature || String(product) : `module:${module}`

@@ -5,7 +5,10 @@ import { stopsIn } from '../verdict/stops.ts'
 type Capacity = NonNullable<Examination['capacity']>
 type Consumer = Capacity['largest'][number]
 
-/** They say the same trouble, and differ in their advice. */
+/**
+ * The codes of the findings that report too much data for the members' memory. They describe the same problem, and
+ * differ in their advice.
+ */
 export const MEMORY_CODES: readonly FindingCode[] = [
   'memoryOfSequences',
   'memoryOfCounters',
@@ -35,7 +38,10 @@ const NEAR_CODES: ReadonlyMap<string, FindingCode> = new Map([
   ['doubtsMax', 'numbersNearLimit'],
 ])
 
-/** All members hold the same data. The leader's view is the newest. */
+/**
+ * Returns one member's report on the memory that the data uses. All members hold the same data, and the leader's report
+ * is preferred because it is the newest.
+ */
 export function capacityIn(facts: Facts): Capacity | undefined {
   const known = examined(facts).filter(({ capacity }) => capacity !== undefined)
   return (known.find(({ name }) => name === facts.best.name) ?? known[0])?.capacity
@@ -60,7 +66,10 @@ export function checkMemory(facts: Facts): Finding[] {
   return [(isStopped ? outage : isRefused ? bad : warn)(codeOf(cause), values)]
 }
 
-/** The measured heap also has all that is not data. */
+/**
+ * Warns about each member that uses a large share of its JavaScript heap limit. The measured heap includes all live
+ * objects, not only the ledger's data.
+ */
 export function checkHeaps(facts: Facts): Finding[] {
   return examined(facts).flatMap(({ name, capacity }) => {
     if (capacity?.ownHeap === undefined) return []
@@ -74,7 +83,8 @@ export function checkHeaps(facts: Facts): Finding[] {
 function codeOf({ namespace, kind, pattern = '*' }: Consumer): FindingCode {
   if (namespace === undefined) return 'memoryUnnamed'
   if (kind === 'numbers') return 'memoryOfNumbers'
-  // `*` would remove all sequences, and a word that begins with `-` would be read as an option.
+  // The name pattern is put into a suggested command, so it must be safe there. `*` would remove all sequences, and a
+  // pattern that begins with `-` would be parsed as an option.
   const isUsable = pattern !== '*' && !(kind === 'sequences' && /^[-*]/.test(pattern))
   const named = isUsable ? WITH_PATTERN.get(kind) : undefined
   return named ?? (END_WITH_SESSIONS.includes(kind) ? 'memoryOfSessions' : 'memoryOfRecords')

@@ -6,7 +6,10 @@ import { worst } from './worst.ts'
 const DAY_MS = 86_400_000
 const CERTIFICATE_WARN_MS = 30 * DAY_MS
 const CERTIFICATE_BAD_MS = 7 * DAY_MS
-/** A change of authority needs a new certificate at every client, which takes time. */
+/**
+ * The warning period before the cluster's certificate authority expires. It is long, because replacing the authority
+ * requires a new certificate on every client.
+ */
 const AUTHORITY_WARN_MS = 180 * DAY_MS
 
 export function checkCertificates({ best, nowMs, patients }: Facts): Finding[] {
@@ -14,7 +17,8 @@ export function checkCertificates({ best, nowMs, patients }: Facts): Finding[] {
     (examination?.certificates ?? []).map(({ use, endMs }) => ({
       values: { endMs, name, use },
       leftMs: endMs - nowMs,
-      // A certificate of another authority, which the member shows to clients, is not renewed with its own.
+      // Automatic renewal covers only the certificates that expire together with the member's peer certificate. It does
+      // not cover a certificate from another authority that the member presents to clients.
       renewsItself: certificates?.renewal !== undefined && endMs === ownEndMs(examination?.certificates),
     })),
   )
@@ -42,12 +46,16 @@ function ownEndMs(
   return certificates.find(({ use }) => use === 'peer')?.endMs
 }
 
-/** For each client, the certificates of its open connections count, and the one that it used last at any member. */
+/**
+ * Reports client certificates that expire soon or have expired. For each client, checks the certificates of its open
+ * connections, and the certificate that it used last at any member.
+ */
 export function checkClientCertificates({ nowMs, patients }: Facts): Finding[] {
   const seen = patients
     .flatMap(({ certificates }) =>
       (certificates?.clients ?? [])
-        // A member that renews its own certificate renews that of its administrator with it.
+        // Skip the `admin` certificate at a member with automatic renewal, because the member renews that certificate
+        // together with its own.
         .filter(
           ({ name, role }) => name !== 'admin' || role !== 'admin' || certificates?.renewal === undefined,
         ),
@@ -70,7 +78,10 @@ export function checkClientCertificates({ nowMs, patients }: Facts): Finding[] {
   return worst(found, 'moreClientCertificates')
 }
 
-/** During a change of authority, the members accept two. The newer one counts. */
+/**
+ * Reports that the cluster's certificate authority expires soon. While the authority is being replaced, the members
+ * accept two, and only the later expiry is checked.
+ */
 export function checkAuthority({ nowMs, patients }: Facts): Finding[] {
   const ends = patients
     .flatMap(({ certificates }) => certificates?.authorities ?? [])

@@ -2,17 +2,29 @@ import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, outage, warn } from '../finding.ts'
 import { worst } from './worst.ts'
 
-// ERPs that are not served although the members' own probe is.
+// These health rules detect ERPs that are not served even though the members' own probes succeed.
 
-/** Among many clients, a few always fall silent: a laptop is closed, a line is down. */
+/**
+ * The share of all sessions that must expire with a silent connection before clients are reported as cut off. Among
+ * many clients, a few always go silent, for example when a laptop is closed or a link is down.
+ */
 const CUT_OFF_SHARE = 0.25
-/** A program beside the leader keeps its session when the network fails for all others. */
+/**
+ * The share of all sessions that must go silent for an outage to be reported. It is below 100%, because a program close
+ * to the leader keeps its session when the network fails for all others.
+ */
 const NEARLY_ALL = 0.75
-/** A client that is refused also closes the connections that it had before. */
+/**
+ * The time after a client was refused during which a recorded use of its certificate does not prove a successful login.
+ * A refused client also closes its earlier connections, and each close is recorded as a use.
+ */
 const SETTLED_MS = 5_000
 const KILLED_SHOWN_MS = 600_000
 
-/** A client is refused at each member that it tries. The member that refused it most often speaks for all. */
+/**
+ * Reports the clients whose credentials are refused. A client is refused at each member that it tries, so only the
+ * report of the member that refused it most often is used.
+ */
 export function checkRefusedClients(facts: Facts): Finding[] {
   const all = examined(facts)
     .flatMap(({ refusedClients = [], wallMs }) =>
@@ -28,7 +40,8 @@ export function checkRefusedClients(facts: Facts): Finding[] {
       if (member) return bad('memberAdminRevoked', { name: member })
       if (reason === 'revoked') return info('clientRevoked', values)
       if (!isLasting) return info('clientRefusedOnce', values)
-      // Only an ended certificate is surely an ERP's. The others may be shut out on purpose.
+      // Only an expired certificate is reported as an outage, because it certainly belongs to an ERP. Clients refused
+      // for other reasons may be excluded on purpose.
       return (reason === 'certificateEnded' ? outage : bad)('clientRefused', values)
     })
   return worst(found, 'moreRefusedClients')
@@ -40,7 +53,11 @@ function memberAt(facts: Facts, host: string): string | undefined {
   return [...new Set(there.map(({ name }) => name))].join(', ') || undefined
 }
 
-/** A client of the HTTP port shows its new certificate only to the member that has the address by then. */
+/**
+ * Returns true if the named client has used a valid certificate at any member since it was refused at `sinceMs`. All
+ * members are checked, because an HTTP client presents its new certificate only to the member that holds the virtual
+ * address at that time.
+ */
 function hasGotIn({ nowMs, patients }: Facts, name: string, sinceMs: number): boolean {
   return patients.some(({ certificates }) =>
     certificates?.clients.some(
@@ -50,7 +67,10 @@ function hasGotIn({ nowMs, patients }: Facts, name: string, sinceMs: number): bo
   )
 }
 
-/** False also if the leader is of a release that does not say it. */
+/**
+ * Returns true if the leader reports an open session of a production installation. Returns false if the leader's
+ * release is too old to report that.
+ */
 export function hasProductionSessions(facts: Facts): boolean {
   return examined(facts).some((member) => member.name === facts.best.name && member.hasProductionSessions)
 }

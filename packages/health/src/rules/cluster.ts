@@ -6,11 +6,12 @@ import { bridgeIn, hungVoters, votesOf } from '../survival.ts'
 import { withoutLeader } from './no-leader.ts'
 import { ofAllMembers } from './unknown.ts'
 
-// What the members together tell about their cluster. Each check says one line if all is well.
+// These health rules combine the members' reports about their cluster. Most of them return one `ok` finding if all is
+// well.
 
 const CLOCK_WARN_MS = 1_000
 const CLOCK_BAD_MS = 60_000
-/** Entries of the log. */
+/** The number of Raft log entries by which a member may be behind before a warning is reported. */
 const LAG_MAX = 10_000
 
 export function checkVotes(facts: Facts): Finding[] {
@@ -37,27 +38,32 @@ export function checkMembers(facts: Facts): Finding[] {
   const answered = new Set(patients.map(({ status }) => status.node))
   const missing = best.members.filter(({ alive, id }) => !answered.has(id) && !(facts.isOneAsked && alive))
   if (missing.length === 0) return [ok('members', { count: best.members.length })]
-  // A member behind a cut line runs, and has a finding of its own.
+  // Skip a missing member that is at one end of a broken network link. That member is running, and another finding
+  // reports the link.
   const unexplained = missing.filter(({ id }) => !isAtCutLine(facts, id))
   return unexplained.map(({ id, name, client, role, match }) => {
     const { reason = '?', problem } = silent.find(({ address }) => address === client) ?? {}
-    // An invited member is a learner without any entry until its machine joins.
+    // An invited member is a Raft learner with an empty log until its machine joins the cluster.
     if (role === 'learner' && match === 0)
       return because(problem, bad('memberNotJoined', { client, name, reason }))
     if (problem?.code === 'silence.diskFull') return bad('memberDiskFull', { name })
-    // Without the leader's answer, licenses and numbers cannot be judged.
+    // A slow leader is `bad`, because licenses and numbers cannot be checked without its response. A slow follower is
+    // only a warning.
     if (slow.includes(id)) return (id === best.leader?.node ? bad : warn)('memberSlow', { client, name })
     return because(problem, bad('memberSilent', { client, name, reason }))
   })
 }
 
-/** In both directions: a firewall may let one pass and not the other. */
+/**
+ * Checks the connections between the members in both directions, because a firewall may allow one direction and block
+ * the other.
+ */
 export function checkConnections({ best, patients }: Facts): Finding[] {
   const nameOf = (id: number) => best.members.find((member) => member.id === id)?.name ?? String(id)
   const there = new Set(patients.map(({ status }) => status.node))
   const links = patients.flatMap(({ status, examination }) =>
     (examination?.peers ?? [])
-      // One that is away has a line already.
+      // Skip the connections to members that did not answer, because another finding already reports those members.
       .filter(({ id }) => there.has(id))
       .map((peer) => ({ from: status.name, ...peer })),
   )
@@ -115,7 +121,8 @@ export function checkAddresses({ best, patients }: Facts): Finding[] {
     )
     if (missing.length === 0) return []
     const values = { name: status.name, names: missing.map(({ name }) => name).join(', ') }
-    // A release that reports its units also serves HTTP and restores without these lines.
+    // The member's configuration file omits some members. That is harmless in a release that reports `disabledUnits`,
+    // because such a release can serve HTTP and restore a backup without the full list.
     return [
       examination.disabledUnits === undefined
         ? warn('configuredShort', values)
@@ -149,7 +156,8 @@ export function checkClocks({ best }: Facts): Finding[] {
     { name: best.name, aheadMs: 0 },
     ...clocks.map(({ member, aheadMs }) => ({ name: nameOf(member), aheadMs })),
   ]
-  // Two clocks that differ do not say which one is wrong; of more, it is the one that is far from the middle.
+  // With only two clocks, it is impossible to say which one is wrong. With three or more, a clock is wrong if it is far
+  // from the median.
   const isJudged = all.length > 2
   const middleMs = isJudged
     ? all.map(({ aheadMs }) => aheadMs).sort((a, b) => a - b)[(all.length - 1) >> 1]!
@@ -169,7 +177,10 @@ export function checkClocks({ best }: Facts): Finding[] {
   })
 }
 
-/** A drain that was forgotten leaves one machine less that leads. */
+/**
+ * Warns about each member that is drained for maintenance. If an administrator forgets to undrain it, the cluster has
+ * one candidate fewer for leader.
+ */
 export function checkDrains({ best }: Facts): Finding[] {
   return best.members
     .filter(({ drained }) => drained)
@@ -190,12 +201,13 @@ export function checkSettings({ best, patients }: Facts): Finding[] {
     : ofAllMembers({ best }, known.length, ok('settings'))
 }
 
-/** One backup somewhere is enough. */
+/** Checks that a recent backup exists. A backup on any one member is enough. */
 export function checkBackups({ best, nowMs, patients }: Facts): Finding[] {
   const known = patients.flatMap(({ status, examination }) =>
     examination?.backup ? [{ name: status.name, ...examination.backup }] : [],
   )
-  // The member that writes them may be one that did not answer.
+  // Report missing backups only if all members were examined, because the member that writes the backups may be one
+  // that did not answer.
   const isWhole = patients.filter(({ examination }) => examination).length >= best.members.length
   if (known.length === 0) return isWhole ? [warn('noBackups')] : []
   const [last] = known.toSorted((one, other) => other.lastMs - one.lastMs)

@@ -5,7 +5,10 @@ import { bad, type Finding, outage, warn } from '../finding.ts'
 import { identityOf, type Problem, problemsOf } from '../problems/problem.ts'
 import { capacityIn, checkMemory } from './capacity.ts'
 
-/** Another rule finds these troubles in the facts. */
+/**
+ * The codes of the problems reported by members that another health rule already detects. They are skipped to avoid
+ * duplicate findings.
+ */
 const COVERED: ReadonlySet<string> = new Set<ReportCode>([
   'addressRefused',
   'addressUnannounced',
@@ -19,19 +22,25 @@ const COVERED: ReadonlySet<string> = new Set<ReportCode>([
   'unsettled',
 ])
 
-/** While a member has one of these, ERPs are not served. */
+/** The codes of the problems that mean an outage: while a member reports one of them, ERPs are not served. */
 const STOPS_SERVICE: ReadonlySet<string> = new Set<ReportCode>([
   'addressTwice',
   'noHardlock',
   'noHardlockOver',
 ])
 
-/** For a sentence of a member that sends no codes. */
+/**
+ * Returns true if a dedicated health rule already detects the problem that this English sentence describes. It is meant
+ * for older members, which send sentences without codes.
+ */
 export function hasOwnRule(sentence: string): boolean {
   return COVERED.has(readEnglish(sentence).code)
 }
 
-/** What the nodes themselves say: why one cannot work, and what somebody must look after before it can harm. */
+/**
+ * Turns the problems that the members report about themselves into findings: the reasons why a member cannot work, and
+ * warnings that need attention before they cause harm.
+ */
 export function checkHealth(facts: Facts): Finding[] {
   const { best, isLed, numbering, patients } = facts
   const hasMemoryFinding = capacityIn(facts) !== undefined || checkMemory(facts).length > 0
@@ -51,7 +60,8 @@ export function checkHealth(facts: Facts): Finding[] {
   const findings = all.map(({ name, severity, problem, identity }): Finding => {
     const alike = all.filter((other) => other.identity === identity && other.severity === severity)
     const names = [...new Set(alike.map((other) => other.name))].join(', ')
-    // Members of two releases may word one problem in two ways. People get one line.
+    // Members of different releases may word the same problem differently. Use the first wording for all of them, so
+    // that the output shows one line.
     const values = { name, names, reason: alike[0]!.problem.text }
     if (severity === 'warn') return { ...warn('warning', values), problem }
     const isOutage = name === idleLeader || STOPS_SERVICE.has(problem.code)
@@ -60,7 +70,10 @@ export function checkHealth(facts: Facts): Finding[] {
   return ['bad', 'warn'].flatMap((wanted) => findings.filter(({ severity }) => severity === wanted))
 }
 
-/** What to do about a member that the others refuse since a restore. An incarnation begins with a number that grows. */
+/**
+ * Reports each member that the others reject because its data is from before a restore. It compares incarnation ids,
+ * which begin with a number that grows with each restore.
+ */
 export function checkOldMembers({ patients }: Facts): Finding[] {
   const numberOf = (incarnation: unknown) => Number.parseInt(String(incarnation), 10)
   const names = patients

@@ -5,21 +5,26 @@ import { bad, type Finding, warn } from '../finding.ts'
 type Database = NonNullable<ReturnType<typeof examined>[number]['databases']>[number]
 type Numbers = Database['missing']
 
-/** Below feature level 7, the cluster does not remember which client has checked a table. */
+/**
+ * The placeholders for the client and the database server that checked an ERP's table of numbers. Below feature level
+ * 7, the cluster does not store these names.
+ */
 const UNNAMED = { client: '-', server: '-' }
 
-/** What the checks of the tables `tranca_numbers` have found, in all namespaces. */
+/**
+ * Reports what the clients found when they checked the table `tranca_numbers` in the ERP databases, for all namespaces.
+ */
 export function checkDatabases(facts: Facts): Finding[] {
   const leader = examined(facts).find(({ name }) => facts.isLed && name === facts.best.name)
   const all = (leader?.databases ?? []).flatMap(findingsOf)
-  // Each database of a namespace reports this one.
+  // Every database of a namespace reports the same `countersUnchecked` finding, so keep only the first.
   const isRepeated = ({ code, values }: Finding, at: number) =>
     code === 'countersUnchecked' &&
     all.findIndex((one) => one.code === code && one.values.name === values.name) < at
   const findings = all.filter((finding, at) => !isRepeated(finding, at))
   const closed = leader?.newCountersHeld
   if (closed !== undefined) findings.push(warn('newCountersHeld', closed))
-  // An alarm shows only its first lines, so the warnings come last.
+  // Sort the warnings last, because an alarm message shows only its first lines.
   return findings.sort((a, b) => Number(a.severity === 'warn') - Number(b.severity === 'warn'))
 }
 
@@ -45,9 +50,11 @@ function findingsOf(found: Database): Finding[] {
       to: numbers[0]!.to,
       ...numbers[0]!.scope,
     }))
-  // A number in doubt was only open when the table changed. Nobody has seen its COMMIT.
+  // Separate the confirmed numbers that the ERP's table lacks from the numbers in doubt. A number in doubt was still
+  // open when the table changed, and no client has seen its COMMIT.
   const [lost, held] = [missing.filter(({ inDoubt }) => !inDoubt), missing.filter(({ inDoubt }) => inDoubt)]
-  // After a known loss their documents may be lost too, so nobody is advised to return them.
+  // If the database has lost confirmed numbers, the documents of the numbers in doubt may be lost too. The finding then
+  // advises against returning those numbers for reuse.
   const heldCode = lost.length > 0 ? 'numbersMaybeLost' : 'numbersHeld'
   const isLoss = !isEmptied && twinMs === undefined
   const findings = [
@@ -57,7 +64,8 @@ function findingsOf(found: Database): Finding[] {
       warn('tableEmptied', { ...values, ...emptied?.checkedBy }),
     ),
   ]
-  // The list ends with the doubts, so after one of them only doubts are left out.
+  // Report the ranges of missing numbers that did not fit into the list. Numbers in doubt are listed last, so if the
+  // list has one, all omitted ranges are only in doubt and a warning is enough.
   if (moreRanges > 0)
     findings.push(
       (isLoss && held.length === 0 ? bad : warn)('moreNumbersLost', { ...about, count: moreRanges }),

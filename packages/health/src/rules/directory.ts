@@ -1,7 +1,8 @@
 import { type Examination, examined, type Facts } from '../facts.ts'
 import { type Finding, type FindingCode, ok, warn } from '../finding.ts'
 
-// Whether the people of the company's directory can sign in to the monitor. ERPs do not depend on it.
+// These health rules check whether the users in the company's LDAP directory can sign in to the monitor (the web
+// console). ERPs do not depend on the directory.
 
 type Server = NonNullable<Examination['directory']>['servers'][number]
 
@@ -21,12 +22,16 @@ export function checkDirectory(facts: Facts): Finding[] {
   const members = examined(facts).flatMap(({ name, directory }) =>
     directory ? [{ name, ...directory }] : [],
   )
-  // A member that lags may not know the administrator yet.
+  // Warn only if no member reports a local administrator account, because a lagging member may not have that account
+  // yet.
   const lacksAdmin = members.length > 0 && members.every(({ hasLocalAdmin }) => !hasLocalAdmin)
   return [...directoryFindings(members), ...(lacksAdmin ? [warn('directoryNoLocalAdmin')] : [])]
 }
 
-/** One finding for all members that have met the same at a server. */
+/**
+ * Returns the findings about the LDAP directory servers. Members that got the same result from the same server share
+ * one finding.
+ */
 export function directoryFindings(
   members: readonly { readonly name: string; readonly servers: readonly Server[] }[],
 ): Finding[] {

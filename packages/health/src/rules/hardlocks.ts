@@ -4,25 +4,32 @@ import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, outage, warn } from '../finding.ts'
 import { lossesIn } from '../survival.ts'
 
-/** On the day of an emergency key every member may lead. The findings then say who may lead after midnight. */
+/**
+ * Reports which members have the hardlock (USB or TPM key) that a leader needs. While a one-day emergency key is in
+ * force, every member may lead, so the findings say which members may lead after midnight.
+ */
 export function checkHardlocks(facts: Facts): Finding[] {
   const { isLed, patients } = facts
-  // Proofs do not cross a cut line. The member that reaches both ends has them all.
+  // If a link between two members is broken, use the status of a third member that reaches both. Proofs of a hardlock
+  // (USB or TPM key) do not cross the broken link, so only that member has them all.
   const best = cutLines(facts)[0]?.third ?? facts.best
   const hardlock = hardlockOf(best)
   if (hardlock === undefined) return []
   const statusOf = (id: number) => patients.find(({ status }) => status.node === id)?.status
   const isProved = (id: number) => hardlock.members.some((shown) => shown.id === id && shown.mayLead)
-  // The last proof of a member that has gone is still on the list for a while.
+  // Consider only running members, because the last proof of a hardlock (USB or TPM key) stays listed for a while after
+  // its member has stopped.
   const there = best.members.filter(({ id, alive }) => alive || statusOf(id) !== undefined)
   const names = there.filter(({ id }) => isProved(id)).map(({ name }) => name)
-  // A disk that hangs has its own finding, and is no fault of the hardlock.
+  // Ignore hung disks in this check of hardlocks (USB or TPM keys). A hung disk has its own finding, and is not a fault
+  // of the hardlock.
   const members = best.members.map(({ hungMs: _, ...member }) => member)
   const needed = lossesIn({ ...best, hardlock, members }).find(
     ({ kind, stop }) => kind === 'hardlock' && stop === 'noHardlock',
   )
   const only = names.length === 1 ? names[0] : isLed ? needed?.name : undefined
-  // A witness has no device, and is not meant to lead.
+  // Warn about the voters that have a hardlock device (USB or TPM key) but have not proved it. A witness (a member that
+  // is meant only to vote) has no device, so it is skipped.
   const unproved = there
     .filter(({ id, role, drained }) => role === 'voter' && !drained && !isProved(id))
     .filter(({ id }) => (hardlockOf(statusOf(id))?.devices.length ?? 0) > 0)
@@ -34,7 +41,10 @@ export function checkHardlocks(facts: Facts): Finding[] {
   return [ok('hardlocks', { names: names.join(', ') }), ...unproved]
 }
 
-/** A TPM counts each power cut as a wrong password while it uses a clone of the older kind. */
+/**
+ * Warns about each member whose TPM uses an outdated kind of clone (the TPM's copy of the hardlock secret). With such a
+ * clone, the TPM counts each power cut as a wrong password, and may lock itself.
+ */
 export function checkClones({ patients }: Facts): Finding[] {
   return patients
     .filter(({ status }) => hardlockOf(status)?.devices.some(({ outdatedClone }) => outdatedClone))

@@ -1,16 +1,23 @@
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 
-// Whether the audit trail arrives, and whole. The leader sends it, and the other members try their way to the target.
+// These health rules check that the audit trail reaches the external log server without holes. The leader sends the
+// trail, and the other members test their connection to that server.
 
 interface Failure {
   readonly reason: string
   readonly sinceMs: number
 }
 
-/** The line about a hole stays in the trail; the warning does not. */
+/**
+ * How long the warning about a hole (lost lines) in the audit trail is shown. The line that records the hole stays in
+ * the trail permanently.
+ */
 const HOLE_MS = 7 * 86_400_000
-/** Codes that other findings explain as faults of a member's certificate. Here they are about the target's. */
+/**
+ * Matches the TLS error codes about certificates. Other findings explain these codes as faults of a member's
+ * certificate, but for the audit trail they concern the log server's certificate.
+ */
 const OF_CERTIFICATE = /CERT/
 
 const CAUSES: Readonly<Record<string, string>> = {
@@ -24,7 +31,10 @@ const CAUSES: Readonly<Record<string, string>> = {
   ECONNRESET: 'targetCut',
 }
 
-/** @param count of the lines that wait */
+/**
+ * Returns the finding that the audit trail cannot be delivered to the log server `target`.
+ * @param count the number of lines that wait to be sent
+ */
 export function undelivered(target: string, { reason, sinceMs }: Failure, count: number): Finding {
   return bad('historyUndelivered', { target, sinceMs, cause: causeOf(reason), count })
 }

@@ -2,10 +2,10 @@ import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 
 const DAY_MS = 86_400_000
-/** That long before its end, the renewal of a key should be on its way. */
+/** The warning period before the license key expires. In this period, the renewal should already be in progress. */
 const RENEWAL_MS = 15 * DAY_MS
 
-/** When the key ends, the cluster goes on, and nobody gets a license. */
+/** Reports the state of the license key. After the key expires, the cluster keeps running, but grants no licenses. */
 export function checkLicense(facts: Facts): Finding[] {
   const { license, nowMs } = facts
   if (license === undefined) return []
@@ -16,7 +16,8 @@ export function checkLicense(facts: Facts): Finding[] {
     afterGap === undefined ? [] : [warn('licenseGap', { ...values, validFrom: afterGap.validFrom })]
   switch (state) {
     case 'unlicensed': {
-      // Without the vendor's public key, a cluster is meant for locks and numbers only.
+      // A missing license key is an outage only if the vendor's public key is configured. Without that setting, the
+      // cluster is meant only for locks and numbers.
       const isExpected = examined(facts).some(({ settings }) => settings['license.vendorPublicKey'])
       if (isExpected) return [outage('licenseMissing', values)]
       const isWanted = facts.best.service?.stops.some(({ cause }) => cause === 'notLicensed')
@@ -37,7 +38,11 @@ export function checkLicense(facts: Facts): Finding[] {
   }
 }
 
-/** The cluster tries again by itself, so one bad night is no finding. A refusal and an unknown key need a person at once. */
+/**
+ * Reports failures of the online validation of the license key. The cluster retries automatically, so a failure is
+ * reported only after a day. A refusal by the vendor or an unknown signing key is reported at once, because a person
+ * must act.
+ */
 export function checkValidation({ license, nowMs }: Facts): Finding[] {
   if (license?.failure === undefined) return []
   const { cause, reason, nextMs, sinceMs } = license.failure

@@ -2,7 +2,10 @@ import { cutLines } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding } from '../finding.ts'
 
-/** The findings are the same on every machine, so a cut line causes one alarm. */
+/**
+ * Reports broken network links between members. Every machine computes the same findings, so one broken link causes
+ * only one alarm.
+ */
 export function checkLines(facts: Facts): Finding[] {
   return cutLines(facts).flatMap(({ ends, third }) => {
     const cut = bad('lineCut', { from: ends[0].name, to: ends[1].name, third: third.name })

@@ -2,12 +2,18 @@ import { type Examination, examined, type Facts } from '../facts.ts'
 import { type Finding, warn } from '../finding.ts'
 import { listOf } from '../verdict/names.ts'
 
-/** Undefined: nobody leads, or the leader has not said it. A leader of an older release never does. */
+/**
+ * Returns the stuck locks that the leader reported. Returns undefined if there is no leader, or if the leader did not
+ * report them, as is always the case with an older release.
+ */
 export function stuckLocksIn(facts: Facts): Examination['stuckLocks'] {
   return examined(facts).find(({ name }) => name === facts.best.name)?.stuckLocks
 }
 
-/** The leader decides which locks are stuck, and names the worst holders that the caller may see. */
+/**
+ * Reports stuck locks, whose holder has blocked other requests for a long time. The leader decides which locks are
+ * stuck, and names the worst holders that the caller may see.
+ */
 export function checkStuckLocks(facts: Facts): Finding[] {
   const { count = 0, locks = [] } = stuckLocksIn(facts) ?? {}
   const named = locks.map(({ namespace, name, holder, heldMs, waitedMs, queued, waiters, missed, more }) => {
@@ -24,7 +30,8 @@ export function checkStuckLocks(facts: Facts): Finding[] {
     const names = queued > 0 ? listOf(waiters.map(who), queued) : senders
     if (more !== undefined) {
       const several = { ...values, count: more.count, waiters: names }
-      // Ending the session also hits its other owners, so it is the last resort.
+      // Advise ending the holder's session only if its stuck locks are too many to name. That is the last resort,
+      // because the other owners in the session lose their locks too.
       if (more.names === undefined) return warn('manyLocksStuck', several)
       return warn('locksStuck', { ...several, locks: [name, ...more.names] })
     }

@@ -2,19 +2,24 @@ import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, warn } from '../finding.ts'
 import { ofAllMembers } from './unknown.ts'
 
-// What each member finds out about its own machine.
+// These health rules evaluate what each member reports about its own machine.
 
 const GIGABYTE = 1e9
-/** The ledger and its log rarely need more. */
+/** The free disk space below which a member gets a warning. The ledger and its log rarely need more than this. */
 const DISK_WARN_BYTES = 2 * GIGABYTE
 const DISK_BAD_BYTES = 0.5 * GIGABYTE
 const SYNC_WARN_MS = 20
 const SYNC_BAD_MS = 100
-/** Share of the descriptors in use. */
+/**
+ * A member that uses at least this share of its file descriptor limit gets a health finding with the severity `bad`.
+ */
 const DESCRIPTORS_BAD = 0.8
 const DESCRIPTORS_WANTED = 4_096
 
-/** A unit that was only started is gone after the next start of its machine. */
+/**
+ * Reports systemd units that are not enabled, timers that do not run, and containers whose background jobs do not run.
+ * A unit that was started but not enabled does not start again after a reboot.
+ */
 export function checkUnits(facts: Facts): Finding[] {
   return examined(facts).flatMap(({ container, disabledUnits = [], idleTimers = [], name }) => [
     ...disabledUnits.map((unit) => warn('unitDisabled', { name, unit })),
@@ -73,7 +78,8 @@ export function checkSyncTimes({ best, patients }: Facts): Finding[] {
   if (slow.length > 0) {
     return slow.map(({ name, syncMs }) => (syncMs >= SYNC_BAD_MS ? bad : warn)('diskSlow', { name, syncMs }))
   }
-  // Only finished writes are timed. A member whose disk hangs says that itself.
+  // Do not report the disks as fast while one of them hangs, because only completed writes are timed. The member with
+  // the hung disk reports that problem itself.
   if (best.members.some(({ hungMs }) => hungMs !== undefined)) return []
   const slowest = Math.max(...known.map(({ syncMs }) => syncMs))
   return ofAllMembers({ best }, known.length, ok('syncTimes', { time: slowest.toFixed(1) }))

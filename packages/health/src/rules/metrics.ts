@@ -1,7 +1,10 @@
 import { examined, type Facts } from '../facts.ts'
 import { type Finding, warn } from '../finding.ts'
 
-/** A company has one value in the whole cluster, so two customers with the same company overwrite each other. */
+/**
+ * Warns if two namespaces report different values of a license metric for the same company code. The cluster stores one
+ * value per company, so two customers with the same company code overwrite each other's value.
+ */
 export function checkMetrics(facts: Facts): Finding[] {
   const conflicts = examined(facts).find(({ name }) => name === facts.best.name)?.metricConflicts ?? []
   return conflicts.map(({ product, name, installation, company, counted, other }) =>

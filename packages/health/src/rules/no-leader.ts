@@ -3,7 +3,10 @@ import { type Finding, outage } from '../finding.ts'
 import { isLeaderSlow } from '../slow.ts'
 import { votesOf } from '../survival.ts'
 
-/** None of the members that answered leads. That says nothing of the members behind a cut line. */
+/**
+ * Returns the findings for the case that none of the members that answered is the leader. The members on the other side
+ * of a network partition may still have a leader.
+ */
 export function withoutLeader(facts: Facts): Finding[] {
   const { all, missing, needed, there } = votersOf(facts)
   const noLeader = outage('noLeader', { all, there })
@@ -12,7 +15,10 @@ export function withoutLeader(facts: Facts): Finding[] {
   return [...others, noLeader, outage('noMajority', { all, needed })]
 }
 
-/** The voters that did not answer are a majority, so they can have a leader of their own. */
+/**
+ * Returns true if the voters that did not answer are a majority, so that they may have a leader and serve ERPs on the
+ * other side of a network partition.
+ */
 export function mayOthersServe(facts: Facts): boolean {
   const { missing, needed } = votersOf(facts)
   return !facts.isLed && !isLeaderSlow(facts) && missing.length >= needed

@@ -3,9 +3,15 @@ import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 import { worst } from './worst.ts'
 
 const NEARLY_USED_UP = 0.95
-/** A tax authority waits for gaps until the 10th. Before the last days there is no hurry. */
+/**
+ * The warning period before the deadline for declaring numbering gaps to the tax authority (the 10th of the month).
+ * Before this period, undeclared gaps are not urgent and are only a note.
+ */
 const GAPS_SOON_MS = 10 * 86_400_000
-/** A daily comparison may fail once. */
+/**
+ * The age after which the last comparison of a sequence with the ERP's documents causes a warning. It allows the daily
+ * comparison to fail once.
+ */
 const RECONCILED_AGE_MAX_MS = 50 * 3_600_000
 
 export function checkStoppedNumbers({
@@ -19,7 +25,8 @@ export function checkStoppedNumbers({
   if (held > 0) findings.push(outage('sequencesHeld', { count: held }))
   if (issuedTwice > 0) findings.push(bad('issuedTwice', { count: issuedTwice }))
   if (unsettled > 0) findings.push(outage('unsettled', { count: unsettled }))
-  // Every invoice is in doubt while it is being sent. The members warn of those that stay.
+  // Numbers in doubt are only a note, because every invoice number is in doubt while the invoice is being sent. The
+  // members themselves warn about numbers that stay in doubt.
   if (inDoubt > 0) findings.push(info('inDoubt', { count: inDoubt }))
   return findings
 }
@@ -107,13 +114,19 @@ export function isReconciledLongAgo(
   return hasMoved && nowMs - wallMs > RECONCILED_AGE_MAX_MS
 }
 
-/** Only a comparison finds a number that a program's mistake has put on two documents. A new cluster has had none. */
+/**
+ * Reports the sequences that were never compared with the ERP's documents. Only such a comparison finds a number that a
+ * faulty program has put on two documents. The finding is only a note, because a new cluster has had no comparison yet.
+ */
 export function checkNeverReconciled(facts: Facts): Finding[] {
   const never = examined(facts).find(({ name }) => facts.isLed && name === facts.best.name)?.neverReconciled
   return never === undefined ? [] : [info('neverReconciled', never)]
 }
 
-/** The counters of all companies have the name of the sequence. */
+/**
+ * Joins the non-empty parts of a counter's name with `/`. The sequence name alone is ambiguous, because the counters of
+ * all companies share it.
+ */
 export function nameOf(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join('/')
 }

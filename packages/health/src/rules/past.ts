@@ -1,22 +1,35 @@
 import type { Facts, PastEvent } from '../facts.ts'
 import { type Finding, warn } from '../finding.ts'
 
-// What began and ended between two looks, from the history. These are warnings, because the cluster serves again.
+// These health rules use the cluster's history to report faults that began and ended between two checks. The findings
+// are only warnings, because the cluster is serving again.
 
-/** Half the default TTL. A client was last heard some seconds before, and gives up its session before the TTL ends. */
+/**
+ * The time without a leader from which a past outage is reported, because clients may have lost their sessions. It is
+ * half the default session TTL: a client's last renewal is already some seconds old, and the client gives up its
+ * session before the TTL ends.
+ */
 const OUTAGE_MS = 15_000
-/** Longer than the quiet hours of an alarm target. */
+/**
+ * How long a past fault is still reported. It is longer than the quiet hours during which an alarm recipient gets no
+ * warnings.
+ */
 const SHOWN_MS = 86_400_000
-/** Three events in one hour count as a repeated fault. */
+/**
+ * The number of unplanned elections, or of starts of one member, within one hour that is reported as a repeated fault.
+ */
 const REPEATED = 3
 const REPEATED_WITHIN_MS = 3_600_000
-/** While a cluster is set up or moved, its members start without a leader. */
+/**
+ * The time before and after a membership change or an upgrade in which a restart of the whole cluster is considered
+ * planned. While a cluster is set up or moved, its members normally start without a leader.
+ */
 const SETUP_MS = 600_000
 const SETUP_KINDS: ReadonlySet<string> = new Set(['member.added', 'member.promoted', 'member.moved'])
 
 export function checkPast({ best, nowMs, past, patients }: Facts): Finding[] {
   if (past === undefined) return []
-  // The times of the history are those of the leader's clock.
+  // Use the leader's clock as the current time, because the timestamps in the history come from that clock.
   const wallMs = patients.find(({ status }) => status.node === best.node)?.examination?.wallMs ?? nowMs
   const restoredAt = past.events.findIndex(({ kind }) => kind === 'cluster.restored')
   const events = restoredAt < 0 ? past.events : past.events.slice(0, restoredAt)
@@ -49,8 +62,8 @@ export function checkPast({ best, nowMs, past, patients }: Facts): Finding[] {
 }
 
 /**
- * Tells one event from the next of its kind; undefined for a finding about the present. What goes on repeating is one
- * event a day.
+ * Returns a number that distinguishes a finding about a past event from the next finding with the same code. Repeated
+ * elections or starts get one number per day. Returns undefined for a finding about the present.
  */
 export function occasionOf({ code, values: { atMs } }: Finding): number | undefined {
   if (code === 'outageOver' || code === 'clusterRestarted' || code === 'copyUsed') return Number(atMs)
@@ -58,7 +71,10 @@ export function occasionOf({ code, values: { atMs } }: Finding): number | undefi
   return undefined
 }
 
-/** The latest hour that had too many of these events. */
+/**
+ * Returns the end time and the event count of the latest hour that had at least `REPEATED` of these events. Returns
+ * undefined if there was no such hour.
+ */
 function burstOf(events: readonly PastEvent[]): { atMs: number; count: number } | undefined {
   return events
     .map(({ atMs }, at) => ({
@@ -74,7 +90,10 @@ function isPlanned({ atMs }: PastEvent, events: readonly PastEvent[]): boolean {
     .some((event) => SETUP_KINDS.has(event.kind) || isUpgrade(event, events))
 }
 
-/** A start with a reason is that of a new or repaired member. */
+/**
+ * Returns true if the event is an unplanned start of a member. Upgrades and starts of a drained member are planned. So
+ * is a start that has a `reason`, which marks a new or repaired member.
+ */
 function isUnplannedStart(start: PastEvent, events: readonly PastEvent[]): boolean {
   if (start.kind !== 'member.started' || start.reason !== '' || isUpgrade(start, events)) return false
   return lastBefore(start, events, 'member.drained', 'member.undrained')?.kind !== 'member.drained'
@@ -86,7 +105,7 @@ function isUpgrade(event: PastEvent, events: readonly PastEvent[]): boolean {
   return before !== undefined && before.value !== event.value
 }
 
-/** Of the same member. */
+/** Returns the latest event before the given one that concerns the same member and has one of these kinds. */
 function lastBefore({ id, name }: PastEvent, events: readonly PastEvent[], ...kinds: string[]) {
   return events.find((event) => event.id < id && event.name === name && kinds.includes(event.kind))
 }

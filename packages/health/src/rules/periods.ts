@@ -9,7 +9,10 @@ const codes: Readonly<Record<string, FindingCode>> = {
   utcOffsetMinutes: 'offsetIgnored',
 }
 
-/** Counters that work, but perhaps not with the numbers that their programs expect. */
+/**
+ * Warns about counters that work, but may not issue the numbers that their programs expect: a period began at a later
+ * number than usual, or a requested setting was ignored.
+ */
 export function checkUnexpectedNumbers({ numbering }: Pick<Facts, 'numbering'>): Finding[] {
   const found = (numbering?.counters ?? []).flatMap(
     ({ name: sequence, namespace, scope, lateStart, ignoredSettings = [] }) => {
@@ -31,7 +34,7 @@ export function checkUnexpectedNumbers({ numbering }: Pick<Facts, 'numbering'>):
   return worst(found, 'moreUnexpectedNumbers')
 }
 
-/** As `--utc-offset` takes it. */
+/** Formats an offset in minutes as `+HH:MM` or `-HH:MM`, the format of the option `--utc-offset`. */
 function offsetOf(minutes: string): string {
   const size = Math.abs(Number(minutes))
   const parts = [Math.floor(size / 60), size % 60].map((part) => String(part).padStart(2, '0'))

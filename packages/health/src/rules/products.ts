@@ -9,9 +9,12 @@ type Feature = KeyOutline['features'][number]
 const NEARLY_FULL = 0.95
 const FEATURES_NAMED_MAX = 3
 
-/** A full product is no finding while each of its features has another product with room. */
+/**
+ * Reports the products whose license units are all or nearly all in use. Unless requests are queued, a full product is
+ * not reported while each of its features can get a unit from another product.
+ */
 export function checkProducts({ products = [], key }: Facts): Finding[] {
-  // A product that only enables a feature has no units to run out of.
+  // Skip the products that only enable a feature, because they have no license units that could run out.
   const counted = products.filter(({ nature }) => nature !== 'enabling')
   if (key?.isSite === false && counted.length > 0 && counted.every(({ total }) => total === 0)) {
     return [warn('noUnits')]
@@ -34,11 +37,13 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
       used,
       ...(installation !== 'production' && { installation }),
     }
-    // A load test is no reason to buy, or to wake anybody.
+    // A full product in a homologation (test) installation is only a note. A load test is no reason to buy units or to
+    // raise an alarm.
     if (installation === 'homologation') return hasRoom(one) ? [] : [info('homologationFull', values)]
     if (used >= total && queued > 0) return [bad('productQueued', values)]
     const features = key?.features.filter(({ products: list }) => list.includes(product)) ?? []
-    // An on-demand product above its limit ends the list: the products after it do not help.
+    // Find the features that have no other product to take a unit from. For an on-demand product, that is all its
+    // features: above its limit, a request is refused without trying the products listed after it.
     const depending = nature === 'onDemand' ? features : features.filter((feature) => !hasOther(feature, one))
     if (features.length > 0 && depending.length === 0) return []
     if (hasRoom(one)) return [info('productNearlyFull', values)]
@@ -47,14 +52,20 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
   return worst(found, 'moreProducts')
 }
 
-/** An on-demand product counts no users, so it serves everybody up to and at its limit. */
+/**
+ * Returns true if the product can license another user. An on-demand product does not count users, so it serves all of
+ * them as long as its usage does not exceed its limit.
+ */
 function hasRoom({ nature, used, total, overdraft, available }: Product): boolean {
   if (nature === 'enabling') return true
   if (nature === 'onDemand') return total > 0 && used <= total + overdraft
   return used < total || available > 0
 }
 
-/** The features `product.*` only give a business group to requests that name a product. No user knows them. */
+/**
+ * Returns the names of the first few features, for display. Omits the features `product.*`, which users never see: they
+ * only assign a business group to license requests that name a product directly.
+ */
 function namesOf(features: readonly Feature[]): string {
   const names = features.filter(({ id }) => !id?.startsWith('product.')).map(({ name }) => name)
   const more = names.length - FEATURES_NAMED_MAX

@@ -4,7 +4,7 @@ import { bad, type Finding, ok, outage, warn } from '../finding.ts'
 import { isLeaderSlow } from '../slow.ts'
 import { isUnreached } from './service.ts'
 
-// Whether ERPs can reach the cluster: its virtual address and its HTTP ports.
+// These health rules check whether ERPs can reach the cluster at its virtual IP address and its HTTP ports.
 
 const ADDRESS_TROUBLES: ReadonlySet<string> = new Set([
   'lost',
@@ -37,13 +37,17 @@ export function checkVirtualAddress(facts: Facts): Finding[] {
     ]
   }
   const { name, announceFailure: reason } = holder
-  // That a machine has the address is no good news while nobody gets through to it.
+  // Do not report the virtual address as `ok` while all probes fail to get through, even though a member holds the
+  // address.
   if (reason === undefined && isUnreached(facts)) return troubles
   if (reason === undefined) return [ok('address', { address, name }), ...troubles]
   return [outage('addressNotAnnounced', { address, name, reason }), ...troubles]
 }
 
-/** ERPs use the port of the leader, which has the virtual address. Another member's port matters when that member leads. */
+/**
+ * Checks that the members' HTTP ports answer. Only a failure at the leader is an outage, because ERPs connect to the
+ * virtual address, which the leader holds. Another member's port matters once that member leads.
+ */
 export function checkHttp(facts: Facts): Finding[] {
   const ports = examined(facts).flatMap(({ http, name }) => (http ? [{ name, ...http }] : []))
   const silent = ports.flatMap(({ address, name, trouble: reason }) => {

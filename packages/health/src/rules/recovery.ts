@@ -1,12 +1,18 @@
 import { examined, type Facts } from '../facts.ts'
 import { type Finding, info, warn } from '../finding.ts'
 
-// Whether the cluster could be rebuilt as it is, if all its machines were lost.
+// These health rules check whether the cluster could be rebuilt in its current state if all its machines were lost.
 
-/** Only root may read this file, so its digest comes from the alarm jobs. */
+/**
+ * The name of the file with the alarm settings. Only root may read the file, so its digest is reported by the alarm
+ * jobs and not by the members.
+ */
 const ALARM_FILE = 'alarm.yml'
 
-/** The file is written on one member, so a setting is current while any member has it. */
+/**
+ * Warns if the recovery file (the saved settings for rebuilding the cluster) is outdated. The file is written on one
+ * member, so a setting in it is current as long as any member has the same value.
+ */
 export function checkRecoveryFile(facts: Facts): Finding[] {
   const members = examined(facts).flatMap(({ recoveryFile }) => recoveryFile ?? [])
   const [last] = members.toSorted((one, other) => other.atMs - one.atMs)
@@ -24,7 +30,10 @@ export function checkRecoveryFile(facts: Facts): Finding[] {
     : [warn('recoveryFileOutdated', { atMs: last.atMs, list: changed.join(', ') })]
 }
 
-/** Only a note, because another program may copy the backups away. */
+/**
+ * Reports that all backups are on the same disks as the data. The finding is only a note, because another program may
+ * copy the backups elsewhere.
+ */
 export function checkBackupDisks(facts: Facts): Finding[] {
   const members = examined(facts)
   if (members.length < facts.best.members.length) return []
@@ -33,7 +42,10 @@ export function checkBackupDisks(facts: Facts): Finding[] {
   return isAtRisk ? [info('backupsWithData')] : []
 }
 
-/** Its command would release held counters unchanged, so it is offered only where there is none. */
+/**
+ * Reports that the cluster was set back to older data in which no counter is held (blocked until its numbers are
+ * checked). The suggested command would release held counters unchanged, so the finding appears only if there are none.
+ */
 export function checkSetBackWithoutCounters({ best: { held, setBack } }: Facts): Finding[] {
   return setBack !== undefined && held === 0 ? [info('setBackWithoutCounters')] : []
 }

@@ -1,7 +1,10 @@
 import { examined, type Facts } from '../facts.ts'
 import { type Finding, ok } from '../finding.ts'
 
-/** One figure for each two members. A busy process measures too much, so the shorter of the two directions counts. */
+/**
+ * Reports one round-trip time for each pair of members. Uses the shorter of the two directions, because a busy process
+ * measures too long a time.
+ */
 export function checkRoundTrips(facts: Facts): Finding[] {
   const { members } = facts.best
   const measured = (from: string, to: number): number[] =>

@@ -3,13 +3,20 @@ import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 import { mayOthersServe } from './no-leader.ts'
 
-// The outcome: whether the members are served at the address that ERPs use. The other rules look for causes.
+// These health rules check the end result: whether the members' probes are served at the address that ERPs use. The
+// rules in the other files look for causes.
 
-/** Longer than any failover, and short enough to be known within a minute. */
+/**
+ * How long probes must keep failing before the failure is reported as lasting. It is longer than any failover, and
+ * short enough to detect an outage within a minute.
+ */
 const LASTING_MS = 20_000
-/** Members try every 15 s. An older result says nothing about now. */
+/** The age after which the result of a member's probe is ignored as outdated. Members probe every 15 s. */
 const AGE_MAX_MS = 45_000
-/** The balancers of clouds check every 30 s, or more often. */
+/**
+ * The time without a health check from the load balancer after which a member is reported as skipped by it. Cloud load
+ * balancers check at least every 30 s.
+ */
 const UNASKED_MS = 45_000
 
 type Port = 'client' | 'http'
@@ -22,13 +29,19 @@ export function checkService(facts: Facts): Finding[] {
   return findings.length === 0 && isProbing && facts.isLed ? [info('serviceUnknown')] : findings
 }
 
-/** A member that counts has just been served. Where no member tries, a leader must do. */
+/**
+ * Returns true if a member's recent probe of the client port succeeded. The leader's own probe is used only if there is
+ * no other. If no member runs probes, returns true if there is a leader.
+ */
 export function isSeenServing(facts: Facts): boolean {
   if (examined(facts).every(({ probes }) => probes === undefined)) return facts.isLed
   return !isLeaderAlone(facts) && triesAt(facts, 'client').witnesses.some(({ failure }) => !failure)
 }
 
-/** It leads, so others vote for it. But their client ports are silent, as they are behind a firewall that also stops the ERPs. */
+/**
+ * Returns true if the leader is the only one of several voters that answered. The others must be running, since they
+ * keep it the leader. So their client ports may be behind a firewall that also blocks the ERPs.
+ */
 function isLeaderAlone({ best, isLed, isOneAsked, patients }: Facts): boolean {
   return (
     isLed &&
@@ -38,7 +51,10 @@ function isLeaderAlone({ best, isLed, isOneAsked, patients }: Facts): boolean {
   )
 }
 
-/** The members that count have tried, and none of them got through. */
+/**
+ * Returns true if members have recently probed the port and all these probes failed. The leader's own probe is used
+ * only if there is no other.
+ */
 export function isUnreached(facts: Facts, port: Port = 'client'): boolean {
   const { witnesses } = triesAt(facts, port)
   return witnesses.length > 0 && witnesses.every(({ failure }) => failure)
@@ -53,7 +69,8 @@ function checkPort(facts: Facts, port: Port): Finding[] {
   const [first] = served
   const [longest] = failed
   if (first === undefined) {
-    // A member behind a cut line cannot speak for the ERPs.
+    // Report nothing if no probe failed, or if a leader may be serving on the other side of a broken network link. A
+    // probe from a member that is cut off does not show whether the ERPs are served.
     if (longest === undefined || mayOthersServe(facts) || isLeaderBehindCut(facts)) return []
     const { name: _, ...failure } = longest
     const values = { ...failure, names: namesOf(failed) }
@@ -62,7 +79,8 @@ function checkPort(facts: Facts, port: Port): Finding[] {
   const servedAt = (address: string) => served.filter((one) => one.address === address)
   const isBalanced = examined(facts).some(({ balancer }) => balancer)
   const lasting = failed.filter(({ forMs }) => forMs >= LASTING_MS)
-  // Of several balancers, these serve nobody.
+  // Some probes succeeded, but there may be several load balancers. Select the lasting failures at the balancers
+  // through which no probe succeeds.
   const dead = lasting.filter(({ address }) => isBalanced && servedAt(address).length === 0)
   const deadOnce = dead.filter((one) => one === dead.find(({ address }) => address === one.address))
   const values = {
@@ -81,10 +99,13 @@ function checkPort(facts: Facts, port: Port): Finding[] {
   ]
 }
 
-/** The leader reaches its own address without the network, so its try counts only if there is no other. */
+/**
+ * Returns the members' recent probe results for a port. The leader reaches its own address without using the network,
+ * so its result is used only if there is no other.
+ */
 function triesAt(facts: Facts, port: Port) {
   const all = examined(facts).flatMap(({ name, probes = [] }) =>
-    // A member that knows no leader has nowhere to try.
+    // Skip outdated probes and those with an empty address. The address is empty if the member had no leader to probe.
     probes
       .filter((probe) => probe.port === port && probe.address !== '' && probe.ageMs <= AGE_MAX_MS)
       .map((probe) => ({ name, ...probe })),
@@ -97,7 +118,10 @@ function namesOf(members: readonly { readonly name: string }[]): string {
   return [...new Set(members.map(({ name }) => name))].toSorted().join(', ')
 }
 
-/** A balancer that misses a follower serves well, until that member leads. */
+/**
+ * Warns about members that get no health checks from the load balancer. A balancer that skips a follower works well
+ * only until that member becomes the leader.
+ */
 export function checkBalancer(facts: Facts): Finding[] {
   const all = examined(facts).flatMap(({ balancer, name }) =>
     balancer?.unaskedMs === undefined ? [] : [{ name, forMs: balancer.unaskedMs }],
@@ -107,7 +131,11 @@ export function checkBalancer(facts: Facts): Finding[] {
   return skipped.map((member) => warn('balancerSkips', member))
 }
 
-/** The members' probe accepts any name. If no certificate has the virtual address, the ERPs must be using another name. */
+/**
+ * Reports member certificates that do not name the virtual address or a load balancer. The members' probes accept any
+ * name, so they miss this fault. If no certificate names the virtual address, that is not reported, because the ERPs
+ * must be using another name.
+ */
 export function checkCertifiedAddress(facts: Facts): Finding[] {
   const all = examined(facts)
   const isUsed = all.some(({ isAddressCertified }) => isAddressCertified)

@@ -3,7 +3,10 @@ import { bad, type Finding, outage, warn } from '../finding.ts'
 import { nameOf } from './numbers.ts'
 import { worst } from './worst.ts'
 
-/** At a site and at its center. */
+/**
+ * Reports problems with the license units that a central cluster leases to its sites (branch clusters). The rule works
+ * both at a site and at the central cluster.
+ */
 export function checkLeases({ sites, best }: Facts): Finding[] {
   const found = (sites?.leases ?? []).flatMap(({ kind, site, isOwn, product, name: title, endMs, count }) => {
     const values = { name: `${site}/${product}`, site, product, title, endMs, count }
@@ -16,7 +19,10 @@ export function checkLeases({ sites, best }: Facts): Finding[] {
   return worst(found, 'siteMoreLeases')
 }
 
-/** The numbers of a sequence that a center shares with its sites. Only a number that two places have issued is proof. */
+/**
+ * Reports conflicts in the sequences that a central cluster shares with its sites (branch clusters). Only a number that
+ * two clusters have both issued proves a duplicate; the other conflicts are risks.
+ */
 export function checkSiteNumbers({ sites }: Facts): Finding[] {
   const all = (sites?.conflicts ?? []).map((conflict) => {
     const {
@@ -41,7 +47,8 @@ export function checkSiteNumbers({ sites }: Facts): Finding[] {
     }
   })
   const found = all.flatMap(({ kind, hasRange, values }) => {
-    // Each finding ends with the one command that comes next.
+    // The finding code depends on the kind of conflict and on whether the site (branch cluster) has a number range yet,
+    // so that each text ends with the one command to run next.
     const both = { ...values, other: values.other || 'theCenter' }
     if (kind === 'twice') return [bad(hasRange ? 'siteNumbersWereTwice' : 'siteNumbersTwice', both)]
     if (kind === 'next') return [bad('siteNumbersNext', values)]

@@ -13,7 +13,10 @@ const CODES: ReadonlyMap<string, FindingCode> = new Map([
   ['doubtsExceeded', 'counterWaits'],
 ])
 
-/** Names the counters that the leader refuses. The cure is for one namespace, so each has its own finding. */
+/**
+ * Reports the counters for which the leader refuses to issue numbers. The suggested fix applies to one namespace, so
+ * each namespace gets its own finding.
+ */
 export function checkRefusedCounters(facts: Facts): Finding[] {
   return stopsIn(facts).flatMap(({ cause, count = 0, counters = [] }) => {
     if (cause === 'sequenceHeld' && counters.length > 0)

@@ -1,19 +1,25 @@
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, info, warn } from '../finding.ts'
 
-// What could not be observed is said to be unknown.
+// The health rules in this file report the facts that could not be read, so that missing data is not mistaken for a
+// healthy cluster.
 
-/** The `ok` line of a check that speaks of all members, if it has seen all of them. */
+/**
+ * Returns the `ok` finding of a check about all members, but only if the check has seen all of them. Otherwise returns
+ * no finding.
+ */
 export function ofAllMembers({ best }: Pick<Facts, 'best'>, seen: number, finding: Finding): Finding[] {
   return seen >= best.members.length ? [finding] : []
 }
 
 export function checkUnknown({ isLed, numbering, patients, unread = [] }: Facts): Finding[] {
-  // One that has not answered at all has its own finding.
+  // Find the members that sent their status but no self-examination. A member that did not answer at all is reported by
+  // another finding.
   const unexamined = patients.filter(({ examination }) => examination === undefined)
   const names = unexamined.map(({ status }) => status.name).join(', ')
   return [
-    // The members' probes come with their examinations. Without any, an outage would go unseen.
+    // Report a `bad` finding if no member sent its self-examination. The examinations carry the results of the members'
+    // probes, so without them an outage would go undetected.
     ...(isLed && unread.includes('members') ? [bad('nothingExamined')] : []),
     ...(unexamined.length > 0 ? [info('membersUnknown', { names })] : []),
     ...(unread.includes('license') ? [warn('licenseUnknown')] : []),

@@ -2,13 +2,16 @@ import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 import { checkBeforeStop } from './before-stop.ts'
 
-/** The version that the members are to get. */
+/** The software release to which the members are to be upgraded. */
 export interface Release {
   readonly version: string
   readonly featureLevel: number
 }
 
-/** What an upgrade to this version does, in which order, and whether each member may stop for it. */
+/**
+ * Reports what an upgrade to this release changes, in which order to upgrade the members, and whether each member can
+ * be stopped safely.
+ */
 export function checkUpgrade(facts: Facts, { featureLevel: known, version }: Release): Finding[] {
   const { best, patients } = facts
   const versions = [...new Set(patients.map(({ status }) => status.version))]
@@ -16,7 +19,7 @@ export function checkUpgrade(facts: Facts, { featureLevel: known, version }: Rel
   if (level > known) return [bad('upgradeOutdated', { known, level, version })]
   if (versions.length === 1 && versions[0] === version) return [warn('upgradeSame', { version })]
   const others = patients.filter(({ status }) => status.node !== best.node)
-  // Those of them that have it already are done.
+  // Upgrade the leader last, and skip the members that already run the new version.
   const order = [...others, ...patients.filter(({ status }) => status.node === best.node)]
     .filter(({ status }) => status.version !== version)
     .map(({ status }) => status.name)

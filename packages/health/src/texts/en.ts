@@ -1,4 +1,7 @@
-/** The text of each finding. The first sentence says what is so, and the rest says what to do. */
+/**
+ * The English text of each health finding, by code. The first sentence describes the situation, and the rest says what
+ * to do.
+ */
 export const en = {
   noLeader:
     'No member that answers here leads: {there} of {all} voters answer. They serve no ERP until they have a leader. Open the monitor at the address of a member, because a virtual address needs a leader.',
@@ -492,7 +495,7 @@ export const en = {
   unitDisabled: '{unit} is not enabled on the machine of {name}. Run there: systemctl enable --now {unit}',
 } as const
 
-/** Codes that members give as a reason. */
+/** The English phrases for codes that appear as values in health findings, such as the reasons that members report. */
 export const wordsEn = {
   production: 'production',
   homologation: 'homologation',

@@ -27,34 +27,46 @@ const words: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   'pt-BR': wordsPtBr,
 }
 
-/** How a terminal or a page writes values. A text asks for a format as in `{endMs:moment}`. */
+/**
+ * The formatters with which a terminal or a web page displays the values of a finding. A text template selects a
+ * formatter by name, as in `{endMs:moment}`.
+ */
 export interface Style {
   readonly language: Language
   moment(wallMs: number): string
   date(wallMs: number): string
   duration(ms: number): string
   number(value: number): string
-  /** @param day YYYY-MM-DD */
+  /**
+   * Formats a calendar day for display.
+   * @param day the day as YYYY-MM-DD
+   */
   day(day: string): string
-  /** Translates a sentence of a member, as in `{reason:said}`: by `problem`, if it came with one. */
+  /**
+   * Translates a message from a member, for a placeholder such as `{reason:said}`. Uses `problem`, the structured form
+   * of the message, if it is given.
+   */
   said(sentence: string, problem?: SentenceData): string
 }
 
 type Shown = Pick<Finding, 'code' | 'values' | 'problem' | 'platform'>
 
 export interface Description {
-  /** What is so: one sentence, without its period. */
+  /** One sentence that describes the finding, without a final period. */
   readonly title: string
-  /** What to do; may be empty. */
+  /** The text that says what to do about the finding. It may be empty. */
   readonly advice: string
 }
 
-/** A line for people. Of what several members say alike, each has a finding, and all of these have the same line. */
+/**
+ * Returns the full text of a finding as one line for display. If several members report the same problem, each has its
+ * own finding, and all these findings give the same line.
+ */
 export function lineOf(finding: Shown, style: Style): string {
   return write(catalogs[style.language][finding.code], finding, style)
 }
 
-/** The same line in two parts, for a page. */
+/** Returns the text of a finding split into a title and advice, for a web page. */
 export function describe(finding: Shown, style: Style): Description {
   const [first = '', ...rest] = catalogs[style.language][finding.code].split('. ')
   return {
@@ -63,13 +75,18 @@ export function describe(finding: Shown, style: Style): Description {
   }
 }
 
-/** One sentence that names the worst finding. One that came without its values is named by its code. */
+/**
+ * Returns one sentence that names the worst finding. If the finding arrived without its values, the sentence shows only
+ * its code.
+ */
 export function worstLine({ code, values, ...more }: WorstFinding, style: Style): string {
   const title = values ? describe({ ...more, code: code as FindingCode, values }, style).title : code
   return `${worstLabel(style.language)}: ${title}.`
 }
 
-/** The advice of {@link describe}, with its commands apart. */
+/**
+ * Returns the advice on what to do about a finding, as in {@link describe}, split into plain text and shell commands.
+ */
 export function adviceOf(finding: Shown, style: Style): AdvicePart[] {
   const [, ...rest] = catalogs[style.language][finding.code].split('. ')
   return splitAdvice(rest.join('. ')).map((part) => ({ ...part, text: write(part.text, finding, style) }))

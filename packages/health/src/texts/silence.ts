@@ -1,6 +1,6 @@
 import { catalog } from '@tranca/tool/sentences'
 
-/** Why an address does not answer. */
+/** The English explanations of why a member's address does not answer. */
 const en = {
   diskFull: 'its disk is full; it starts again when there is room',
   nobodyThere: 'no node runs there',

@@ -4,7 +4,7 @@ import type { Assessment, Reason, Service, ServiceVerdict, Verdict } from '../ve
 
 const en = {
   services: { numbers: 'numbers', locks: 'locks', licenses: 'licenses' },
-  /** The worst first. */
+  /** The title for each state of a service. The order of the keys is the display order, with the worst state first. */
   states: {
     stopped: '{services} are STOPPED{since}',
     partly: '{services} are STOPPED for some{since}',
@@ -116,7 +116,10 @@ const ptBr: typeof en = {
 
 const texts = { en, 'pt-BR': ptBr }
 
-/** Of reasons, and of the names in each list. The verdict itself has more. */
+/**
+ * The limit on the reasons that the text of a health verdict shows, and on the names in each of its lists. The
+ * verdict's data may contain more.
+ */
 const SHOWN_MAX = 3
 
 interface VerdictStyle {
@@ -127,13 +130,19 @@ interface VerdictStyle {
 export interface VerdictDescription {
   readonly services: readonly Service[]
   readonly state: ServiceVerdict['state']
-  /** One sentence, without its period. */
+  /** One sentence that gives the state of the services, without a final period. */
   readonly title: string
-  /** Why, and for whom; may be empty. */
+  /**
+   * The text that says why the services are in this state, and which counters, products or clients are affected. It may
+   * be empty.
+   */
   readonly detail: string
 }
 
-/** The worst first. Services with the same verdict share an entry. */
+/**
+ * Returns the texts that say whether numbers, locks and licenses work, with the worst state first. Services with the
+ * same verdict share one entry.
+ */
 export function describeVerdict(verdict: Verdict, style: VerdictStyle): VerdictDescription[] {
   const words = texts[style.language]
   const alike = new Map<string, Service[]>()
@@ -159,12 +168,19 @@ export function verdictLine(verdict: Verdict, style: VerdictStyle): string {
     .join(' ')
 }
 
-/** Follows a verdict without a stop while something is urgent. It has no period. */
+/**
+ * Returns the sentence "But something needs a person now" in this language, without a final period. It is shown after a
+ * verdict in which no service is stopped, if a finding is urgent.
+ */
 export function needsPersonText(language: VerdictStyle['language']): string {
   return texts[language].needsPerson
 }
 
-/** What follows the verdict, so that it is no plain all-clear. It has no period. A stop needs no such words. */
+/**
+ * Returns a warning to show after the verdict if a finding is urgent, so that the verdict does not read as if all were
+ * well. The text has no final period. Returns undefined if nothing is urgent, or if the verdict already reports a
+ * stopped service.
+ */
 export function caveatOf(
   { verdict, worstFinding }: Assessment,
   language: VerdictStyle['language'],

@@ -9,9 +9,9 @@ import type { Assessment, WorstFinding } from './types.ts'
 import { verdictOfProbe, verdictWith } from './verdict.ts'
 
 /**
- * The verdict on the services, and the worst finding.
+ * Returns the verdict on whether numbers, locks and licenses work, together with the worst finding.
  *
- * @param facts undefined: no member has answered
+ * @param facts undefined if no member has answered
  */
 export function assess(
   facts: Facts | undefined,
@@ -20,7 +20,10 @@ export function assess(
   return { verdict: verdictWith(facts, findings), worstFinding: worstOf(findings) }
 }
 
-/** An ERP's machine may reach only the leader, so the finding is that of the leader's last evaluation. */
+/**
+ * Returns the verdict and the worst finding for the result of one probe. The finding comes from the leader's last
+ * periodic health check, because an ERP's machine may reach only the leader.
+ */
 export function assessProbe(result: ProbeResult): Assessment {
   const { counter, worst } = result.health?.findings ?? {}
   return { verdict: verdictOfProbe(result), worstFinding: reportedFinding(counter ?? worst) }
@@ -38,7 +41,10 @@ export function needsPerson(finding: Finding): boolean {
   return urgencyOf(finding) < urgency.warn
 }
 
-/** The findings of each cause stand together. The head of a cause comes first, unless only another of them needs a person. */
+/**
+ * Sorts findings by urgency, and keeps those with the same cause together. Within a cause, the main finding (`head`)
+ * comes first, unless it needs no immediate action and another finding of that cause does.
+ */
 export function worstFirst<F extends Finding>(findings: readonly F[]): { finding: F; head: F }[] {
   return byCause(findings).flatMap(({ details, finding: head, implied }) =>
     [head, ...details, ...implied]

@@ -1,6 +1,9 @@
 import type { Stop } from './types.ts'
 
-/** Such as `nf/01/2026`, or `shop:nf` outside of the default namespace. The number at which it stands follows. */
+/**
+ * Returns a display name for each counter, such as `nf/01/2026`, or `shop:nf` outside the default namespace. If the
+ * counter is stuck at a number, that number is appended.
+ */
 export function counterNames(counters: Stop['counters'] = []): string[] {
   return counters.map(({ namespace, name, company, branch, period, value }) => {
     const path =
@@ -9,7 +12,10 @@ export function counterNames(counters: Stop['counters'] = []): string[] {
   })
 }
 
-/** @param count how many there are, with those that are not named */
+/**
+ * Joins names with commas, and appends `+N` if N more items are not named.
+ * @param count the total number of items, including those that are not named
+ */
 export function listOf(names: readonly string[], count: number): string {
   return [...names, ...(count > names.length ? [`+${count - names.length}`] : [])].join(', ')
 }

@@ -9,9 +9,15 @@ import type { Assessment, Verdict, WorstFinding } from './types.ts'
 
 const REQUEST_MS = 2_000
 const LIST_MS = 200
-/** `status --watch` reads the details again after this time, or when the members report something else. */
+/**
+ * How long `tranca status --watch` reuses the details that it has read from the cluster. It reads them again earlier if
+ * the members' status changes.
+ */
 const REUSED_MS = 5_000
-/** Here they only say that this look was too short. */
+/**
+ * The codes of the findings that say that some facts could not be read. A quick assessment ignores them, because they
+ * only mean that its timeouts were too short.
+ */
 const UNREAD: readonly FindingCode[] = [
   'nothingExamined',
   'licenseUnknown',
@@ -20,7 +26,10 @@ const UNREAD: readonly FindingCode[] = [
 ]
 const UNKNOWN: WorstFinding = { code: 'findingsUnknown', severity: 'warn', needsPerson: false, values: {} }
 
-/** Assesses a cluster for a command that must not keep anybody waiting. The leader's last evaluation covers what takes too long to read. */
+/**
+ * Assesses a cluster's health with short timeouts, for commands that must respond quickly. For facts that take too long
+ * to read, it uses the result of the leader's last periodic health check.
+ */
 export class QuickAssessor {
   readonly #admin: Admin
   readonly #requestMs: number
@@ -42,7 +51,8 @@ export class QuickAssessor {
     ])
     if (this.#last?.state !== state || Math.abs(nowMs - this.#last.atMs) >= REUSED_MS) {
       const requestMs = this.#requestMs
-      // A list that is refused would leave a line in the audit trail.
+      // Skip the list of sequences if the caller's rights are limited by name. The request would be refused, and the
+      // refusal would leave a line in the audit trail.
       const limits = {
         examineMs: requestMs,
         requestMs,
@@ -79,7 +89,7 @@ function assessPartly(facts: Facts): Assessment {
   }
 }
 
-/** The verdict alone. */
+/** Checks the cluster with short timeouts, and returns only the verdict on whether numbers, locks and licenses work. */
 export async function collectVerdict(
   admin: Admin,
   reports: readonly NodeReport[],

@@ -1,7 +1,10 @@
 import { examined, type Facts } from '../facts.ts'
 import type { Stop } from './types.ts'
 
-/** The leader's stops. Its status is the newer report, and its examination has the names. */
+/**
+ * Returns the stops (the reasons why numbers, locks or licenses are refused) that the leader reports. Merges its
+ * status, which is newer, with its self-examination, which names the affected counters, products and clients.
+ */
 export function stopsIn(facts: Facts): Stop[] {
   const named = examined(facts).find(({ name }) => name === facts.best.name)?.stops ?? []
   return (facts.best.service?.stops ?? []).map((stop) => ({

@@ -11,14 +11,20 @@ import { votersOf, votesOf } from '../survival.ts'
 import { stopsIn } from './stops.ts'
 import type { Reason, Service, ServiceVerdict, Verdict } from './types.ts'
 
-/** One piece of evidence. Without `service`, it is about all three. */
+/**
+ * One piece of evidence that a service is stopped, or may be. If `service` is undefined, the evidence applies to
+ * numbers, locks and licenses alike.
+ */
 interface Evidence extends Reason {
   readonly service?: string
-  /** True or false: proof of a stop, for all or for some. Absent: only a reason not to say "works". */
+  /**
+   * True if the evidence proves that the service is stopped for all users, and false if it proves that for some users.
+   * Undefined if the evidence only makes the service's state unknown.
+   */
   readonly isTotal?: boolean
 }
 
-/** ERPs may not get through, but these findings do not prove it. */
+/** The codes of the findings that suggest, but do not prove, that ERPs cannot reach the cluster. */
 const SUSPICIONS: ReadonlySet<FindingCode> = new Set([
   'addressNotAnnounced',
   'addressNowhere',
@@ -28,19 +34,25 @@ const SUSPICIONS: ReadonlySet<FindingCode> = new Set([
   'placeCutOff',
 ])
 
-/** A client with the default settings gives up its session 27 s after its last renewal, which may be 10 s old. */
+/**
+ * The time without a leader that sessions are expected to survive. A client with the default settings gives up its
+ * session 27 s after its last renewal, and that renewal may already be 10 s old.
+ */
 const SESSIONS_LIVE_MS = 15_000
 
 /**
- * Whether numbers, locks and licenses work. Only proof makes a service `stopped`, and only a leader's word makes it `works`.
+ * Returns the verdict on whether numbers, locks and licenses work. A service is `stopped` only if there is proof, and
+ * it `works` only if a leader confirms that.
  *
- * @param facts undefined: no member has answered
+ * @param facts undefined if no member has answered
  */
 export function verdictOf(facts: Facts | undefined): Verdict {
   return verdictWith(facts, facts?.isLed ? diagnose(facts) : [])
 }
 
-/** The same, for a caller that has the findings already. */
+/**
+ * Returns the verdict on whether numbers, locks and licenses work, using findings that the caller has already computed.
+ */
 export function verdictWith(facts: Facts | undefined, findings: readonly Finding[]): Verdict {
   if (facts === undefined) return judge([{ code: 'nobodyAnswers' }])
   if (!facts.isLed) return judge([withoutLeader(facts)])
@@ -66,7 +78,10 @@ function withCaveat(verdict: ServiceVerdict, code: string): ServiceVerdict {
   return verdict.state === 'works' ? { state: 'works', reasons: [{ code }] } : verdict
 }
 
-/** The verdict for the machine and the credentials of one probe. */
+/**
+ * Returns the verdict on whether numbers, locks and licenses work for the machine and the credentials with which one
+ * probe ran.
+ */
 export function verdictOfProbe({ failure, health, license }: ProbeResult): Verdict {
   if (failure !== undefined && failure.step !== 'license')
     return judge([{ code: 'probeFailed', isTotal: true }])
@@ -76,7 +91,7 @@ export function verdictOfProbe({ failure, health, license }: ProbeResult): Verdi
   return judge(evidence, license !== 'unlicensed')
 }
 
-/** Whether any service is stopped, for all or for some. */
+/** Returns true if numbers, locks or licenses are stopped, for all users or for some. */
 export function isStopped(verdict: Verdict): boolean {
   return stoppedServices(verdict).length > 0
 }
@@ -87,7 +102,9 @@ export function stoppedServices(verdict: Verdict): Service[] {
   )
 }
 
-/** Whether users who are in the ERP still have their sessions, after this time without a leader. */
+/**
+ * Returns true if the ERP's users probably still have their sessions after the cluster has had no leader for this long.
+ */
 export function sessionsMayLive(withoutLeaderMs: number): boolean {
   return withoutLeaderMs < SESSIONS_LIVE_MS
 }
@@ -122,7 +139,8 @@ function withoutLeader({ best, nowMs, patients, silent }: Facts): Evidence {
     const { problem } = silent.find(({ address }) => address === client) ?? {}
     return !answered.has(id) && !alive && isSurelyDown(problem)
   }).length
-  // The outage is as old as the last leader that anybody knew. A member that has just started knew none.
+  // The outage began at the latest moment at which a member had a leader. `knewOne` is false for a member that has had
+  // no leader since its start, because such a member cannot date the outage.
   const times = patients.flatMap(({ status: { leaderlessMs, uptimeMs } }) =>
     leaderlessMs === undefined ? [] : [{ leaderlessMs, knewOne: uptimeMs - leaderlessMs > ELECTION_MS_MAX }],
   )
@@ -142,11 +160,15 @@ function ofLeader(
   license?: string,
 ): Evidence[] {
   if (service !== undefined) return service.stops.map(({ cause, ...stop }) => ({ code: cause, ...stop }))
-  // With a report in its health, it has begun to serve after its status was read.
+  // The leader's status has no report on the services. If its health response has none either, the leader runs an older
+  // release. If the health response has one, the leader began to serve only after its status was read.
   return health?.leader && !health.service ? ofOlderLeader(health, license) : [{ code: 'leaderUnconfirmed' }]
 }
 
-/** Up to release 0.3.0, a leader does not say which draws it refuses. */
+/**
+ * Derives the evidence about stopped services from the health report of a leader of release 0.3.0 or older. Such a
+ * leader does not report which requests for numbers it refuses.
+ */
 function ofOlderLeader(health: NodeHealth, license: string | undefined): Evidence[] {
   const evidence = problemsOf(health).flatMap(({ code, values }): Evidence[] => {
     if (code === 'noHardlockOver') return [{ code: 'noHardlock', isTotal: true }]
@@ -161,7 +183,10 @@ function ofOlderLeader(health: NodeHealth, license: string | undefined): Evidenc
   return [...evidence, { service: 'numbers', code: 'olderLeader' }]
 }
 
-/** What the leader's ledger cannot know: the disks, and the way from the ERPs to the cluster. */
+/**
+ * Converts a finding into evidence about stopped services. Covers what the leader's ledger cannot detect: hung disks,
+ * and the network path from the ERPs to the cluster.
+ */
 function ofFinding({ code, outage, severity, values }: Finding, facts: Facts): Evidence[] {
   if (severity === 'bad' && SUSPICIONS.has(code)) return [{ code: 'accessInDoubt' }]
   if (!outage) return []
