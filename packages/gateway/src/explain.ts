@@ -6,7 +6,7 @@ import { printable } from '@tranca/tool'
 
 const wordings = { en: new Wording('en'), 'pt-BR': new Wording('pt-BR') }
 
-/** The sentence about an error for a user of an ERP. */
+/** Returns a sentence that explains an error to an ERP user, in the requested language. */
 export const explainError: Explain = (error, language) => {
   const texts = wordings[language]
   const message = error instanceof Error ? error.message : String(error)

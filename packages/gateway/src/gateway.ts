@@ -28,42 +28,62 @@ import { addRoutes, counted } from './routes/routes.ts'
 import { addSignInRoutes } from './routes/sign-in.ts'
 
 export interface GatewayOptions {
-  /** `host:port` */
+  /** The address to listen on, as `host:port`. */
   readonly listen: string
   readonly cluster: Cluster
-  /** Undefined: plain HTTP, for loopback. */
+  /**
+   * The server's TLS credentials. If undefined, the gateway serves plain HTTP, which is meant for a loopback address.
+   */
   readonly credentials?: ServerCredentials | undefined
-  /** Names by which browsers may call it, besides IP addresses and `localhost`. */
+  /** The host names under which browsers may call the gateway, in addition to IP addresses and `localhost`. */
   readonly hosts?: readonly string[]
-  /** Default: the message of the error, in English. */
+  /**
+   * Returns the sentence that explains an error in an HTTP response. Default: `explainError`, which writes English or
+   * Portuguese.
+   */
   readonly explain?: Explain
   readonly sites?: readonly Site[]
-  /** Further paths, such as those with the data of the web pages. */
+  /** Additional HTTP routes, such as those that supply the data for the web pages. */
   readonly routes?: readonly ExtraRoute[]
-  /** Told when a page may have changed something: it looks again at once, and wants to see it. */
+  /**
+   * Called after a request from a web page that may have changed something. The page reloads its data at once and
+   * expects to see the change, so cached data should be refreshed.
+   */
   readonly onPageChange?: () => void
-  /** Who may sign in with a password. Default: people sign in with tokens only. */
+  /** The accounts that may sign in with a password. Default: people can sign in only with tokens. */
   readonly people?: People
-  /** Grants licenses while no leader answers. Default: never. */
+  /**
+   * The settings of emergency mode, in which the gateway grants licenses while no leader responds. Default: emergency
+   * mode is off.
+   */
   readonly emergency?: EmergencyOptions | undefined
-  /** Gets defects, and what happens in an emergency. Default: nothing is logged. */
+  /** The log for unexpected errors (bugs) and for the events of emergency mode. Default: nothing is logged. */
   readonly log?: Log
-  /** Told of errors that are defects. */
+  /**
+   * Called when a request fails with an unexpected error, which indicates a bug. `where` is the request's method and
+   * path.
+   */
   readonly onDefect?: (error: unknown, where: string) => void
 }
 
-/** A path that somebody else answers. */
+/** An additional HTTP route, whose handler is supplied by the program that starts the gateway. */
 export interface ExtraRoute {
   readonly method: 'GET' | 'POST'
   readonly path: string
-  /** Anybody may ask, without credentials; `caller` is then the gateway itself, with all its rights. */
+  /**
+   * True if the route needs no credentials. The handler's `caller` is then the gateway itself, with all the gateway's
+   * rights.
+   */
   readonly isOpen?: boolean
-  /** A caller that is limited to namespaces is denied `cluster`. Default: `cluster`, and `public` with `isOpen`. */
+  /**
+   * The scope of the data that the route reaches. A caller that is limited to namespaces is denied routes with the
+   * scope `cluster`. Default: `public` if `isOpen` is true, and otherwise `cluster`.
+   */
   readonly scope?: Scope
   readonly answer: (exchange: Exchange, caller: Caller) => Promise<void>
 }
 
-/** A running gateway. */
+/** A running gateway: the HTTP server that offers the cluster's API as JSON and serves the web pages. */
 export class Gateway {
   readonly #options: GatewayOptions
   readonly #logger: Logger
@@ -110,14 +130,16 @@ export class Gateway {
     }
   }
 
-  /** Where it listens: the port is the real one, also if 0 was asked for. */
+  /**
+   * The URL at which the gateway listens. The URL has the port that was actually bound, even if port 0 was configured.
+   */
   get url(): string {
     const host = this.#options.listen.replace(/:\d+$/, '')
     const shown = host === '0.0.0.0' || host === '[::]' ? 'localhost' : host
     return `http${this.#isTls ? 's' : ''}://${shown}:${this.#listening?.port ?? 0}`
   }
 
-  /** All routes that it answers, without the static files. */
+  /** All routes that the gateway serves, except those of static files. */
   get endpoints(): readonly Endpoint[] {
     return this.#router.endpoints
   }
@@ -145,7 +167,9 @@ export class Gateway {
       const site = sites.find(({ path }) => `${exchange.path}/`.startsWith(path))
       if (site !== undefined) return await sendPage(exchange, site)
       const { target, parameters } = this.#router.find(exchange.method, exchange.path)
-      // The nodes refuse a forwarded operation themselves, and write that into the audit trail.
+      // Deny cluster-wide routes to a caller that is limited to namespaces. Routes that only forward an operation
+      // (`target.op`) are not checked, because the nodes refuse the operation themselves and record the refusal in the
+      // audit trail.
       if (target.scope === 'cluster' && target.op === undefined) await this.#denyTenant(exchange)
       await target.handler(exchange, parameters)
       if (exchange.method !== 'GET' && exchange.header('tranca-page') !== undefined) onPageChange?.()
@@ -160,7 +184,11 @@ export class Gateway {
     }
   }
 
-  /** @throws HttpError 403 for a caller that is limited to namespaces */
+  /**
+   * Checks that the request's caller has the right to all namespaces.
+   *
+   * @throws HttpError 403 if the caller is limited to namespaces
+   */
   async #denyTenant(exchange: Exchange): Promise<void> {
     const caller = await this.#callers.of(exchange)
     if ((await caller.rights()).namespaces === undefined) return
@@ -168,7 +196,10 @@ export class Gateway {
     throw new HttpError(403, 'denied', 'this needs the right to all namespaces', { role, namespace: '' })
   }
 
-  /** A request that showed a token or a certificate in vain. */
+  /**
+   * Records in the audit trail that a request's token or client certificate was rejected with a 401. Other errors are
+   * ignored, and so is the sign-in route, which records its own refusals.
+   */
   #recordRefusal(exchange: Exchange, error: unknown): void {
     if (!(error instanceof HttpError) || error.status !== 401 || exchange.path === '/v1/sign-in') return
     const certificate = (exchange.request.socket as Partial<TLSSocket>).getPeerX509Certificate?.()
@@ -184,7 +215,7 @@ export class Gateway {
   }
 }
 
-/** Starts a gateway; resolves when it listens. */
+/** Starts a gateway, and resolves when the gateway is listening. */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const gateway = new Gateway(options)
   await gateway.start()

@@ -1,5 +1,5 @@
 /**
- * HTTP and JSON for programs in any language, and the server of the web pages.
+ * The gateway offers the cluster's API over HTTP and JSON, for programs in any language. It also serves the web pages.
  *
  * ```ts
  * const gateway = await openGateway({ listen: '127.0.0.1:8080', cluster: { nodes: ['127.0.0.1:5555'] } })

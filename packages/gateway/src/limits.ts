@@ -1,77 +1,145 @@
-/** The limits of the gateway, besides those of `@tranca/http`. Times are milliseconds. */
+/** The limits of the gateway, in addition to those of `@tranca/http`. Times are in milliseconds. */
 export const limits = {
-  /** An answer of the cluster is awaited this long; beyond it the answer is `noLeader`. */
+  /** The time limit for a response from the cluster. After it, the HTTP caller gets the error `noLeader`. */
   answerMs: 10_000,
-  /** A request that waits for a lock or a license is held open this long; then it is 202, and its place stays. */
+  /**
+   * How long an HTTP request that waits for a lock or a license is held open. After that, the response is 202, and the
+   * command keeps its place in the queue.
+   */
   holdMs: 25_000,
-  /** Then the cluster has this long to say that the session lives. Many proxies give up after 30 s. */
+  /**
+   * The time limit for renewing the session just before a waiting request gets its 202. Together with `holdMs`, the
+   * limit stays below 30 s, after which many proxies give up.
+   */
   lastWordMs: 4_000,
-  /** How often the cluster is asked what became of a request that waits for longer. */
+  /** The interval at which `GET /v1/requests/{request}` polls the cluster for the state of a waiting command. */
   lookAgainMs: 250,
-  /** Callers whose connection to the cluster is kept. The one that was silent for the longest time goes first. */
+  /**
+   * The limit on callers whose connection to the cluster is kept open. At the limit, the caller that has been idle
+   * longest is dropped.
+   */
   callersMax: 1_024,
-  /** The connection of a silent caller is closed after this time. */
+  /** The idle time after which a caller's connection to the cluster is closed. */
   callerIdleMs: 120_000,
-  /** The connection for a caller's recorded changes stays so long for the next one. */
+  /**
+   * How long the extra connection for a caller's audited operations stays open after one such operation, so that the
+   * next one can reuse the connection.
+   */
   changeIdleMs: 1_000,
-  /** After this time the nodes are asked again who a caller is: tokens and certificates can be withdrawn. */
+  /**
+   * The time after which the nodes are asked again to verify a caller's identity, because tokens and certificates can
+   * be revoked.
+   */
   callerAgeMs: 60_000,
-  /** After this time the nodes are asked again for a caller's rights by namespace, which a reload can change. */
+  /**
+   * The time after which the nodes are asked again for a caller's rights by namespace, because a reload of the
+   * configuration can change the rights.
+   */
   rightsAgeMs: 1_000,
-  /** The leader has this long to name the rights before all members are asked, and then they have this long. */
+  /**
+   * How long the gateway waits for the leader to report a caller's rights before it asks all members. `rightsWaitMs` is
+   * the time limit for each of these requests when cached rights are refreshed.
+   */
   rightsLeaderMs: 250,
   rightsWaitMs: 1_000,
-  /** A caller that the nodes do not know is not asked about again for this time. */
+  /**
+   * How long a refusal of credentials is cached. During this time, the nodes are not asked about the same credentials
+   * again.
+   */
   strangerMs: 2_000,
-  /** Requests of one caller that wait for an answer at the same time; more are refused with `busy`. */
+  /** The limit on concurrent requests of one caller. Further requests are refused with `busy`. */
   callerRequestsMax: 4_096,
-  /** Streams of events, of one caller. */
+  /** The limit on open event streams of one caller. */
   callerStreamsMax: 64,
-  /** An idle connection of the gate to a service. Many services close theirs after 5 s. */
+  /**
+   * The time after which the reverse proxy closes an idle connection to a service. Many services close idle connections
+   * after 5 s, so the proxy closes them sooner.
+   */
   targetIdleMs: 4_000,
-  /** After this silence, TCP probes whether the caller of a WebSocket is still there. */
+  /** The idle time after which TCP keep-alive checks whether the caller of a WebSocket is still reachable. */
   webSocketProbeMs: 60_000,
-  /** The gate refuses a request if no leader gives it a unit within this time. */
+  /**
+   * The time limit for checking out a license unit. If no leader grants a unit in this time, the reverse proxy refuses
+   * the request.
+   */
   checkOutMs: 5_000,
-  /** To see whether a request repeats another one, the gate reads this much of its body, and waits this long for both. */
+  /**
+   * The largest body, in bytes, that the reverse proxy reads ahead to detect whether a request is a retry of another
+   * one. `repeatedBodyMs` is how long the proxy waits for the bodies of both requests.
+   */
   repeatedBodySizeMax: 1024 * 1024,
   repeatedBodyMs: 2_000,
-  /** Requests at work on one unit: the first one and its repetitions. */
+  /** The limit on running requests that share one license unit: the original request and its retries. */
   unitSharersMax: 3,
-  /** The gate keeps the unit of a request that has ended for the next one: so long, and so long since its check-out. */
+  /**
+   * How long the reverse proxy keeps the license unit of a finished request for the next request. A unit that was
+   * checked out more than `unitKeptMs` ago is returned at once instead.
+   */
   unitRestMs: 50,
   unitKeptMs: 1_000,
-  /** The gate reads the license key again after this time, to find the products of a module, or for older members. */
+  /**
+   * How long the reverse proxy caches the license key's catalog. The proxy needs the catalog to find a module's
+   * products, and to work with members of an older version.
+   */
   catalogKeptMs: 1_000,
-  /** So often the gate says that the unit of a request is in use, so that no idle rule ends it. */
+  /**
+   * The interval at which the reverse proxy renews the license unit of a running request, so that no idle rule takes
+   * the unit back.
+   */
   unitRenewMs: 10_000,
-  /** Licenses of the gateway in use at the same time, while no leader answers. */
+  /** The limit on licenses that the gateway has granted in emergency mode and that are in use at the same time. */
   emergencyGrantsMax: 100_000,
-  /** Events in one answer that is no stream, and how long they are gathered after the first one. */
+  /**
+   * The limit on events in one long-poll response. `gatherMs` is how long further events are collected after the first
+   * one.
+   */
   eventsMax: 1_000,
   gatherMs: 20,
-  /** Entries in one check of what a session holds. */
+  /**
+   * The limit on entries in one `POST /v1/holdings/check`, which asks whether a session still holds its locks, licenses
+   * and numbers.
+   */
   holdingsMax: 1_000,
-  /** A check that waits is answered so long after a release of its session, at the least. */
+  /**
+   * The minimum delay before a waiting `POST /v1/holdings/check` responds after its session has released something. The
+   * delay lets one response cover several releases.
+   */
   releasesGatherMs: 50,
-  /** The watch behind those checks stays so long for the next one. */
+  /**
+   * How long the event watch for `POST /v1/holdings/check` stays open after the last waiting check, so that the next
+   * check can reuse the watch.
+   */
   releasesIdleMs: 5_000,
-  /** A silent stream of events gets its position after this time; so proxies also keep it. */
+  /**
+   * The interval at which an event stream sends its current position, even without events. This also keeps proxies from
+   * closing a quiet stream.
+   */
   streamSilenceMs: 1_000,
-  /** A reader that leaves more than this unread is cut off; it continues with `Last-Event-ID`. */
+  /**
+   * The limit on bytes that are buffered for a slow reader of an event stream. Beyond the limit, the connection is
+   * closed, and the reader can resume with `Last-Event-ID`.
+   */
   streamUnreadMax: 4 * 1024 * 1024,
-  /** A sign-in ends after this time, and after this silence. */
+  /** The maximum lifetime of a sign-in. A sign-in also ends after `signInIdleMs` without a request. */
   signInMs: 8 * 3_600_000,
   signInIdleMs: 30 * 60_000,
   signInsMax: 10_000,
-  /** A request waits this long for the answer whether its person may stay. */
+  /**
+   * How long a request waits for the periodic check that its signed-in user is still allowed. After that, the request
+   * proceeds without the result.
+   */
   signInCheckWaitMs: 2_000,
-  /** A person of the directory is signed out when it has not answered for so long. */
+  /**
+   * A user from the company's directory (LDAP) is signed out if the directory has not confirmed the user for this long.
+   */
   signInUnconfirmedMs: 15 * 60_000,
-  /** Bytes of a question by somebody who is not known yet. */
+  /**
+   * The size limit, in bytes, for the body of a request whose password is not verified yet: a sign-in or a change of
+   * password.
+   */
   strangerBodySizeMax: 16 * 1024,
-  /** A name, and a password, of a person. */
+  /** The maximum length of a user name, and of a password. */
   personTextMax: 128,
-  /** Passwords that wait for the verdict; more are refused with `busy`. */
+  /** The limit on concurrent password checks. Further attempts are refused with `busy`. */
   passwordsAtOnceMax: 64,
 } as const

@@ -9,11 +9,11 @@ type Kind = RequestOf<'history.note'>['kind']
 
 export interface AuditEvent {
   readonly kind: Kind
-  /** The verified name of whoever did it. A refused sign-in has none. */
+  /** The verified name of the person who performed the action. An event for a refused sign-in has no such name. */
   readonly who?: string
   /**
-   * The person that it is about. Of a refused sign-in: **only a name that is known to exist**. People type their password
-   * into that field, and a line cannot be taken back.
+   * The name of the person that the audit event is about. For a refused sign-in, give **only a name that is known to
+   * exist**: people sometimes type their password into the name field, and a line of the audit trail cannot be deleted.
    */
   readonly name?: string
   readonly value?: string
@@ -21,17 +21,26 @@ export interface AuditEvent {
 }
 
 const AGAIN_MS = 1_000
-/** A note that is sent again may be written twice, so it waits long for a leader. */
+/**
+ * The time limit for sending one audit event to the leader. The limit is long because an event that is sent again after
+ * a timeout may be recorded twice.
+ */
 const DEADLINE_MS = 3_600_000
 const LAST_WAIT_MS = 500
 
-/** The address of the connection itself. A header such as `X-Forwarded-For` is only a claim. */
+/**
+ * Returns the IP address of the request's socket, or undefined if the socket has none. Headers such as
+ * `X-Forwarded-For` are ignored, because a caller can write anything in them.
+ */
 export function addressOf({ request }: Exchange): string | undefined {
   const address = request.socket.remoteAddress?.replace(/^::ffff:/, '')
   return address !== undefined && isIP(address) !== 0 ? address : undefined
 }
 
-/** Brings what happens at this gateway into the cluster's history. Nobody waits for it, and it outlasts a failover. */
+/**
+ * Sends this gateway's audit events, such as sign-ins, to the cluster's history. The events are queued and sent in the
+ * background, so no HTTP request waits for them. Sending is retried across a failover.
+ */
 export class AuditTrail {
   readonly #admin: () => Promise<Admin>
   readonly #logger: Logger
@@ -40,13 +49,13 @@ export class AuditTrail {
   #sending: Promise<void> | undefined
   #hasWarned = false
 
-  /** @param admin connection with the gateway's own rights */
+  /** @param admin returns a connection to the cluster that has the gateway's own rights */
   constructor(admin: () => Promise<Admin>, logger: Logger) {
     this.#admin = admin
     this.#logger = logger
   }
 
-  /** Never throws. */
+  /** Queues an audit event for the cluster's history, with the IP address of the HTTP request. Never throws. */
   record(exchange: Exchange, { kind, who = '', name = '', value = '', reason = '' }: AuditEvent): void {
     const by = formatActor({ who, program: 'gateway', from: addressOf(exchange) ?? '' })
     const texts = { name: fitted(name), value: fitted(value), reason: fitted(reason) }
@@ -68,7 +77,10 @@ export class AuditTrail {
     this.#sending = undefined
   }
 
-  /** False: it is worth another attempt. */
+  /**
+   * Tries once to send an audit event to the cluster. Returns false if the attempt should be retried. Returns true if
+   * the event was recorded or permanently refused, or if the audit trail is closed.
+   */
   async #isOver({ by, firstMs, ...note }: Note<Kind>): Promise<boolean> {
     const { signal } = this.#closed
     if (signal.aborted) return true
@@ -82,7 +94,8 @@ export class AuditTrail {
       )
       return true
     } catch (error) {
-      // Members of an older version, or a gateway without credentials of its own.
+      // A retry cannot help if the cluster refuses the event with any code but `busy`, as members of an older version
+      // do. Nor can a retry help after a 401, which means that the gateway itself has no credentials.
       const isFinal =
         error instanceof RefusedError ? error.code !== 'busy' : (error as { status?: number }).status === 401
       if (isFinal && !this.#hasWarned)

@@ -21,31 +21,43 @@ import { Marks } from './marks.ts'
 import { Releases } from './releases.ts'
 import { defaultNamespace, type Rights, RightsReader, unlimited } from './rights.ts'
 
-/** How the gateway itself reaches the nodes. */
+/** The addresses and TLS settings with which the gateway connects to the cluster's nodes. */
 export interface Cluster {
   readonly nodes: readonly string[]
-  /** Undefined: plain TCP. `cert` and `key` are a member's or an administrator's, so that it may speak for others. */
+  /**
+   * The TLS settings for connections to the nodes, or undefined for plain TCP. `cert` and `key` must belong to a member
+   * or an administrator, so that the gateway may act on behalf of its callers.
+   */
   readonly tls?: ConnectOptions['tls']
 }
 
-/** What a caller shows: nothing, a token, or something that the gateway has checked itself. */
+/**
+ * The credentials of an HTTP caller: none, a token that the nodes will check, or an identity that the gateway has
+ * already verified by a certificate or a password.
+ */
 export type Proof =
   | { readonly kind: 'none' }
   | { readonly kind: 'token'; readonly token: string }
   | { readonly kind: 'checked'; readonly who: Behalf }
 
 /**
- * One caller, with a connection to the cluster that has the rights of this caller. The nodes decide what it may do, as if
- * it had come to them: the gateway has no rules about roles.
+ * One HTTP caller, with a connection to the cluster that has this caller's rights. The nodes authorize each request as
+ * if the caller had connected to them directly, so the gateway needs no rules about roles.
  */
 export class Caller {
   readonly admin: Admin
   readonly releases: Releases
   readonly marks: Marks
-  /** Requests that wait for an answer, and open streams. */
+  /**
+   * The number of this caller's requests that are waiting for a response. `streams` counts the caller's open event
+   * streams.
+   */
   requests = 0
   streams = 0
-  /** What the cluster must hear from it after an emergency. Until then its connection stays. */
+  /**
+   * The number of this caller's commands that the gateway answered in emergency mode and must still send to the
+   * cluster. The caller's connection is kept until the number is 0.
+   */
   owed = 0
   usedMs = performance.now()
   #principal: Principal | undefined
@@ -54,14 +66,23 @@ export class Caller {
 
   readonly #rights: RightsReader
   readonly #options: ConnectOptions
-  /** For a connection that names the caller's address: the nodes believe that only with the gateway's certificate. */
+  /**
+   * The options for a connection that reports the HTTP caller's IP address to the nodes. The options include the
+   * gateway's certificate, because the nodes trust the reported address only with that certificate.
+   */
   readonly #vouching: ConnectOptions
   readonly #byAddress = new Map<string | undefined, { readonly admin: Admin; requests: number }>()
 
-  /** Nobody can answer who it is: whoever was known stays known. */
+  /**
+   * Returns true while the gateway is in emergency mode. No node can verify a caller then, so a cached identity does
+   * not expire.
+   */
   readonly #isAlone: () => boolean
 
-  /** @param onDenied a node has ended its connection, and does not accept it again */
+  /**
+   * @param onDenied called when a node has closed this caller's connection and rejects the caller's credentials on
+   *   reconnection
+   */
   constructor(
     cluster: Cluster,
     proof: Proof,
@@ -70,12 +91,15 @@ export class Caller {
   ) {
     this.#isAlone = isAlone
     const { nodes, tls } = cluster
-    // A node that sees a member's certificate lets the gateway report a bad token.
-    // A token does not travel with an administrator's certificate here, because that one may have ended.
+    // Decide whether the connection presents the gateway's own certificate. The certificate is always presented for a
+    // caller that the gateway has verified. With a token, a member's certificate is presented, so that the node leaves
+    // the report of a bad token to the gateway. An administrator's certificate is not presented with a token, because
+    // that certificate may have expired.
     const showsOwn = proof.kind === 'checked' || (proof.kind === 'token' && isOfMember(tls?.cert))
     const shown = () => {
       const own = cluster.tls!
-      // The gateway's own certificate would give its rights to whoever has none.
+      // Unless `showsOwn` is true, leave out the gateway's own certificate. A caller without credentials would
+      // otherwise get the gateway's rights.
       return showsOwn ? own : { ca: own.ca, serverName: own.serverName }
     }
     this.#options = {
@@ -94,7 +118,8 @@ export class Caller {
       standby,
       deadlineMs: limits.answerMs,
       onDenied: (refusal) => {
-        // Whoever is not known yet is being asked about.
+        // If the caller has not been identified yet, the first identity check is still running, and that check handles
+        // the refusal.
         if (this.#principal === undefined) return
         this.#askedMs = Number.NEGATIVE_INFINITY
         onDenied(refusal)
@@ -106,10 +131,11 @@ export class Caller {
   }
 
   /**
-   * Runs with a session that has the rights of this caller and ends with the work: for what changes the cluster.
+   * Opens a session with this caller's rights, runs `work` in the session, and then closes the session. Use this method
+   * for requests that change the cluster's state.
    *
-   * @param namespace of the names that the work uses; default: one that this caller may use
-   * @param exchange the history names the address of this request
+   * @param namespace the namespace of the names that `work` uses. Default: a namespace that this caller may use.
+   * @param exchange the HTTP request whose IP address the cluster's history records for the changes
    */
   async withSession<T>(
     work: (session: Session) => Promise<T>,
@@ -123,16 +149,19 @@ export class Caller {
   }
 
   /**
-   * Ends a session that this caller had at the nodes themselves, and has given up.
+   * Ends a session that this caller opened directly at the nodes, not through the gateway, and has since abandoned.
    *
-   * @throws TrancaError `noLeader`
+   * @throws TrancaError `noLeader` if no leader responds in time
    */
   async endLost({ session: id, key }: { readonly session: number; readonly key: Uint8Array }): Promise<void> {
     if (await endLostSession(this.#options, { id, key }, limits.answerMs)) return
     throw new TrancaError('noLeader', `session ${id} could not be ended: no leader answers`)
   }
 
-  /** Runs an operation. One that the history records goes over a connection that names the address of the request. */
+  /**
+   * Runs `work` with a connection to the cluster that suits the operation `op`. If the cluster's history records the
+   * operation, `work` gets a separate connection that reports the IP address of the HTTP request.
+   */
   send<T>(op: OperationName, exchange: Exchange, work: (admin: Admin) => Promise<T>): Promise<T> {
     return isRecorded(operations[op]) ? this.#sendFrom(exchange, work) : work(this.admin)
   }
@@ -158,9 +187,10 @@ export class Caller {
   }
 
   /**
-   * Who it is for the nodes. They are asked again from time to time; meanwhile their last answer counts.
+   * Returns the caller's name and role as the nodes report them. The result is cached, and the nodes are asked again
+   * after `limits.callerAgeMs`.
    *
-   * @throws RefusedError `denied`
+   * @throws RefusedError `denied` if the nodes reject the caller's credentials
    */
   async principal(): Promise<Principal> {
     if (this.isKnown) return this.#principal!
@@ -170,17 +200,23 @@ export class Caller {
     return this.#asking
   }
 
-  /** Administrators are never limited. */
+  /**
+   * Returns the caller's rights by namespace. An administrator is never limited, so the nodes are not asked for an
+   * administrator's rights.
+   */
   async rights(): Promise<Rights> {
     return this.#principal?.role === 'admin' ? unlimited : this.#rights.get()
   }
 
-  /** The name of its credential, as the nodes said last. */
+  /** The name of the caller's credential, as the nodes last reported it. Undefined before their first report. */
   get name(): string | undefined {
     return this.#principal?.name
   }
 
-  /** The nodes have said recently who it is. */
+  /**
+   * True if the caller's cached identity is still valid: the identity was checked recently, or the gateway is in
+   * emergency mode.
+   */
   get isKnown(): boolean {
     const isFresh = performance.now() - this.#askedMs < limits.callerAgeMs || this.#isAlone()
     return this.#principal !== undefined && isFresh
@@ -191,13 +227,16 @@ export class Caller {
   }
 
   async #ask(): Promise<Principal> {
-    // A busy cluster needs its time to say who somebody is; whoever is known need not wait for it.
+    // The first identity check of a caller gets the full time limit, because a busy cluster may respond slowly. A later
+    // check need not wait that long, because the cached identity can be used.
     const options = this.#principal === undefined ? { deadlineMs: limits.answerMs } : {}
     try {
-      // A node of an earlier version does not say it; it has no tokens without a name either.
+      // A node of an earlier version accepts the caller without reporting the caller's identity, so use an empty name
+      // and the role `monitor`. That version has no unnamed tokens.
       this.#principal = (await this.admin.principal(options)) ?? { name: '', role: 'monitor' }
     } catch (error) {
-      // While no node answers, nobody can be told from anybody: whoever was known stays known.
+      // While no node responds, no credentials can be checked, so a caller keeps its cached identity. Fail only if the
+      // credentials were rejected or no identity is cached.
       const isRefused = (error as { code?: unknown }).code === 'denied'
       if (isRefused || this.#principal === undefined) throw error
     }
@@ -206,7 +245,10 @@ export class Caller {
   }
 }
 
-/** The gateway's certificate changes only with a renewal, and every new caller with a token asks about it. */
+/**
+ * The cached result of parsing the gateway's certificate. The result is needed for every new caller with a token, but
+ * the certificate changes only when it is renewed.
+ */
 let lastParsed: { readonly cert: unknown; readonly isOfMember: boolean } | undefined
 
 function isOfMember(cert: NonNullable<Cluster['tls']>['cert']): boolean {
@@ -218,7 +260,11 @@ function isOfMember(cert: NonNullable<Cluster['tls']>['cert']): boolean {
   return lastParsed.isOfMember
 }
 
-/** A caller's connections are also made again when nobody asks. That must not count as a use of its certificate. */
+/**
+ * Adds `idleMs`, the time since the caller's last request, to the client certificate data that the gateway reports to
+ * the nodes. The gateway also reconnects for an idle caller, and the nodes must not record that reconnection as a use
+ * of the caller's certificate.
+ */
 function withIdleTime(who: Behalf, caller: Pick<Caller, 'usedMs'>): Behalf {
   const { certificate } = who
   if (certificate === undefined) return who

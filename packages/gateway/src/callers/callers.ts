@@ -11,20 +11,26 @@ const expected = 'a client certificate, or a token: Authorization: Bearer TOKEN'
 
 type Denial = RefusedError['detail']
 
-/** All callers that were here recently. A caller is known by what it shows, so two tokens are two callers. */
+/**
+ * The cache of recent HTTP callers, each with its own connection to the cluster. Callers are identified by their
+ * credentials, so two tokens are two callers.
+ */
 export class Callers {
   readonly #cluster: Cluster
   readonly #credentials: Pick<ServerCredentials, 'identify' | 'refused'> | undefined
   readonly #signIns: SignIns
   readonly #callers = new Map<string, Caller>()
-  /** What the nodes did not know a moment ago, when, and why. */
+  /** The credentials that the nodes recently rejected, each with the time and the reason of the refusal. */
   readonly #strangers = new Map<string, { readonly atMs: number; readonly detail: Denial }>()
-  /** Read once for each connection. */
+  /**
+   * The identity in the client certificate of each TLS socket. The identity is cached so that the certificate is read
+   * only once per connection.
+   */
   readonly #certified = new WeakMap<TLSSocket, Proof>()
   readonly #timer: NodeJS.Timeout
   readonly #isAlone: () => boolean
 
-  /** @param isAlone the gateway works without the cluster */
+  /** @param isAlone returns true while the gateway is in emergency mode and works without the cluster */
   constructor(
     cluster: Cluster,
     credentials: Pick<ServerCredentials, 'identify' | 'refused'> | undefined,
@@ -39,9 +45,9 @@ export class Callers {
   }
 
   /**
-   * Who asks.
+   * Authenticates an HTTP request and returns its caller.
    *
-   * @throws HttpError 401 if the cluster does not know the caller
+   * @throws HttpError 401 if the cluster does not accept the request's credentials
    */
   async of(exchange: Exchange): Promise<Caller> {
     const proof = await this.#proofOf(exchange)
@@ -62,12 +68,20 @@ export class Callers {
     }
   }
 
-  /** The gateway itself, for what people may see or do before anybody knows them. */
+  /**
+   * Returns the gateway itself as a caller with the role `admin`. The gateway uses this caller for requests that need
+   * no credentials, and for checking passwords before a person is authenticated.
+   */
   own(): Promise<Caller> {
     return this.prove({ kind: 'checked', who: { name: 'gateway', role: 'admin' } })
   }
 
-  /** @throws HttpError 401 */
+  /**
+   * Returns the caller for these credentials. The nodes are asked to check the credentials, unless a recent result is
+   * cached.
+   *
+   * @throws HttpError 401 if the nodes reject the credentials
+   */
   async prove(proof: Proof): Promise<Caller> {
     const key = keyOf(proof)
     const refused = this.#strangers.get(key)
@@ -91,7 +105,10 @@ export class Callers {
     this.#callers.clear()
   }
 
-  /** A token counts before a certificate, as it does for the nodes; a sign-in is what people have. */
+  /**
+   * Returns the credentials of an HTTP request. A bearer token takes precedence, as it does at the nodes. Next comes
+   * the cookie of a person who has signed in, and last the client certificate.
+   */
   async #proofOf(exchange: Exchange): Promise<Proof> {
     const authorization = exchange.header('authorization')
     if (authorization !== undefined) {
@@ -122,14 +139,18 @@ export class Callers {
     if (this.#callers.size >= limits.callersMax) this.#dropOldest()
     const caller: Caller = new Caller(this.#cluster, proof, this.#isAlone, (refusal) => {
       if (refusal.detail.isFinal === true) return this.#shutOut(key, caller, refusal)
-      // The configuration of one node may differ from that of the others. Any other error leaves the caller known.
+      // One node has rejected the caller, but that node's configuration may differ from the others'. So check the
+      // caller's identity again, and drop the caller only if that check is denied too.
       caller.principal().catch((error: unknown) => isDenial(error) && this.#shutOut(key, caller, error))
     })
     this.#callers.set(key, caller)
     return caller
   }
 
-  /** Its requests and streams end with its connection. */
+  /**
+   * Drops a caller whose credentials were rejected, and caches the refusal. Closing the caller's connection to the
+   * cluster also ends its open requests and event streams.
+   */
   #shutOut(key: string, caller: Caller, { detail }: RefusedError): void {
     this.#forget(key, caller)
     if (this.#strangers.size >= limits.callersMax) this.#strangers.clear()
@@ -156,7 +177,11 @@ export class Callers {
   }
 }
 
-/** A caller whose certificate has ended, or is of another authority, would wonder why it counts as none. */
+/**
+ * Returns a 401 error that says why TLS rejected the client certificate, for example because it has expired or comes
+ * from another authority. Without the reason, the caller would be told only that it sent no credentials. Returns
+ * undefined if no certificate was rejected.
+ */
 function refusedCertificate(socket: TLSSocket): HttpError | undefined {
   if (socket.authorized !== false || socket.getPeerX509Certificate() === undefined) return undefined
   const reason = String(socket.authorizationError)
@@ -164,7 +189,10 @@ function refusedCertificate(socket: TLSSocket): HttpError | undefined {
   return new HttpError(401, 'unauthenticated', `the client certificate is refused: ${reason}`, detail)
 }
 
-/** For the history: whose certificate or token it is, if the error says that it is revoked. */
+/**
+ * Returns the name of the revoked certificate or token and the reason code, for the audit trail. Returns undefined if
+ * the error is not about revoked credentials.
+ */
 export function revocationIn(error: unknown): { readonly name: string; readonly reason: string } | undefined {
   const { name, why } = error instanceof HttpError ? error.detail : {}
   if (why !== 'revoked' && why !== 'certificateRevoked') return undefined
@@ -190,7 +218,10 @@ function unknown(proof: Proof, denial: Denial): HttpError {
   })
 }
 
-/** Never the token itself: keys may be looked at in a debugger or a dump. */
+/**
+ * Returns the cache key for a caller's credentials. The key holds only the hash of a token, because keys can be seen in
+ * a debugger or a memory dump.
+ */
 function keyOf(proof: Proof): string {
   if (proof.kind === 'none') return ''
   if (proof.kind === 'token') return `token ${createHash('sha256').update(proof.token).digest('base64')}`

@@ -2,7 +2,10 @@ import { type ConnectOptions, type Transport, tlsTransport } from '@tranca/clien
 
 type Tls = NonNullable<ConnectOptions['tls']>
 
-/** Dials with the certificates of that moment: a busy caller outlives a renewal and a change of authority. */
+/**
+ * Returns a TLS transport that opens each new connection with the certificates that are current at that moment. A busy
+ * caller stays in use across a renewal of the certificate or a change of the certificate authority.
+ */
 export function currentTransport(current: () => Tls): Transport {
   let tls = current()
   let transport = tlsTransport(tls)

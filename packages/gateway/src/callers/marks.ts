@@ -6,19 +6,26 @@ const HEADER = 'tranca-mark'
 const GIVEN_MAX = 256
 
 /**
- * Passes the marks of the cluster to a caller and back, in the header `Tranca-Mark`. A gateway often runs on the machine of a
- * member and is set back with it, so its own memory is not enough.
+ * Passes marks (signed records of how far the cluster has come) from the cluster to an HTTP caller and back, in the
+ * header `Tranca-Mark`. Marks let the cluster detect that it was rolled back to a snapshot. The gateway's own last mark
+ * is not enough, because a gateway often runs on a member's machine and is rolled back with that machine.
  */
 export class Marks {
   readonly #admin: Admin
-  /** The cluster need not see these again, because the gateway shows its own last mark to each leader. */
+  /**
+   * The marks (signed records of the cluster's progress) that the gateway recently sent to this caller. If the caller
+   * sends one back, it is not forwarded, because the gateway already sends its own latest mark to each leader.
+   */
   readonly #given = new Set<string>()
 
   constructor(admin: Admin) {
     this.#admin = admin
   }
 
-  /** Like the cluster, it ignores a mark that is damaged: the request itself may be right. */
+  /**
+   * Forwards the mark (the signed record of the cluster's progress) in a request's `Tranca-Mark` header to the cluster.
+   * A malformed mark is ignored, as the cluster does too, because the request itself may be valid.
+   */
   show(exchange: Exchange): void {
     const text = exchange.header(HEADER)
     if (text === undefined || this.#given.has(text)) return

@@ -3,12 +3,15 @@ import { limits } from '../limits.ts'
 import type { AuditTrail } from './audit-trail.ts'
 import type { Attempt, Person } from './people.ts'
 
-/** Limits how many passwords are checked at a time and how many may be wrong, and records each refusal. */
+/**
+ * Limits the number of concurrent password checks and the number of wrong attempts. Records each refused sign-in in the
+ * audit trail.
+ */
 export class PasswordChecks {
   readonly #localUsersOnly: boolean
   readonly #trail: Pick<AuditTrail, 'record'>
   readonly #attempts = new Attempts()
-  /** Passwords that have no verdict yet. */
+  /** The number of password checks in progress. */
   #waiting = 0
 
   constructor(trail: Pick<AuditTrail, 'record'>, { localUsersOnly }: { readonly localUsersOnly: boolean }) {
@@ -16,7 +19,11 @@ export class PasswordChecks {
     this.#trail = trail
   }
 
-  /** @throws HttpError 401, and 429 after too many wrong attempts */
+  /**
+   * Runs one password check within the limits on attempts, and returns the person that `check` finds.
+   *
+   * @throws HttpError 401 if the name or the password is wrong, and 429 after too many wrong attempts
+   */
   async run(
     exchange: Exchange,
     typed: string,
@@ -52,7 +59,8 @@ export class PasswordChecks {
     this.#waiting++
     const found = await check(count)
       .catch((error: unknown) => {
-        // Nobody has said that it is wrong.
+        // The password check threw an error, so the password is not known to be wrong. Do not count this attempt
+        // against the limit on wrong attempts.
         for (const key of keys) this.#attempts.forget(key, address)
         throw error
       })

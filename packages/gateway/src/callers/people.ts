@@ -1,41 +1,60 @@
 import type { Admin, Behalf, Session } from '@tranca/client'
 
-/** Somebody who may sign in with a password. */
+/** A person who may sign in with a password. */
 export interface Person {
   readonly who: Behalf
-  /** Another one after the password was changed: those who signed in before are then out. */
+  /**
+   * A value that changes whenever the person's password changes. A sign-in ends when its stored value differs from the
+   * current one.
+   */
   readonly mark: string
-  /** No leader has confirmed the person yet, so the role is `monitor`. `People.find` gives the real one. */
+  /**
+   * True if no leader has confirmed the person yet. Until then the person has the role `monitor`, and `People.find`
+   * returns the real role.
+   */
   readonly isProvisional?: true
-  /** The company's directory has the person, and the password. */
+  /** Present if the person's account and password are in the company's directory (LDAP). */
   readonly directory?: {
-    /** The person as they are now; undefined: they may not sign in any more. */
+    /**
+     * Looks up the person's current data in the company's directory. Returns undefined if the person may no longer sign
+     * in.
+     */
     find(): Promise<Person | undefined>
-    /** Says where people change their password. */
+    /** A text that tells users of the company's directory where to change their password. */
     readonly passwordHelp?: string | undefined
   }
 }
 
-/** One try of a password. It is counted under the name as it was typed. */
+/**
+ * One attempt to sign in with a password. For the limit on wrong attempts, the attempt is counted under the name as it
+ * was typed.
+ */
 export interface Attempt {
   /**
-   * Counts it under another key too, where several names lead to one account.
+   * Counts this sign-in attempt under an additional key. Use this method if several typed names lead to the same
+   * account.
    *
-   * @throws HttpError 429
+   * @throws HttpError 429 if the key has had too many wrong attempts
    */
   count(key: string): void
-  /** There is such a person, so the history may name them. Any other text may be a password in the wrong field. */
+  /**
+   * Reports that an account with this name exists, so the audit trail may record the name. Any other typed name is not
+   * recorded, because it may be a password in the wrong field.
+   */
   found(name: string): void
 }
 
-/** Who may sign in with a password. `admin` has the gateway's own rights. */
+/**
+ * The source of the accounts that may sign in with a password. The parameter `admin` of its methods is a connection to
+ * the cluster with the gateway's own rights.
+ */
 export interface People {
-  /** It also asks the company's directory. */
+  /** True if passwords are also checked against the company's directory (LDAP). */
   readonly hasDirectory?: boolean
-  /** Whom a name and a password belong to; undefined: nobody. */
+  /** Returns the person with this name and password, or undefined if either is wrong. */
   check(admin: Admin, name: string, password: string, attempt?: Attempt): Promise<Person | undefined>
-  /** A person as they are now; undefined: removed. */
+  /** Returns the current data of the person with this name, or undefined if the person has been removed. */
   find(admin: Admin, name: string): Promise<Person | undefined>
-  /** Gives a person a new password, unless it was changed since `check` found them. */
+  /** Sets a new password for a person, unless the password has changed since `check` returned that person. */
   setPassword?(session: Session, person: Person, password: string): Promise<Person>
 }

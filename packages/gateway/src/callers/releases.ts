@@ -2,7 +2,10 @@ import type { Admin, Watch } from '@tranca/client'
 import type { Change, EventKind } from '@tranca/protocol'
 import { limits } from '../limits.ts'
 
-/** Each way in which something ceases to be held has one of these events. */
+/**
+ * The kinds of event that can mean that a session has stopped holding something. Every release or loss produces one of
+ * these events.
+ */
 const KINDS: readonly EventKind[] = [
   'session.closed',
   'session.expired',
@@ -18,7 +21,10 @@ const KINDS: readonly EventKind[] = [
   'license.revoked',
 ]
 
-/** Without an event: some may have been missed. */
+/**
+ * A callback for a release or loss in a session. A call without `change` means that the watch has ended, so events may
+ * have been missed.
+ */
 type Listener = (change?: Change) => void
 
 interface Feed {
@@ -27,7 +33,10 @@ interface Feed {
   idleTimer?: NodeJS.Timeout
 }
 
-/** Tells when a session holds less than before. All sessions of a namespace share one watch. */
+/**
+ * Notifies listeners when a session releases or loses something that it held. All sessions of a namespace share one
+ * watch on the cluster's events.
+ */
 export class Releases {
   readonly #admin: Admin
   readonly #feeds = new Map<string, Feed>()
@@ -36,7 +45,12 @@ export class Releases {
     this.#admin = admin
   }
 
-  /** @returns the watch, whose start the caller must await, and the function that ends the subscription */
+  /**
+   * Subscribes a listener to the releases and losses of one session.
+   *
+   * @returns the watch on the cluster's events, whose start the caller must await, and a function that ends the
+   *   subscription
+   */
   subscribe(namespace: string, session: number, listener: Listener): { watch: Watch; stop: () => void } {
     const feed = this.#feeds.get(namespace) ?? this.#open(namespace)
     const { watch, bySession } = feed
@@ -55,7 +69,8 @@ export class Releases {
   #open(namespace: string): Feed {
     const feed: Feed = { watch: this.#admin.watch({ namespace, kinds: KINDS }), bySession: new Map() }
     this.#feeds.set(namespace, feed)
-    // However the watch ends, its listeners read the ledger, and subscribe again.
+    // When the watch ends for any reason, call all its listeners without an event. They then read the ledger and
+    // subscribe again.
     const onEnd = () => {
       this.#close(namespace, feed)
       for (const listeners of feed.bySession.values()) for (const listener of listeners) listener()

@@ -2,19 +2,31 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Admin } from '@tranca/client'
 import { limits } from '../limits.ts'
 
-/** What `access.rights` gives a caller. */
+/** The limits that the setting `access.rights` puts on a caller. */
 export interface Rights {
-  /** The members may give it less than they give others, so it shares no cache. */
+  /**
+   * True if the members may show this caller less data than other callers. Such a caller must not share a cache with
+   * others.
+   */
   readonly isLimited: boolean
-  /** Only of a tenant, which is a caller that is limited to namespaces: names, or prefixes that end with `*`. */
+  /**
+   * The namespaces that the caller may use: names, or prefixes that end with `*`. Present only for a tenant, which is a
+   * caller that is limited to namespaces.
+   */
   readonly namespaces?: readonly string[]
 }
 
 export const unlimited: Rights = { isLimited: false }
-/** No member has answered yet, or only an older one. The members still judge each of its requests. */
+/**
+ * The rights that are assumed while no member has reported the caller's rights, because none has responded yet or the
+ * member is of an older version. The members still authorize each of the caller's requests.
+ */
 const unknown: Rights = { isLimited: true }
 
-/** Asks the members for the rights of one caller. While none answers, the last answer counts. */
+/**
+ * Reads the rights of one caller from the members, and caches them. While no member responds, the last result stays in
+ * use.
+ */
 export class RightsReader {
   readonly #admin: Admin
   readonly #nodes: readonly string[]
@@ -35,7 +47,10 @@ export class RightsReader {
     return this.#last ?? unknown
   }
 
-  /** The leader's rules count, and the connection to it is open. The other members are asked only if it is late. */
+  /**
+   * Refreshes the caller's cached rights. The leader is asked first, because its rules are the ones that apply and its
+   * connection is already open. All members are asked only if the leader does not respond quickly.
+   */
   async #ask(): Promise<void> {
     const done = new AbortController()
     const { signal } = done
@@ -59,7 +74,10 @@ function rightsIn(reported: Required<Rights> | undefined): Rights {
   return isLimited && !namespaces.includes('*') ? { isLimited, namespaces } : { isLimited }
 }
 
-/** Where a caller's session opens for an action that names no namespace. */
+/**
+ * Returns the namespace in which a caller's session opens if the action names none. That is the caller's first allowed
+ * namespace, with a trailing `*` replaced by `monitor`. A caller without such a limit gets `monitor`.
+ */
 export function defaultNamespace({ namespaces: [first = '*'] = [] }: Rights): string {
   return first.replace(/\*$/, 'monitor')
 }

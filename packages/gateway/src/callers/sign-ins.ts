@@ -9,7 +9,7 @@ import type { Caller, Proof } from './caller.ts'
 import { PasswordChecks } from './password-checks.ts'
 import type { People, Person } from './people.ts'
 
-/** What somebody has shown to sign in: a token, or a name with its password. */
+/** The credentials of a sign-in: a token, or the person whose name and password were verified. */
 type Shown = Extract<Proof, { kind: 'token' }> | { readonly kind: 'person'; readonly person: Person }
 
 type Method = 'password' | 'directory' | 'token'
@@ -17,23 +17,34 @@ type Method = 'password' | 'directory' | 'token'
 interface SignIn {
   readonly id: string
   shown: Shown
-  /** As it was at the beginning. */
+  /** The name and role that the user had when signing in. */
   readonly principal: Principal
   readonly address: string
-  /** When it was last looked up whether the person may still be here, and when that last had an answer. */
+  /**
+   * The time of the last attempt to check that the signed-in person is still allowed. `confirmedMs` is the time of the
+   * last check that succeeded.
+   */
   checkedMs: number
   confirmedMs: number
-  /** Ends with that look-up, or when it is late. */
+  /**
+   * Resolves when the latest check that the signed-in person is still allowed has ended, or when requests should stop
+   * waiting for that check.
+   */
   checking?: Promise<void>
-  /** The look-up of a provisional person that waits for a leader. */
+  /**
+   * The pending lookup that asks the leader to confirm a person who signed in provisionally, while there was no leader.
+   */
   confirming?: Promise<void> | undefined
-  /** Shown by the page in `Tranca-Page` with every change: other sites cannot read it. */
+  /**
+   * The CSRF token of the sign-in. The web page sends the token in the header `Tranca-Page` with every request that
+   * changes something. Other sites cannot read the token.
+   */
   readonly page: string
   readonly endMs: number
   usedMs: number
 }
 
-/** What a page must know of its sign-in. */
+/** The details of a sign-in that are sent to the web page. */
 interface About {
   readonly page: string
   readonly method: Method
@@ -41,7 +52,9 @@ interface About {
   readonly isProvisional?: true
 }
 
-/** All sign-ins of one name. Role, method and address are those of the one that was used last. */
+/**
+ * A summary of all sign-ins of one user name. The role, method and address are those of the most recently used sign-in.
+ */
 export interface SignedIn extends Principal {
   readonly method: Method
   readonly address: string
@@ -50,8 +63,8 @@ export interface SignedIn extends Principal {
 }
 
 /**
- * People who have signed in with a browser: a cookie that no script can read stands for what they have shown. A sign-in
- * belongs to this gateway, and ends with it.
+ * The sign-ins of people who use a browser. An `HttpOnly` cookie identifies each sign-in and replaces the password or
+ * token in later requests. Sign-ins are kept only in this gateway's memory, so they end when the gateway stops.
  */
 export class SignIns {
   readonly #isTls: boolean
@@ -60,7 +73,10 @@ export class SignIns {
   readonly #signIns = new Map<string, SignIn>()
   readonly #checks: PasswordChecks
 
-  /** @param admin connection with the gateway's own rights, for `people` */
+  /**
+   * @param admin returns a connection to the cluster with the gateway's own rights, through which `people` looks up
+   *   accounts
+   */
   constructor(
     isTls: boolean,
     people: People | undefined,
@@ -74,9 +90,10 @@ export class SignIns {
   }
 
   /**
-   * What a person shows: `{token}` or `{name, password}`.
+   * Reads the credentials in the body of a sign-in request: `{token}` or `{name, password}`. A password is verified at
+   * once, and a token is returned unchecked.
    *
-   * @throws HttpError
+   * @throws HttpError if the body is invalid or the password is not accepted
    */
   async read(exchange: Exchange): Promise<Shown> {
     const { token, name, password } = await exchange.json(limits.strangerBodySizeMax)
@@ -99,7 +116,11 @@ export class SignIns {
     return aboutOf(signIn)
   }
 
-  /** @returns who has left, if anybody was signed in */
+  /**
+   * Ends the sign-in that the request's cookie identifies, and clears the cookie.
+   *
+   * @returns the name of the user who was signed out, or undefined if there was no sign-in
+   */
   end(exchange: Exchange): string | undefined {
     const name = this.#find(exchange)?.principal.name
     this.#signIns.delete(this.#idOf(exchange))
@@ -107,14 +128,18 @@ export class SignIns {
     return name
   }
 
-  /** @returns how many sign-ins this name had */
+  /**
+   * Ends all sign-ins of a user name.
+   *
+   * @returns the number of sign-ins that were ended
+   */
   endAll(name: string): number {
     const ended = this.#current().filter(({ principal }) => principal.name === name)
     for (const { id } of ended) this.#signIns.delete(id)
     return ended.length
   }
 
-  /** Who is signed in, the latest activity first. */
+  /** Lists the signed-in users, one entry per name, with the most recently active user first. */
   list(): SignedIn[] {
     const people = new Map<string, SignedIn>()
     for (const { shown, principal, address, usedMs } of this.#current().sort((a, b) => b.usedMs - a.usedMs)) {
@@ -126,16 +151,20 @@ export class SignIns {
     return [...people.values()]
   }
 
-  /** For a page that was loaded again. */
+  /**
+   * Returns the details of the request's sign-in, which a web page needs again after a reload. Returns undefined if
+   * there is no sign-in.
+   */
   about(exchange: Exchange): About | undefined {
     const signIn = this.#find(exchange)
     return signIn && aboutOf(signIn)
   }
 
   /**
-   * Takes `{password, newPassword}` from a local user, and ends their other sign-ins.
+   * Changes the password of a signed-in local user (one who is not in the company's directory), and ends that user's
+   * other sign-ins. The request body is `{password, newPassword}`.
    *
-   * @param callerOf the connection for a proof
+   * @param callerOf returns the caller, with its connection to the cluster, for the given credentials
    * @throws HttpError
    */
   async changePassword(exchange: Exchange, callerOf: (proof: Proof) => Promise<Caller>): Promise<void> {
@@ -150,7 +179,8 @@ export class SignIns {
     if (!isPersonText(newPassword)) throw badField('newPassword', undefined, personText)
     const { name } = signIn.principal
     const before = await this.#check(exchange, name, password).catch(wrongPresentPassword)
-    // Only administrators may write a password. The history names who did it.
+    // Only administrators may write a password, so use the role `admin`. Keep the user's own name, so that the
+    // cluster's history shows who made the change.
     const caller = await callerOf({ kind: 'checked', who: { name, role: 'admin' } })
     const set = (session: Session) => people.setPassword!(session, before, newPassword)
     const person = await caller.withSession(set, undefined, exchange)
@@ -163,9 +193,11 @@ export class SignIns {
   }
 
   /**
-   * What the person of this cookie has shown; undefined: nobody has signed in.
+   * Returns the credentials of the sign-in that the request's cookie identifies, or undefined if there is no valid
+   * sign-in.
    *
-   * @throws HttpError 403 for a change that does not come from a page of this gateway
+   * @throws HttpError 403 if a request other than GET or HEAD lacks the CSRF token that this gateway's pages send in
+   *   `Tranca-Page`
    */
   async of(exchange: Exchange): Promise<Proof | undefined> {
     const signIn = this.#find(exchange)
@@ -186,7 +218,10 @@ export class SignIns {
     )
   }
 
-  /** People can be removed, or get another role or password, while they are signed in. */
+  /**
+   * Returns true if the sign-in is still valid. The person's account is checked again periodically, because it can be
+   * removed, or get another role or password, during the sign-in.
+   */
   async #mayStay(signIn: SignIn): Promise<boolean> {
     const nowMs = performance.now()
     if (signIn.shown.kind === 'person' && nowMs - signIn.checkedMs >= limits.callerAgeMs) {
@@ -199,7 +234,10 @@ export class SignIns {
     return this.#signIns.has(signIn.id)
   }
 
-  /** Asks the leader about a provisional person. Only a change waits for the answer. */
+  /**
+   * Asks the leader to confirm a person who signed in provisionally, while there was no leader. Only a request that
+   * changes something waits for the confirmation. Returns false if the sign-in has ended.
+   */
   async #confirm(signIn: SignIn, changes: boolean): Promise<boolean> {
     if (signIn.shown.kind === 'person') {
       signIn.confirming ??= this.#checkAgain(signIn, signIn.shown).finally(() => {
@@ -217,7 +255,8 @@ export class SignIns {
     try {
       const { directory, who } = shown.person
       const person = await (directory ? directory.find() : this.#people?.find(await this.#admin(), who.name))
-      // The person has changed the password meanwhile.
+      // Discard the result of the account lookup if the person changed the password through this sign-in while the
+      // lookup was running.
       if (signIn.shown !== shown) return
       if (person?.mark === shown.person.mark) {
         signIn.shown = { kind: 'person', person }
@@ -225,7 +264,9 @@ export class SignIns {
         return
       }
     } catch {
-      // While no node answers, whoever was known stays known. The next request looks again.
+      // The lookup of the signed-in user's account failed, for example because no node responds. A local user (one who
+      // is not in the LDAP directory) stays signed in. Reset the time of the check, so that the user's next request
+      // repeats the lookup.
       if (shown.person.directory === undefined) signIn.checkedMs = signIn.confirmedMs
       if (!isUnconfirmed(signIn)) return
     }
@@ -250,7 +291,10 @@ export class SignIns {
     if (this.#signIns.size >= limits.signInsMax && oldest !== undefined) this.#signIns.delete(oldest)
   }
 
-  /** The prefix makes browsers insist on HTTPS, this host and no domain. */
+  /**
+   * The name of the sign-in cookie. With TLS, the prefix `__Host-` makes browsers accept the cookie only over HTTPS,
+   * for this exact host and without a `Domain` attribute.
+   */
   get #cookie(): string {
     return this.#isTls ? '__Host-tranca' : 'tranca'
   }
@@ -268,7 +312,11 @@ export class SignIns {
   }
 }
 
-/** Without TLS the gateway has no certificate, so a cluster with tokens lets it neither read a password's hash nor speak for a person. */
+/**
+ * Turns a 401 for the gateway's own connection into an error that says that passwords need TLS. Without TLS the gateway
+ * has no certificate. A cluster that requires tokens then lets the gateway neither read a password hash nor act on
+ * behalf of a person.
+ */
 function passwordsNeedTls(error: unknown): never {
   if (!(error instanceof HttpError) || error.status !== 401) throw error
   const expected = 'a token: a cluster with tokens takes passwords only with TLS'
@@ -276,7 +324,10 @@ function passwordsNeedTls(error: unknown): never {
   throw new HttpError(401, 'unauthenticated', `expected ${expected}`, detail)
 }
 
-/** The sign-in is good, so this is no 401. */
+/**
+ * Turns the 401 for a wrong current password, in a request to change the password, into a 400. A 401 would be
+ * misleading, because the user's sign-in is still valid.
+ */
 function wrongPresentPassword(error: unknown): never {
   if (!(error instanceof HttpError) || error.status !== 401) throw error
   const detail = { ...error.detail, field: 'password', value: 'another', ...expecting(expect('ownPassword')) }
@@ -301,12 +352,19 @@ function isProvisional(shown: Shown): boolean {
   return shown.kind === 'person' && shown.person.isProvisional === true
 }
 
-/** The cluster works without the directory, so whoever was disabled there must not stay for as long as it is down. */
+/**
+ * Returns true if the company's directory (LDAP) has not confirmed a signed-in directory user for too long. The cluster
+ * keeps working while the directory is down, and a user who was disabled in the directory must not stay signed in for
+ * that whole outage.
+ */
 function isUnconfirmed({ shown, confirmedMs }: SignIn): boolean {
   return methodOf(shown) === 'directory' && performance.now() - confirmedMs > limits.signInUnconfirmedMs
 }
 
-/** What the cluster gets to see of it. */
+/**
+ * Converts the credentials of a sign-in into those that the gateway presents to the cluster: the token, or the person's
+ * verified identity.
+ */
 export function proofOf(shown: Shown): Proof {
   return shown.kind === 'person' ? { kind: 'checked', who: shown.person.who } : shown
 }

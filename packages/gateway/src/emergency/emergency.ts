@@ -20,28 +20,33 @@ import type { Asked, Values } from './replay.ts'
 export type { Asked }
 
 export interface EmergencyOptions {
-  /** File with today's emergency key. It may come while the gateway runs. */
+  /** The path of the file with today's emergency key. The file may be created while the gateway is running. */
   readonly file: string
   /** The vendor's public key, as PEM text. */
   readonly vendorPublicKey: string
-  /** Keys of other installations are not accepted. Default: the installation of the cluster, as this machine saw it last. */
+  /**
+   * The installation that an emergency key must be issued for. Keys of other installations are rejected. Default: the
+   * installation id that this machine last received from the cluster.
+   */
   readonly installationId?: string | undefined
-  /** Folder for the journal of what was granted. */
+  /** The folder for the journal files, which record the licenses granted in emergency mode. */
   readonly journal: string
-  /** So long no leader must have answered. */
+  /** The time without a response from a leader after which emergency mode may begin. */
   readonly afterMs?: number
-  /** How often the cluster and the file are looked at. */
+  /**
+   * The interval at which the gateway checks whether a leader responds and whether the emergency key file is present.
+   */
   readonly lookMs?: number
-  /** So many licenses may be in use at the same time. */
+  /** The limit on emergency licenses that may be in use at the same time. */
   readonly grantsMax?: number
   readonly wallMs?: () => number
-  /** Default: the log of the gateway. */
+  /** The log for messages about emergency mode. Default: the gateway's log. */
   readonly log?: Log
 }
 
-/** How the gateway itself speaks to the cluster. */
+/** The functions through which emergency mode reaches the cluster, with the gateway's own rights. */
 export interface EmergencyPorts {
-  /** Resolves if a leader answers. */
+  /** Asks the cluster for its installation id. Resolves only if a leader responds within the deadline. */
   ask(deadlineMs: number): Promise<{ readonly installationId: string } | undefined>
   withSession(work: (session: Session) => Promise<void>): Promise<void>
 }
@@ -49,8 +54,9 @@ export interface EmergencyPorts {
 const JOURNAL = 'gateway-'
 
 /**
- * Licenses while no leader answers, for one day and with the vendor's permission. A gateway gives no locks and no numbers then.
- * {@link EmergencyMode} decides when that begins and ends; this class tells it whether a leader answers.
+ * Lets the gateway grant licenses while no leader responds. This needs the vendor's emergency key, which is valid for
+ * one day. The gateway hands out no locks and no numbers during that time. {@link EmergencyMode} decides when the
+ * emergency begins and ends, and this class reports to it whether a leader responds.
  */
 export class Emergency {
   readonly #options: Required<Omit<EmergencyOptions, 'installationId' | 'log'>> & EmergencyOptions
@@ -60,7 +66,7 @@ export class Emergency {
   readonly #memory: Memory
   readonly #grants: LocalGrants
   readonly #mode: EmergencyMode
-  /** The last problem in the log: each one is there once. */
+  /** The last problem that was logged. It is kept so that the same problem is not logged twice in a row. */
   #problem = ''
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
@@ -138,7 +144,10 @@ export class Emergency {
     clearTimeout(this.#timer)
   }
 
-  /** The answer without the cluster, or the command that the cluster shall answer. */
+  /**
+   * Decides whether the gateway or the cluster answers a command. Returns `own`, the gateway's response in emergency
+   * mode, or `command`, the command to send to the cluster.
+   */
   async answer(asked: Asked): Promise<{ readonly own: Values } | { readonly command: Values }> {
     if (this.#mode.phase !== 'cluster' && !this.isActive) await this.#grants.beforeCommand()
     const own = this.isActive ? await this.#grants.answer(asked) : undefined
@@ -158,7 +167,10 @@ export class Emergency {
     if (!this.#isClosed) this.#timer = setTimeout(() => void this.#probe(), lookMs)
   }
 
-  /** What was given becomes usage at the cluster, also if the gateway that gave it has ended. */
+  /**
+   * Reports the license usage in the emergency journals to the cluster's usage log. This covers the gateway's own
+   * journal, and the journals of gateway processes that have exited.
+   */
   async #settle(): Promise<void> {
     const { journal: folder, wallMs } = this.#options
     const own = this.#journal.path

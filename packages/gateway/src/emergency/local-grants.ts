@@ -8,45 +8,66 @@ import { type Asked, eachOf, isUnanswered, repeat, textOf, type Values } from '.
 
 export interface LocalGrantsOptions {
   readonly journal: Journal
-  /** How many licenses may be in use, and how many returns may wait. */
+  /**
+   * The limit on emergency licenses in use. The same limit applies separately to the check-ins and to the log-outs that
+   * wait to be sent to the cluster.
+   */
   readonly max: number
   readonly wallMs: () => number
   readonly logger: Logger
   withSession(work: (session: Session) => Promise<void>): Promise<void>
 }
 
-/** A license that was granted without the cluster. */
+/** A license that the gateway granted in emergency mode, without the cluster. */
 interface Given extends Asked {
-  /** What the journal says of it. */
+  /** The fields that the emergency journal records for this license. */
   readonly line: { readonly owner: string; readonly wanted: string; readonly units: number }
   readonly answer: Values
-  /** Its number at the cluster, after it was taken anew. */
+  /**
+   * The cluster's grant number for this emergency license, or undefined if the cluster refused the license. The promise
+   * is set when the gateway checks the license out again at the cluster.
+   */
   taken?: Promise<number | undefined> | undefined
-  /** When the program last gave it back to the cluster. */
+  /** The time at which the program last sent a check-in of this emergency license that was forwarded to the cluster. */
   returnedMs?: number
-  /** It was there at an `owner.keep` of its session, so the next list knows of its owner. */
+  /**
+   * True if this grant already existed at an earlier `owner.keep` (the list of a session's live owners). The next list
+   * is then newer than the grant, so an owner that is missing from that list has really left.
+   */
   isListed?: boolean
 }
 
-/** Numbers of the grants that a gateway gives: far above those of the cluster, and whole in every language. */
+/**
+ * The lower bound of the grant numbers that a gateway issues in emergency mode. These numbers are far above the
+ * cluster's grant numbers, and are still exact integers in every programming language.
+ */
 const FIRST_GRANT = 2 ** 52
-/** Each gateway begins somewhere else, so that no two programs have the same number. */
+/**
+ * The range of the random offset at which each gateway starts its emergency grant numbers. The offset keeps different
+ * gateways from giving two programs the same number.
+ */
 const STARTS = 2 ** 47
-/** A program that got no answer has repeated its request by then: the cluster keeps its answers for as long. */
+/**
+ * The time for which an emergency grant is remembered after its check-in, so that a program that got no response can
+ * retry. The cluster keeps its own responses for the same time.
+ */
 const REPEATED_MS = 300_000
 
 /**
- * What a gateway has granted and taken back without the cluster. When the cluster is back, it grants the same again, in the name
- * of the same sessions.
+ * The licenses that a gateway has granted, and the returns that it has accepted, in emergency mode. When the cluster is
+ * back, the gateway checks the same licenses out from the cluster, for the same sessions.
  */
 export class LocalGrants {
   readonly #options: LocalGrantsOptions
-  /** By the number of the grant, until it is returned. */
+  /** The emergency licenses that have not been returned yet, by grant number. */
   readonly #given = new Map<number, Given>()
-  /** The same numbers, by the caller's key of the command. */
+  /** The numbers of the emergency grants, by the idempotency key of the check-out and the caller's name. */
   readonly #grants = new Map<string, number>()
   #lastGrant = FIRST_GRANT + randomInt(STARTS)
-  /** Licenses of the cluster that were returned meanwhile, and sessions that were closed, by the caller's key. */
+  /**
+   * The commands to send when the cluster is back: check-ins of licenses that the cluster granted, and closings of
+   * sessions. The key is the command's idempotency key with the caller's name.
+   */
   readonly #returned = new Map<string, Asked>()
   readonly #logOuts = new LogOuts()
   #returning: Promise<void> | undefined
@@ -55,7 +76,10 @@ export class LocalGrants {
     this.#options = options
   }
 
-  /** The answer without the cluster; undefined: only the cluster can answer. */
+  /**
+   * Answers a command in emergency mode, without the cluster. Returns undefined if only the cluster can answer the
+   * command.
+   */
   async answer(asked: Asked): Promise<Values | undefined> {
     switch (asked.command.op) {
       case 'license.checkout':
@@ -73,11 +97,15 @@ export class LocalGrants {
     }
   }
 
-  /** The command for the cluster, which knows a grant of the emergency by another number. */
+  /**
+   * Returns the command to send to the cluster. In a check-in or renewal, the number of an emergency grant is replaced
+   * by the cluster's number for that license.
+   */
   async translate(asked: Asked): Promise<Values> {
     const { command, session } = asked
     const { op } = command
-    // A user who leaves before the cluster has the license must not get it afterwards.
+    // When an owner logs out or a session closes, end their emergency grants. Otherwise the gateway could later check
+    // out a license at the cluster for a user who has already left.
     if (this.#given.size > 0 && session && (op === 'owner.release' || op === 'session.close')) {
       for (const [grant, given] of this.#givenTo(asked)) {
         if (op === 'owner.release' && given.command.owner !== command.owner) continue
@@ -88,7 +116,8 @@ export class LocalGrants {
     if (op !== 'license.checkin' && op !== 'license.renew') return command
     const given = this.#ownGrant(asked)
     const taken = given && (await take(given))
-    // It stays known by its number for a while: the answer may be lost, and then the program asks again.
+    // Record the time of the check-in, but keep the emergency grant for a while. The response may be lost, and the
+    // program then retries with the same grant number.
     if (given !== undefined && op === 'license.checkin') given.returnedMs = performance.now()
     return taken === undefined ? command : { ...command, grant: taken }
   }
@@ -101,10 +130,11 @@ export class LocalGrants {
   }
 
   /**
-   * First what was returned, so that its units are free. If it fails, the next call goes on: with the same keys, nothing is done
-   * twice.
+   * Checks out the emergency licenses from the cluster, once the cluster is back. The pending returns are sent first,
+   * so that their units are free. After a failure, the next call continues the work. Nothing is executed twice, because
+   * the commands keep their idempotency keys.
    *
-   * @throws TrancaError
+   * @throws TrancaError if the cluster does not respond
    */
   async takeAnew(): Promise<void> {
     const { logger } = this.#options
@@ -122,13 +152,15 @@ export class LocalGrants {
   }
 
   /**
-   * The cluster is back, and a program's next command must find free what the program has given back meanwhile.
+   * Sends the cluster the returns that the gateway accepted in emergency mode. Call this before forwarding a program's
+   * next command, so that the units that the program has returned are free for that command.
    *
-   * @throws TrancaError if the cluster does not answer
+   * @throws TrancaError if the cluster does not respond
    */
   async beforeCommand(): Promise<void> {
     await this.#returnAll().catch((error: unknown) => {
-      // Any other failure is in the log, and must not stop all programs.
+      // Fail the program's command only if the cluster does not respond. Any other failure to send the pending returns
+      // is logged elsewhere, and must not block the commands of all programs.
       if (isUnanswered(error)) throw error
     })
   }
@@ -149,7 +181,10 @@ export class LocalGrants {
     if (this.#logOuts.size > 0) await this.#options.withSession((session) => this.#logOuts.replay(session))
   }
 
-  /** A grant for everybody who asks, whatever the contract says. The same request gets the same one. */
+  /**
+   * Grants an emergency license to any caller, regardless of the contract's limits. A retry of the same request gets
+   * the same grant.
+   */
   #checkOut(asked: Asked): Values {
     const { command } = asked
     const key = keyOf(asked)
@@ -179,7 +214,10 @@ export class LocalGrants {
     return { status: 'released' }
   }
 
-  /** Ends the licenses of an owner, of the owners that are not in a list, or of a whole session. */
+  /**
+   * Handles a log-out in emergency mode. Ends the licenses of one owner (`owner.release`), of the owners missing from a
+   * list (`owner.keep`), or of a whole session (`session.close`).
+   */
   #logOut(asked: Asked): Values {
     const { op, owner, owners } = asked.command
     const alive = new Set(owners as readonly unknown[] | undefined)
@@ -190,7 +228,9 @@ export class LocalGrants {
       this.#logOuts.add(asked, hasLeft, this.#options.wallMs())
     }
     const all = this.#givenTo(asked)
-    // As in the cluster, an owner that is newer than the list before stays: this list may be older than it is.
+    // Collect the owners that already had a grant at the previous `owner.keep` (the list of live owners). As in the
+    // cluster, the current list can release only these owners. A newer owner may be missing just because the list was
+    // made before that owner appeared.
     const listed = new Set(all.filter(([, { isListed }]) => isListed).map(([, { command }]) => command.owner))
     const [ended, young] = [[] as unknown[], new Set<unknown>()]
     for (const [grant, given] of all) {
@@ -207,13 +247,16 @@ export class LocalGrants {
     return { released: ended.length }
   }
 
-  /** The numbers of grants are easy to guess, so a grant is known only to the credential that got it. */
+  /**
+   * Returns the emergency grant that a command names, but only to the credential that received the grant. The
+   * credential is checked because grant numbers are easy to guess.
+   */
   #ownGrant({ caller, command }: Asked): Given | undefined {
     const given = this.#given.get(Number(command.grant))
     return given?.caller.name === caller.name ? given : undefined
   }
 
-  /** Looks at all grants. */
+  /** Returns the emergency grants of the command's session. This scans all grants. */
   #givenTo({ session }: Asked): [number, Given][] {
     const text = writeSession(session!)
     return [...this.#given].filter(([, given]) => {
@@ -258,10 +301,11 @@ export class LocalGrants {
 const keyOf = ({ request, caller }: Asked): string => `${textOf(request)} ${caller.name}`
 
 /**
- * The cluster grants the license again, once.
+ * Checks out an emergency license from the cluster. Later calls for the same license return the same result, unless the
+ * attempt has thrown.
  *
- * @returns its number there; undefined if it was refused
- * @throws TrancaError
+ * @returns the cluster's grant number, or undefined if the cluster refused the license
+ * @throws TrancaError if the cluster does not respond
  */
 function take(given: Given): Promise<number | undefined> {
   given.taken ??= repeat(given).then(

@@ -9,13 +9,17 @@ interface LogOut {
 }
 
 /**
- * Owners that left while no leader answered. The licenses that they had from the cluster go back when it answers again.
+ * The owners that logged out while no leader responded. The licenses that the cluster had granted to these owners are
+ * checked in when the cluster responds again.
  *
- * The command itself is not repeated. The same owner may have come back through another gateway meanwhile, and a late
- * `owner.release` would take its new locks away without telling it.
+ * The log-out command itself is not replayed. The same owner may have come back through another gateway in the
+ * meantime, and a late `owner.release` would take away the owner's new locks without notice.
  */
 export class LogOuts {
-  /** By session and owner. Of the lists of a session only the last one counts. */
+  /**
+   * The pending log-outs, by session and owner. An `owner.keep` (the list of live owners) names no single owner, so
+   * only the last such list of each session is kept.
+   */
   readonly #all = new Map<string, LogOut>()
 
   get size(): number {
@@ -30,7 +34,11 @@ export class LogOuts {
     asked.caller.owed++
   }
 
-  /** @throws TrancaError */
+  /**
+   * Checks in, at the cluster, the licenses that owners held when they logged out during the emergency.
+   *
+   * @throws TrancaError if the cluster does not respond
+   */
   async replay(reader: Session): Promise<void> {
     const all = new Map(this.#all)
     const bySession = new Map<number, LogOut[]>()

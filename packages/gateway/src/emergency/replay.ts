@@ -6,27 +6,28 @@ import type { SessionRef } from '../routes/session.ts'
 
 export type Values = Readonly<Record<string, unknown>>
 
-/** A command that the cluster did not hear. */
+/** A caller's command that has not reached the cluster, with the data needed to send it later. */
 export interface Asked {
   readonly caller: Caller
-  /** Undefined: a script without a session. */
+  /** The session of the command, or undefined if the command comes from a script without a session. */
   readonly session: SessionRef | undefined
   readonly request: Uint8Array
   readonly command: Values
 }
 
-/** Commands that are repeated at the same time. */
+/** The number of commands that are replayed to the cluster concurrently after an emergency. */
 const AT_ONCE = 64
 
 /**
- * The same command of the same session, now by the cluster: if the program repeats it, it gets the same answer.
+ * Sends the cluster a command that the gateway answered in emergency mode. The session and the idempotency key stay the
+ * same, so a retry by the program gets the same response from the cluster.
  *
- * @returns undefined if it was refused
- * @throws TrancaError if there is no answer, or if the cluster has too much to do, as when all programs come back at once
+ * @returns the cluster's result, or undefined if the command was refused or has no session
+ * @throws TrancaError if the cluster does not respond or is overloaded, as when all programs reconnect at once
  */
 export async function repeat({ caller, session, request, command }: Asked): Promise<Values | undefined> {
   if (session === undefined) return undefined
-  // Nobody waits in a queue for it.
+  // A replayed command must not wait in a queue, so set its `waitMs` to 0.
   const now = 'waitMs' in command ? { ...command, waitMs: 0 } : command
   const to = { ...session, request, leaseMs: 0 }
   try {
@@ -36,7 +37,8 @@ export async function repeat({ caller, session, request, command }: Asked): Prom
     })
   } catch (error) {
     if (isUnanswered(error)) throw error
-    // A connector names the session that it had on its own connection. No call reaches that one.
+    // A client library may ask to close a session that it opened on its own connection to the nodes. The gateway's
+    // `call` cannot reach such a session and gets `badKey`, so end the session with `endLost`.
     if (command.op === 'session.close' && (error as TrancaError).code === 'badKey')
       await caller.endLost(session)
     return undefined
@@ -48,7 +50,10 @@ export const isUnanswered = (error: unknown): boolean =>
 
 export const textOf = (key: Uint8Array): string => Buffer.from(key).toString('hex')
 
-/** The first error ends it. */
+/**
+ * Runs `work` for each item, with at most `AT_ONCE` calls in parallel. After the first error, no further item is
+ * started and the promise rejects.
+ */
 export async function eachOf<T>(all: readonly T[], work: (one: T) => Promise<void>): Promise<void> {
   let next = 0
   const worker = async () => {

@@ -8,14 +8,19 @@ import { attemptsFor } from './older-members.ts'
 
 const WEB_SERVICES = 'webservices'
 
-/** What to ask for. */
+/** The licenses to request for a call to a web service: an optional first choice, and a fallback. */
 interface Choices {
-  /** Tried first; only a unit of `product` counts. */
+  /** The on-demand license to try first. The resulting unit is kept only if it belongs to `product`. */
   readonly onDemand?: { readonly wanted: Wanted; readonly product: number }
   readonly otherwise: Wanted
 }
 
-/** For a web service of a module. The module's own list has the seats of people: it counts only if the key knows no web services. */
+/**
+ * Chooses the licenses to request for a web service of an ERP module. The feature `rest.moduleN` is used if the license
+ * key has it. The next choices are the module's on-demand product and then the feature `webservices`. The module's own
+ * product list holds the units meant for people, so that list is the fallback only if the key has no `webservices`
+ * feature.
+ */
 function choicesFor(module: number, { products, features, modules = [] }: Catalog): Choices {
   const featureOf = (id: string | undefined) => features.find((feature) => feature.id === id)
   const own = `rest.module${module}`
@@ -26,16 +31,23 @@ function choicesFor(module: number, { products, features, modules = [] }: Catalo
   const at = contracted.findIndex(({ nature }) => nature === 'onDemand')
   if (at < 0) return { otherwise: WEB_SERVICES }
   const product = contracted[at]!.id
-  // Only through its module does a request have a business group, which the product may need.
+  // If the on-demand product is first in the module's list, request it by module instead of by product id. Only a
+  // request by module has a business group, which the product may need.
   return { onDemand: { wanted: at === 0 ? { module } : product, product }, otherwise: WEB_SERVICES }
 }
 
-/** Takes units from the cluster, for requests and for threads. */
+/**
+ * Checks out license units from the cluster for the reverse proxy: one for an HTTP request, or one for a thread of the
+ * proxied service.
+ */
 export class CheckOuts {
   readonly #cluster: Cluster
   readonly #facts: ClusterFacts
   readonly #host = hostname()
-  /** Ends each name, so that no other gate has the same one. */
+  /**
+   * A random suffix for the owner names of this gate (the licensing reverse proxy), so that no other gate uses the same
+   * names.
+   */
   readonly #id = randomBytes(4).toString('hex')
 
   constructor(cluster: Cluster, facts: ClusterFacts) {
@@ -43,7 +55,12 @@ export class CheckOuts {
     this.#facts = facts
   }
 
-  /** @param name of the request or thread in this gate @throws TrancaError if there is no unit */
+  /**
+   * Checks out one license unit from the cluster.
+   *
+   * @param name the name of the request or thread, unique within this gate (the licensing reverse proxy)
+   * @throws TrancaError if no unit is granted
+   */
   async take(wanted: Wanted, name: string): Promise<Grant> {
     const facts = await this.#facts.get(typeof wanted === 'object')
     const ask = (choice: Wanted) => this.#ask(choice, `${name}@${this.#id}`, facts)
@@ -77,6 +94,9 @@ export class CheckOuts {
   }
 }
 
-/** As in every list, a product that is over its metric is not replaced by the next one. */
+/**
+ * Returns true if the next product may be tried after this error. That holds for any refusal except `metricExceeded`:
+ * as in the cluster's own product lists, a product that is over its licensed metric has no fallback.
+ */
 const allowsNext = (error: unknown): boolean =>
   error instanceof RefusedError && error.code !== 'metricExceeded'

@@ -9,18 +9,27 @@ export type Catalog = Pick<LicenseKey, 'products' | 'features' | 'modules'>
 
 export interface Facts {
   readonly catalog: Catalog
-  /** All members know `isRequest`. */
+  /**
+   * True if all members support the field `isRequest` of a license check-out, which says that the unit is for an HTTP
+   * request and not for a person.
+   */
   readonly knowsRequests: boolean
-  /** The gate's IP address. */
+  /** The IP address of the gate (the licensing reverse proxy), which license rules may match. */
   readonly address: string | undefined
 }
 
 const REQUEST_LEVEL = 8
 const NO_KEY: Catalog = { products: [], features: [] }
-/** Of a gate that has started in an emergency. */
+/**
+ * The catalog and other check-out data that the gate (the licensing reverse proxy) assumes if it started in emergency
+ * mode and has not yet read them from the cluster.
+ */
 const UNKNOWN: Facts = { catalog: NO_KEY, knowsRequests: true, address: undefined }
 
-/** What the gate must know of the cluster to ask for a unit. In an emergency, the last facts count. */
+/**
+ * Reads and caches the data that the gate (the licensing reverse proxy) needs to request a unit: the license key's
+ * catalog, the cluster's feature level and the gate's own address. In emergency mode, the last data stays in use.
+ */
 export class ClusterFacts {
   readonly #cluster: Cluster
   readonly #listen: string
@@ -32,7 +41,12 @@ export class ClusterFacts {
     this.#listen = listen
   }
 
-  /** @param needsCatalog otherwise, current members are asked once in each session */
+  /**
+   * Returns the license key's catalog and the other data needed for a license check-out, from the cache if possible.
+   *
+   * @param needsCatalog true if the catalog must be up to date. If false, and the members support `isRequest`, the data
+   *   is read only once per session.
+   */
   async get(needsCatalog: boolean): Promise<Facts> {
     const last = this.#last
     if (this.#cluster.isEmergency) return last?.facts ?? UNKNOWN
@@ -69,7 +83,10 @@ export class ClusterFacts {
   }
 }
 
-/** Where the gate listens, or else from where the leader sees it come. A loopback address is the last choice. */
+/**
+ * Returns this reverse proxy's own IP address: its listen address, or else the source address that the leader sees. A
+ * loopback address is the last choice.
+ */
 function ownAddress(listen: string, seen = ''): string | undefined {
   const use = { listen: true }
   const [, seenHost = ''] = /^\[?(?:::ffff:)?(.*?)\]?:\d+$/.exec(seen) ?? []

@@ -1,12 +1,14 @@
 import { Connector, type ConnectorOptions, type Session } from '@tranca/client'
 import type { Logger } from 'pino'
 
-/** What the gate needs of a connector. */
+/** The part of the client library's `Connector` that the gate (the licensing reverse proxy) uses. */
 export interface Cluster extends Pick<Connector, 'isEmergency' | 'session' | 'close'> {
   owner(name: string): Pick<ReturnType<Connector['owner']>, 'license'>
 }
 
-/** A connector whose troubles are in the log. */
+/**
+ * Creates a `Connector` to the cluster, and logs its lost sessions, background errors and changes of emergency mode.
+ */
 export function openConnector(options: ConnectorOptions, logger: Logger): Cluster {
   let said = ''
   const complain = (problem: string) => {
@@ -30,7 +32,10 @@ export function openConnector(options: ConnectorOptions, logger: Logger): Cluste
     )
 }
 
-/** For the deprecated option `connect`, whose program opens each session itself. */
+/**
+ * Adapts the deprecated option `connect` to the `Cluster` interface. The function `connect` is called for the first
+ * session, and again after a session is lost.
+ */
 export function sessionsOf(connect: () => Promise<Session>): Cluster {
   let latest: Promise<Session> | undefined
   const open = async (): Promise<Session> => {

@@ -10,18 +10,24 @@ const target = z.url({ protocol: /^https?$/, error: 'expected an address such as
 
 const uri = z
   .strictObject({
-    /** All paths below it. The longest one that fits counts. */
+    /** The path prefix of this route. If several routes match a request, the one with the longest prefix is used. */
     path: z.string().startsWith('/'),
     target,
-    /** For an `https` target: a file with the authorities that it is checked against. Default: those that Node trusts. */
+    /**
+     * For an `https` target, the file with the certificate authorities against which the target's certificate is
+     * verified. Default: the authorities that Node.js trusts.
+     */
     ca: z.string().min(1).optional(),
-    /** True: a unit for each request. False: a unit for each thread, for as long as the gate runs. */
+    /**
+     * If true, each request takes a license unit. If false, each thread of the service keeps a unit for as long as the
+     * proxy runs.
+     */
     stateless: z.boolean().default(true),
     feature: z.string().min(1).optional(),
     product: z.int().positive().optional(),
     module: z.int().nonnegative().optional(),
     threads: z.int().min(1).max(10_000).default(1),
-    /** The target must begin to answer within this time after the last byte of the request. */
+    /** The time limit for the target service to begin its response, counted from the last byte of the request. */
     timeoutMs: z.int().min(100).max(3_600_000).default(60_000),
   })
   .refine(
@@ -37,19 +43,24 @@ const uri = z
   })
 
 const schema = z.strictObject({
-  /** `host:port` */
+  /** The address to listen on, as `host:port`. */
   listen: z.string().refine(isAddress, { error: 'expected host:port, such as 0.0.0.0:8443' }),
-  /** For HTTPS: files, relative to this one. */
+  /** The certificate and private key files for HTTPS. Their paths are relative to the configuration file. */
   tls: z.strictObject({ cert: z.string(), key: z.string() }).optional(),
-  /** Plain HTTP also beyond this machine. */
+  /** If true, plain HTTP is allowed even on a listen address that other machines can reach. */
   insecure: z.boolean().default(false),
-  /** Proxies before the gate, whose `X-Forwarded-Proto` and `X-Forwarded-Host` are passed on. */
+  /**
+   * The addresses or networks of trusted proxies in front of this reverse proxy. Their `X-Forwarded-Proto` and
+   * `X-Forwarded-Host` headers are passed on to the service.
+   */
   proxies: z
     .array(
       z.string().refine(isNetwork, { error: 'expected an IP address, or a network such as 10.0.0.0/24' }),
     )
     .optional(),
-  /** For emergency mode, as in the configuration of a member. */
+  /**
+   * The settings for verifying an emergency key. They have the same meaning as `license` in a member's configuration.
+   */
   license: z
     .strictObject({ vendorPublicKey: z.string().min(1), installationId: z.string().min(1).optional() })
     .optional(),
@@ -59,7 +70,11 @@ const schema = z.strictObject({
 export type GateConfig = z.infer<typeof schema>
 export type GateUri = z.infer<typeof uri>
 
-/** @throws Error that names the file, the field and what was expected */
+/**
+ * Reads and validates the configuration file of a gate (the licensing reverse proxy).
+ *
+ * @throws Error that names the file, the invalid field and the expected value
+ */
 export function loadGateConfig(file: string): GateConfig {
   const data = readSettings(file, schema)
   if (
@@ -75,7 +90,8 @@ export function loadGateConfig(file: string): GateConfig {
   const uris = data.uris.map((one, at) => {
     if (one.ca === undefined) return one
     try {
-      // TLS would ignore a file without certificates, and every request would fail.
+      // Parse the `ca` file at startup. TLS would silently ignore a file without certificates, and every request would
+      // then fail.
       new X509Certificate(readPem(from(one.ca)))
       return { ...one, ca: from(one.ca) }
     } catch (cause) {
@@ -94,7 +110,10 @@ export function loadGateConfig(file: string): GateConfig {
   }
 }
 
-/** Gives the path. A wrong file must not first show on the day of an emergency. */
+/**
+ * Returns the absolute path of the vendor's public key file, after checking that the file holds a public key. Without
+ * this check, a wrong file would be noticed only on the day of an emergency.
+ */
 function vendorKeyIn(file: string, given: string): string {
   const path = resolve(dirname(file), given)
   try {

@@ -23,18 +23,28 @@ import { GateRequest, handshakeResponse, joinTunnel } from './websocket.ts'
 
 export interface GateOptions {
   readonly config: GateConfig
-  /** How the cluster is reached. With `emergency`, the gate also starts and works without it. */
+  /**
+   * The options for connecting to the cluster. If they include `emergency`, the reverse proxy can also start and work
+   * while the cluster is down.
+   */
   readonly cluster?: ConnectorOptions
-  /** How long the start waits for a leader. Default 10 s. */
+  /** How long startup waits for a leader. Default: 10 s. */
   readonly startMs?: number
-  /** @deprecated Give `cluster`. Opens a session: the first time, and again when one was lost. */
+  /**
+   * Opens a session. It is called for the first session, and again whenever a session is lost.
+   *
+   * @deprecated Use the option `cluster` instead.
+   */
   readonly connect?: () => Promise<Session>
   readonly explain?: Explain
-  /** Gets a line when something is wrong that no caller sees. */
+  /** The log for problems that no HTTP caller sees in a response. */
   readonly log: Log
 }
 
-/** A part `.` or `..`, as services may read it: encoded, with parameters, or beside an encoded slash. */
+/**
+ * Matches a path segment `.` or `..` in any form that a service may resolve: percent-encoded, followed by `;`
+ * parameters, or next to a backslash or an encoded slash.
+ */
 const hasDots = /(?:[/\\]|%2f|%5c)(?:\.|%2e){1,2}(?:[/\\;]|%2f|%5c|$)/i
 
 const ONLY_NAMED =
@@ -46,7 +56,7 @@ interface Route {
   readonly seats: Seats
 }
 
-/** A running gate: a reverse proxy in which each request has a unit of a license. */
+/** A running gate: a reverse proxy that holds a license unit for each request that it serves. */
 export class Gate {
   readonly #options: GateOptions
   readonly #routes: readonly Route[]
@@ -64,14 +74,14 @@ export class Gate {
     this.#server = createHttpServer(
       tls && certificateFiles(tls, (line) => loggerOf(options.log).warn(line)),
       (request, response) => void this.#answer(request, response),
-      // An upload may take any time while it makes progress.
+      // Disable the time limit for a whole request, because an upload may take any time as long as it makes progress.
       { IncomingMessage: GateRequest, requestTimeout: 0 },
     )
-    // The longest path first.
+    // Sort the routes by path length, longest first, so that the most specific route matches a request.
     const targets = [...uris]
       .sort((a, b) => b.path.length - a.path.length)
       .map((uri) => ({ uri, target: new Target(uri, trusted) }))
-    // After everything that can fail, because it begins to connect.
+    // Create the cluster client after every step that can throw, because the client starts connecting at once.
     this.#cluster = clusterOf(options)
     this.#facts = new ClusterFacts(this.#cluster, options.config.listen)
     this.#units = new Units(new CheckOuts(this.#cluster, this.#facts))
@@ -86,7 +96,7 @@ export class Gate {
     })
   }
 
-  /** Where it listens, with the real port. */
+  /** The URL at which the reverse proxy listens, with the port that was actually bound. */
   get url(): string {
     const { address, port } = this.#server.address() as AddressInfo
     return `http${this.#options.config.tls ? 's' : ''}://${isIPv6(address) ? `[${address}]` : address}:${port}`
@@ -120,7 +130,8 @@ export class Gate {
 
   #routeOf({ url = '/' }: IncomingMessage): Route {
     const path = url.split('?', 1)[0]!
-    // A service that resolves them would answer for another path, with the license of this one.
+    // Reject paths with `.` or `..` segments. A service that resolves these segments would serve another route's path
+    // under this route's license.
     if (hasDots.test(path)) throw badField('(path)', path, expect('plainPath'))
     const found = this.#routes.find(
       ({ uri }) => path === uri.path || path.startsWith(`${uri.path.replace(/\/$/, '')}/`),
@@ -133,14 +144,18 @@ export class Gate {
     })
   }
 
-  /** The unit is held until the response closes: for a WebSocket, that is the end of its connection. */
+  /**
+   * Takes a license unit for one request, and proxies the request to its service. The unit is held until the response
+   * closes. For a WebSocket, that is the end of the connection.
+   */
   async #answer(request: IncomingMessage, response: ServerResponse, isWebSocket = false): Promise<void> {
     const exchange = new Exchange(request, response, this.#options.explain ?? explainError)
     let seat: Seat | undefined
     let sent: Forwarded | undefined
     let isClosed = false
     let isTunnel = false
-    // The service sees the end of its connection. The caller gets a 503, or an answer that breaks off.
+    // Aborts the request when its license unit is lost. The connection to the service is closed. The caller gets a 503,
+    // or a truncated response if the response has already begun.
     const onLost = () => {
       const error = lossOf(seat!.grant)
       loggerOf(this.#options.log).warn(`a request was stopped: ${error.message}`)
@@ -157,10 +172,12 @@ export class Gate {
     })
     try {
       const { target, seats } = this.#routeOf(request)
-      // What only reads may begin before there is a unit: its answer is not passed on without one.
+      // A GET or HEAD request without a body is forwarded at once, while its license unit is still being checked out.
+      // The service's response is passed on only after the unit is granted.
       if (onlyReads(request) && !isWebSocket && !declaresBody(request)) sent = target.forward(request, false)
       const taken = await seats.take(request, isWebSocket ? undefined : headDigestOf(request))
-      // The caller may be gone already; then nobody else returns the unit.
+      // If the caller disconnected during the check-out, return the license unit now, because the `close` handler has
+      // already run.
       if (isClosed) return taken.leave()
       seat = taken
       if (seat.grant.signal.aborted) return onLost()
@@ -172,7 +189,8 @@ export class Gate {
       if (tunnel === undefined) passOn(message, response)
       else joinTunnel(request.socket, message, tunnel)
     } catch (error) {
-      // A body that was looked at must still be read, or the caller's connection would stand still.
+      // If the request was never forwarded, drain its body. The body may have been paused to compute its digest, and an
+      // unread body would stall the caller's connection.
       if (sent === undefined) request.resume()
       sent?.cancel()
       if (seat?.grant.signal.aborted) return
@@ -192,16 +210,21 @@ const isOutage = (error: unknown): boolean =>
   error instanceof TrancaError && ['deadline', 'unreachable', 'emergencyOnly'].includes(error.code)
 
 function passOn(answer: IncomingMessage, response: ServerResponse): void {
-  // It broke off while the unit was checked out.
+  // The service's response may have broken off while the license unit was being checked out.
   if (answer.destroyed) throw new HttpError(502, 'serviceDown', 'the service has closed the connection')
   response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer))
-  // The first event of a stream may take long: the caller gets the head now.
+  // If no body data has arrived yet, flush the response headers to the caller, because the first event of a stream may
+  // take a long time.
   if (answer.readableLength === 0 && !answer.complete) response.write(Buffer.alloc(0))
-  // `pipeline` would cost more than the rest of the request. Who goes away cancels the request.
+  // Use `pipe`, because `pipeline` would cost more CPU time than the rest of the request. If the caller disconnects,
+  // the response's `close` handler cancels the request to the service.
   answer.on('error', () => response.destroy()).pipe(response)
 }
 
-/** Without a unit the service is not there for now: whoever asked may come again. */
+/**
+ * Converts the error of a failed license check-out into a 503, which tells the caller that the service is temporarily
+ * unavailable and that it may retry. Other errors are returned unchanged.
+ */
 function asRefusal(error: unknown): unknown {
   if (error instanceof HttpError || !(error instanceof Error && 'code' in error)) return error
   const { code, message, detail } = error as Error & {
@@ -216,7 +239,10 @@ function asRefusal(error: unknown): unknown {
   )
 }
 
-/** The gate's callers show no credentials, so they learn neither who has the units nor for whom a rule keeps them. */
+/**
+ * Removes from the details of a license refusal the holders of the units, and any rule that would reveal for whom units
+ * are reserved. Callers of the reverse proxy are not authenticated, so they must not see this data.
+ */
 function withoutUsers({
   holders,
   rule,
@@ -230,7 +256,7 @@ function lossOf({ lossReason: reason }: Grant): HttpError {
   return new HttpError(503, 'licenseLost', `its license unit is lost (${reason})`, { reason })
 }
 
-/** Starts a gate; resolves when it listens. */
+/** Starts a gate (the licensing reverse proxy), and resolves when the gate is listening. */
 export async function openGate(options: GateOptions): Promise<Gate> {
   const gate = new Gate(options)
   try {

@@ -4,7 +4,10 @@ import type { TLSSocket } from 'node:tls'
 
 type Headers = Record<string, string | string[]>
 
-/** They are about one connection, not about the message (RFC 9110, 7.6.1). The gate itself answers `Expect`. */
+/**
+ * The headers that the proxy does not forward, because they apply to one connection and not to the message (RFC 9110,
+ * 7.6.1). `Expect` is included because the proxy answers that header itself.
+ */
 const hopByHop = [
   'connection',
   'expect',
@@ -20,7 +23,10 @@ const hopByHop = [
 ]
 const forwarding = ['host', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto']
 
-/** The headers of a request for its target. `proxies` may say how their own caller came. */
+/**
+ * Returns the headers with which a request is forwarded to the target service. Incoming `X-Forwarded-Proto` and
+ * `X-Forwarded-Host` headers are kept only if the request comes from one of the trusted `proxies`.
+ */
 export function requestHeaders(request: IncomingMessage, proxies: BlockList): Headers {
   const { headers, socket } = request
   const { host, 'x-forwarded-for': before, 'transfer-encoding': encoding } = headers
@@ -31,7 +37,8 @@ export function requestHeaders(request: IncomingMessage, proxies: BlockList): He
     'X-Forwarded-For': before === undefined ? remote : `${before}, ${remote}`,
     'X-Forwarded-Proto': said['x-forwarded-proto'] ?? ((socket as TLSSocket).encrypted ? 'https' : 'http'),
     'X-Forwarded-Host': said['x-forwarded-host'] ?? host ?? '',
-    // Without it, Node would send the body of a GET or DELETE unframed, and the service would read it as a request.
+    // Keep `Transfer-Encoding`. Without this header, Node.js would send the body of a GET or DELETE without framing,
+    // and the service would parse that body as another request.
     ...(encoding !== undefined && { 'Transfer-Encoding': encoding }),
     ...endToEnd(request, forwarding),
   }
@@ -40,7 +47,10 @@ export function requestHeaders(request: IncomingMessage, proxies: BlockList): He
 export const declaresBody = ({ headers }: IncomingMessage): boolean =>
   headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
 
-/** The headers that a proxy passes on, as they were spelled and repeated: some programs compare names exactly. */
+/**
+ * Returns the headers of a message that a proxy forwards. The original spelling of names and all repeated values are
+ * kept, because some programs compare header names case-sensitively.
+ */
 export function endToEnd({ headers, rawHeaders }: IncomingMessage, without: readonly string[] = []): Headers {
   const named = (headers.connection ?? '').toLowerCase().split(/\s*,\s*/)
   const dropped = new Set([...hopByHop, ...named, ...without, 'content-length'])
@@ -53,11 +63,16 @@ export function endToEnd({ headers, rawHeaders }: IncomingMessage, without: read
     kept.get(name)![1].push(value)
   }
   const length = headers['content-length']
-  // The length stays even if `Connection` names it. It comes last: after it, Node recodes a `Content-Disposition`.
+  // Keep `Content-Length` even if the `Connection` header lists it for removal. Put the length last, because Node.js
+  // re-encodes a `Content-Disposition` header that comes after `Content-Length`.
   return { ...Object.fromEntries(kept.values()), ...(length !== undefined && { 'Content-Length': length }) }
 }
 
-/** @throws if one of them is neither an IP address nor a network such as `10.0.0.0/24` */
+/**
+ * Builds a list against which IP addresses can be matched.
+ *
+ * @throws if an entry is neither an IP address nor a network such as `10.0.0.0/24`
+ */
 export function addressList(addresses: readonly string[]): BlockList {
   const list = new BlockList()
   for (const text of addresses) {

@@ -1,10 +1,16 @@
 import type { Grant } from '@tranca/client'
 import { limits } from '../limits.ts'
 
-/** The units on which requests work: they are renewed, so that no idle rule ends them, and their requests hear of a loss. */
+/**
+ * Tracks the license units that running requests use. Renews these units, so that no idle rule takes them back, and
+ * notifies the requests when their unit is lost.
+ */
 export class InUse {
   readonly #requests = new Map<Grant, Set<() => void>>()
-  /** Has every unit that was used. Its one listener stays as long as the unit does. */
+  /**
+   * The time of the last renewal of each license grant that a request has ever used. An entry also means that the grant
+   * has its one `abort` listener, which stays for the grant's lifetime.
+   */
   readonly #renewedMs = new WeakMap<Grant, number>()
   readonly #timer = setInterval(() => {
     for (const grant of this.#requests.keys()) this.#renewIfDue(grant)
@@ -33,7 +39,7 @@ export class InUse {
     const nowMs = performance.now()
     if (nowMs - this.#renewedMs.get(grant)! < limits.unitRenewMs / 2) return
     this.#renewedMs.set(grant, nowMs)
-    // If the unit is lost, its signal says so.
+    // Ignore a failed renewal. If the license unit is lost, the grant's abort signal reports the loss.
     grant.renew().catch(() => undefined)
   }
 }

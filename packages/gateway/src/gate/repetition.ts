@@ -3,13 +3,20 @@ import type { IncomingMessage } from 'node:http'
 import { limits } from '../limits.ts'
 import { endToEnd } from './headers.ts'
 
-// Whether a request is another one sent again. Its id alone proves nothing: many programs give one id to all calls of a page.
+// This file computes digests to detect whether an HTTP request is a retry of another one. The request id alone is not
+// enough, because many programs use one id for all calls of a page.
 
-/** Proxies, tracers and retry libraries write these anew for each attempt. */
+/**
+ * Matches the headers that proxies, tracers and retry libraries set anew for each attempt. These headers are ignored
+ * when requests are compared.
+ */
 const ofAttempt =
   /^(?:date|via|forwarded|x-forwarded-.*|x-real-ip|x-request-(?:id|start)|trace(?:parent|state)|b3|x-b3-.*|x-envoy-.*|x-amzn-trace-id|.*(?:retry|attempt).*)$/
 
-/** A digest of its id, method, path and headers. Undefined: without an id, it repeats nothing. */
+/**
+ * Returns a digest of a request's id, method, URL and headers, for detecting retries. Returns undefined if the request
+ * has no `Idempotency-Key` or `X-Request-Id`, because such a request is never treated as a retry.
+ */
 export function headDigestOf(request: IncomingMessage): string | undefined {
   const { headers, method, url } = request
   const id = headers['idempotency-key'] || headers['x-request-id']
@@ -21,17 +28,24 @@ export function headDigestOf(request: IncomingMessage): string | undefined {
   return digestOf(JSON.stringify([id, method, url, lines]))
 }
 
-/** The digest of a body while it is forwarded. Undefined: it has broken off. */
+/**
+ * Computes the digest of a request's body while the body is being forwarded. Resolves to undefined if the body breaks
+ * off.
+ */
 export function digestInPassing(request: IncomingMessage): Promise<string | undefined> {
   const hash = createHash('sha256')
   return new Promise((resolve) => {
-    // Without the pause, the listener would start the flow before there is a target.
+    // Pause the request first. Otherwise the `data` listener would start the body flowing before the body is piped to
+    // the target service.
     request.pause().on('data', (chunk: Buffer) => hash.update(chunk))
     request.once('end', () => resolve(hash.digest('base64'))).once('close', () => resolve(undefined))
   })
 }
 
-/** The digest of a body, which stays unread. Undefined: it is too large, has broken off, or `signal` has fired. */
+/**
+ * Computes the digest of a request's body without consuming the body, so that it can still be forwarded. Resolves to
+ * undefined if the body is too large or breaks off, or if `signal` is aborted.
+ */
 export function digestAhead(request: IncomingMessage, signal: AbortSignal): Promise<string | undefined> {
   const { repeatedBodySizeMax: max } = limits
   if (Number(request.headers['content-length']) > max) return Promise.resolve(undefined)
@@ -43,7 +57,7 @@ export function digestAhead(request: IncomingMessage, signal: AbortSignal): Prom
     }
     const giveUp = () => finish()
     const look = () => {
-      // Null until there is this much, or the body is complete.
+      // `read` returns null until more than `max` bytes are buffered or the body is complete.
       const body = request.read(max + 1) as Buffer | null
       if (body === null) return request.complete ? finish(digestOf('')) : undefined
       request.unshift(body)

@@ -7,36 +7,49 @@ import { declaresBody } from './headers.ts'
 import { digestAhead, digestInPassing } from './repetition.ts'
 import type { Unit, Units } from './units.ts'
 
-/** A unit that a request has. */
+/** The license unit that one HTTP request is using. */
 export interface Seat {
   readonly grant: Grant
-  /** The request has ended. */
+  /** Reports that the HTTP request has ended, so that its license unit can be reused or returned. */
   leave(): void
 }
 
-/** Who gives units to requests. A refusal is a TrancaError. */
+/** Assigns license units to the HTTP requests of one route. A refusal is thrown as a `TrancaError`. */
 export interface Seats {
-  /** @param head of a request that may be a repetition: see `headDigestOf` */
+  /**
+   * Returns a license unit for a request.
+   *
+   * @param head the digest from `headDigestOf`, which detects retries, or undefined if the request cannot be a retry
+   */
   take(request: IncomingMessage, head: string | undefined): Promise<Seat>
 }
 
-/** A unit, with a request and its repetitions. */
+/** A license unit that one request shares with its retries, and the number of requests that use the unit. */
 interface Place {
   readonly unit: Promise<Unit>
   users: number
-  /** The digest of their body. Undefined: it is not known, so nobody else comes. */
+  /**
+   * The digest of the body of the requests that share this license unit. While the digest is undefined, no retry can
+   * share the unit.
+   */
   body?: string | undefined
 }
 
-/** The requests at work that have the same head. */
+/** The running requests that have the same id, method, URL and headers, and so may be retries of each other. */
 interface Alike {
   readonly byBody: Map<string, Place>
-  /** Resolves when the body of the first one is known. That one is not held up, so it streams as any other. */
+  /**
+   * Resolves when the digest of the first request's body is known. That digest is computed while the body streams to
+   * the service, so the first request is not delayed.
+   */
   firstRead: Promise<unknown> | undefined
   users: number
 }
 
-/** A unit for each request, until its answer has ended. A few repetitions of it that come meanwhile share it. */
+/**
+ * Gives each HTTP request a license unit until its response has ended. A few retries that arrive while the request is
+ * still running share its unit.
+ */
 export class RequestSeats implements Seats {
   readonly #units: Units
   readonly #wanted: Wanted
@@ -94,7 +107,10 @@ export class RequestSeats implements Seats {
   }
 }
 
-/** The digest of a later request's body, as soon as it can be compared with that of the first one. */
+/**
+ * Returns the digest of the body of a request that may be a retry. Waits, up to a time limit, until the first request's
+ * body has been read too, so that the two digests can be compared.
+ */
 async function bodyBeside({ firstRead }: Alike, request: IncomingMessage): Promise<string | undefined> {
   const late = AbortSignal.timeout(limits.repeatedBodyMs)
   const digest = await digestAhead(request, late)
@@ -103,8 +119,8 @@ async function bodyBeside({ firstRead }: Alike, request: IncomingMessage): Promi
 }
 
 /**
- * A service with a fixed number of threads: each has a unit from its first request until the gate ends, and works on one
- * request at a time.
+ * Assigns license units for a service with a fixed number of threads. Each thread serves one request at a time, and
+ * keeps its unit from its first request until the reverse proxy stops.
  */
 export class ThreadSeats implements Seats {
   readonly #units: Units
@@ -128,13 +144,15 @@ export class ThreadSeats implements Seats {
       throw new RefusedError('license.checkout', 'busy', { field: 'threads', max: threads })
     try {
       if (!thread.grant?.isHeld) {
-        // After a suspend it is only uncertain.
+        // After the machine has slept, the thread's license grant may be neither confirmed as held nor known to be
+        // lost. Release such a grant before checking out a new one.
         if (thread.grant?.signal.aborted === false) thread.grant.releaseSoon()
         thread.grant = await this.#units.checkOut(wantedBy(this.#uri), thread.name)
       }
       return { grant: thread.grant, leave: () => void this.#idle.push(thread) }
     } catch (error) {
-      // The threads that have a unit go first.
+      // Put the thread that got no license unit at the bottom of the idle stack, so that threads that have a unit are
+      // used first.
       this.#idle.unshift(thread)
       throw error
     }

@@ -16,19 +16,19 @@ import { declaresBody, requestHeaders } from './headers.ts'
 
 export interface Answer {
   readonly message: IncomingMessage
-  /** The connection, if the service has accepted a WebSocket. */
+  /** The socket to the service, if the service has accepted a WebSocket handshake. */
   readonly tunnel?: Socket
 }
 
-/** A request on its way to its target. */
+/** A request that is being forwarded to its target service. */
 export interface Forwarded {
-  /** Resolves when the answer begins. Rejects with an `HttpError`. */
+  /** Resolves when the headers of the service's response arrive. Rejects with an `HttpError`. */
   readonly answer: Promise<Answer>
-  /** Ends the request and its answer. */
+  /** Aborts the forwarded request and its response. */
   cancel(): void
 }
 
-/** A service behind the gate, and the connections to it. */
+/** A service behind the reverse proxy, with the pool of connections to that service. */
 export class Target {
   readonly #uri: GateUri
   readonly #proxies: BlockList
@@ -39,21 +39,26 @@ export class Target {
     this.#uri = uri
     this.#proxies = proxies
     const address = urlToHttpOptions(new URL(uri.target))
-    // The time-out makes Node close an idle connection before the service does.
+    // The timeout makes Node.js close an idle connection before the service closes it.
     const settings = { keepAlive: true, noDelay: true, timeout: limits.targetIdleMs }
     const name = address.hostname ?? ''
-    // The certificate must name the target. Node would take the name from `Host`, which the caller chooses.
+    // Verify the service's certificate against the configured host name. By default Node.js would take the name from
+    // the `Host` header, which the caller controls.
     const tls = { servername: isIP(name) === 0 ? name : '', ca: uri.ca && readPem(uri.ca) }
     this.#agent =
       address.protocol === 'https:' ? new SecureAgent({ ...settings, ...tls }) : new Agent(settings)
     this.#options = { ...address, agent: this.#agent }
   }
 
-  /** Sends the request with its body. The time limit counts from the last byte that the service took. */
+  /**
+   * Forwards a request with its body to the service. The time limit for the response is counted from the last byte of
+   * the request that the service accepted.
+   */
   forward(request: IncomingMessage, isWebSocket: boolean): Forwarded {
     const upgrade = isWebSocket && { Connection: 'Upgrade', Upgrade: 'websocket' }
     const headers = { ...requestHeaders(request, this.#proxies), ...upgrade }
-    // The path stays as it came. Read as a URL, one that begins with two slashes would name another host.
+    // Pass the request's path on unchanged. If parsed as a URL, a path that begins with two slashes would name another
+    // host.
     const options = { ...this.#options, method: request.method, path: request.url, headers }
     const hasBody = !isWebSocket && declaresBody(request)
     let mayRepeat = !hasBody && onlyReads(request)
@@ -78,7 +83,8 @@ export class Target {
         sent = send(options)
         sent.on('response', (message) => begin({ message }))
         sent.on('error', (error) => {
-          // The service has closed an idle connection just as the gate used it again.
+          // The service may have closed an idle connection just as the proxy reused it. In that case, retry the request
+          // if a retry is safe.
           if (mayRepeat && sent.reusedSocket) attempt()
           else fail(new HttpError(502, 'serviceDown', `${this.#uri.target}: ${error.message}`))
         })
@@ -90,7 +96,8 @@ export class Target {
         }
         if (!hasBody) return void sent.end()
         request.on('data', () => timer.refresh()).pipe(sent)
-        // A service may answer before it has read all. Many callers read only after they have sent all.
+        // When the request to the service closes, drain the rest of the caller's body. A service may respond before it
+        // has read the whole body, and many callers read the response only after they have sent everything.
         sent.on('close', () => request.unpipe(sent).resume())
       }
       attempt()
@@ -99,7 +106,7 @@ export class Target {
         this.#uri.timeoutMs,
       )
     })
-    // A refusal of the license may be reported first.
+    // Prevent an unhandled rejection. If the license is refused first, `answer` is never awaited.
     answer.catch(() => undefined)
     return { answer, cancel }
   }

@@ -2,33 +2,35 @@ import { type Grant, RefusedError, type Wanted } from '@tranca/client'
 import { limits } from '../limits.ts'
 import type { CheckOuts } from './check-outs.ts'
 
-/** A unit that the gate has for its requests, one after the other. */
+/** A license unit that the reverse proxy has checked out, and reuses for one request after another. */
 export interface Unit {
   readonly wanted: Wanted
   readonly number: number
   readonly grant: Grant
   readonly takenMs: number
-  /** When its last request ended. */
+  /** The time at which the last request that used this license unit ended. */
   leftMs: number
 }
 
 /**
- * The units of all requests behind one gate. When a request ends, its unit rests for a moment, and the next request takes
- * it over without asking the cluster. Others may need the unit: so it rests briefly, and after a while it is returned
- * even if requests follow each other closely.
+ * The license units for all requests through one reverse proxy. When a request ends, its unit is kept briefly, so that
+ * the next request can reuse the unit without asking the cluster. Other programs may need the unit, so it is returned
+ * after `limits.unitRestMs` without a request. Even under constant load, a unit is returned when a request ends more
+ * than `limits.unitKeptMs` after the check-out.
  */
 export class Units {
   readonly #checkOuts: CheckOuts
-  /** The one that was left last is at the end. */
+  /** The idle license units that are kept for reuse. The most recently used unit is last. */
   #resting: Unit[] = []
   #timer: NodeJS.Timeout | undefined
   /**
-   * Numbers are used again, so that the cluster does not see a new user with each request. The smallest one is at the end, and
-   * goes first: older members may keep a lingering unit for it.
+   * The free numbers for owner names such as `request-1`. Numbers are reused, so that the cluster does not see a new
+   * user with each request. The smallest number is at the end and is used first, because members of an older version
+   * may still reserve a returned unit for that name.
    */
   readonly #free: number[] = []
   #last = 0
-  /** The units that are on their way back, and how many have arrived. */
+  /** The check-ins of license units that are still in progress. `#returned` counts the check-ins that have finished. */
   readonly #returning = new Set<Promise<unknown>>()
   #returned = 0
 
@@ -36,7 +38,11 @@ export class Units {
     this.#checkOuts = checkOuts
   }
 
-  /** @throws TrancaError if there is none */
+  /**
+   * Returns a license unit for a request: an idle unit if there is one, or else a new unit from the cluster.
+   *
+   * @throws TrancaError if no unit is granted
+   */
   async take(wanted: Wanted): Promise<Unit> {
     const at = this.#resting.findLastIndex((unit) => unit.wanted === wanted)
     if (at >= 0) {
@@ -60,7 +66,10 @@ export class Units {
     }
   }
 
-  /** The request has ended. */
+  /**
+   * Takes back the license unit of a request that has ended. The unit is kept briefly for reuse, or returned to the
+   * cluster if it was checked out too long ago.
+   */
   leave(unit: Unit): void {
     unit.leftMs = performance.now()
     if (unit.leftMs - unit.takenMs >= limits.unitKeptMs) return this.#giveBack(unit)
@@ -68,13 +77,16 @@ export class Units {
     this.#timer ??= setTimeout(this.#tidy, limits.unitRestMs)
   }
 
-  /** The end of the session returns what is left. */
+  /** Forgets the idle license units without checking them in. Closing the session returns them to the cluster. */
   close(): void {
     clearTimeout(this.#timer)
     this.#resting = []
   }
 
-  /** A new unit. None that the gate has without using it stands in the way. */
+  /**
+   * Checks out a new license unit from the cluster. After a refusal, checks in this proxy's idle units and tries once
+   * more, so that an unused unit never causes a refusal.
+   */
   async checkOut(wanted: Wanted, name: string): Promise<Grant> {
     const ask = () => this.#checkOuts.take(wanted, name)
     const before = this.#returned
@@ -82,7 +94,8 @@ export class Units {
       return await ask()
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error
-      // Another service behind this gate may have left the last unit.
+      // Return all idle license units to the cluster. The last available unit may be idle after a request to another
+      // service behind this proxy.
       for (const unit of this.#resting.splice(0)) this.#giveBack(unit)
       await Promise.all(this.#returning)
       if (this.#returned === before) throw error
@@ -91,7 +104,8 @@ export class Units {
   }
 
   #giveBack({ grant, number }: Unit): void {
-    // A name whose unit an administrator took may have a cool-down, which is not meant for the next request.
+    // Free the number N of the owner name `request-N` for reuse, unless an administrator took that owner's license unit
+    // away. The name may then be blocked for a while (a cool-down), and the block must not affect the next request.
     if (grant.lossReason !== 'forced') this.#freeNumber(number)
     if (grant.signal.aborted) return
     grant.releaseSoon()

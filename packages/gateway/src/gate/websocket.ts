@@ -5,9 +5,9 @@ import { limits } from '../limits.ts'
 const upgrades = new WeakSet<IncomingMessage>()
 
 /**
- * A request that is an upgrade only if it opens a WebSocket. A server may ignore other offers (RFC 9110, 7.8), such as the
- * `h2c` that Java's client makes with every request. Node 20 hands all of them to the `upgrade` listener, without their
- * bodies; it decides by this property.
+ * An incoming request whose `upgrade` property is true only for a WebSocket handshake or a CONNECT. A server may ignore
+ * other upgrade offers (RFC 9110, 7.8), such as the `h2c` that Java's client sends with every request. Node.js 20
+ * passes every request with a true `upgrade` property to the `upgrade` listener, without its body.
  */
 export class GateRequest extends IncomingMessage {
   get upgrade(): boolean {
@@ -21,7 +21,10 @@ export class GateRequest extends IncomingMessage {
   }
 }
 
-/** An ordinary answer for a handshake, in case it is refused. It closes with the connection, also after a tunnel. */
+/**
+ * Creates an ordinary HTTP response on the socket of a WebSocket handshake, for the case that the handshake is refused.
+ * The response emits `close` when the connection closes, also if the connection became a WebSocket tunnel.
+ */
 export function handshakeResponse(request: IncomingMessage, head: Buffer): ServerResponse {
   const { socket } = request
   const response = new ServerResponse(request)
@@ -30,14 +33,19 @@ export function handshakeResponse(request: IncomingMessage, head: Buffer): Serve
   response.on('finish', () => socket.destroySoon())
   socket.on('drain', () => response.emit('drain'))
   socket.on('error', () => socket.destroy())
-  // The server leaves half-closed connections open, and this one would keep its unit. So would a machine that has died.
+  // Close the socket when the caller half-closes it. The HTTP server would leave the connection open, and the
+  // connection would keep its license unit. TCP keep-alive is enabled for the same reason, in case the caller's machine
+  // dies.
   socket.on('end', () => socket.destroySoon())
   socket.setKeepAlive(true, limits.webSocketProbeMs)
   socket.unshift(head)
   return response
 }
 
-/** Passes on the service's acceptance, and then all bytes in both directions until one side ends. */
+/**
+ * Sends the service's `101 Switching Protocols` response to the caller, and then pipes all bytes in both directions
+ * until one side closes.
+ */
 export function joinTunnel(caller: Socket, { rawHeaders }: IncomingMessage, service: Socket): void {
   if (caller.destroyed) return void service.destroy()
   const lines = rawHeaders.map((text, at) => (at % 2 === 0 ? `${text}: ` : `${text}\r\n`))

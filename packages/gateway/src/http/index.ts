@@ -1,4 +1,4 @@
-/** The former address of `@tranca/http`, for programs that were written against it. */
+/** Re-exports parts of `@tranca/http`, for programs that still import them from the gateway package. */
 export {
   badField,
   certificateFiles,

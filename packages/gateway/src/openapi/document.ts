@@ -17,8 +17,8 @@ interface Route {
 }
 
 /**
- * Everything below `/v1` as OpenAPI 3.1. It is made from the operations of the protocol and the routes, so it cannot be
- * older than they are.
+ * Returns the OpenAPI 3.1 document for all routes below `/v1`. The document is generated from the protocol's operations
+ * and the route tables, so it cannot get out of date.
  */
 export function openApi(): Json {
   const paths: Record<string, Record<string, Json>> = {}
@@ -30,7 +30,8 @@ export function openApi(): Json {
   const commands = [...commandRoutes, ...namedCommands]
   const names = new Set<string>()
   for (const route of [...operationRoutes, ...commands] as Route[]) {
-    // Most operations have two addresses. The short one is enough here.
+    // Most operations have both a short path and the generic path `/v1/ops/NAME`. If the short path is already in the
+    // document, the generic path is skipped.
     const isCommand = operations[route.op].kind === 'command'
     if (names.has(route.op) && route.path === `/v1/ops/${route.op}`) continue
     const operationId = names.has(route.op) ? `${route.op}.${route.path.split('/')[2]}` : route.op
@@ -47,7 +48,7 @@ export function openApi(): Json {
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     servers: [{ url: '/' }],
-    // Without TLS and tokens, a cluster asks nobody who he is.
+    // The empty entry makes authentication optional, because a cluster without TLS and tokens asks for no credentials.
     security: [{}, { token: [] }, { certificate: [] }],
     tags: tagsOf(paths),
     paths,
@@ -199,7 +200,10 @@ const stateless = {
   description: 'If no unit is free, the answer is 503, so that a proxy tries again.',
 }
 
-/** The fields that stand in the path, and all others; those that people write take the place of the operation's. */
+/**
+ * Splits a route's fields into path parameters and all other fields. Fields that exist only in the HTTP API replace the
+ * corresponding fields of the operation.
+ */
 function fieldsOf(
   path: string,
   fields: readonly FieldNode[],
@@ -218,7 +222,10 @@ function fieldsOf(
   return { inPath, others: all.filter(({ name }) => !names.includes(name)) }
 }
 
-/** Nobody has to write what the gateway fills in. */
+/**
+ * Returns the field with the gateway's defaults applied, so that the OpenAPI document does not list as required a field
+ * that the gateway fills in.
+ */
 function filledIn(field: FieldNode, filled: Readonly<Record<string, unknown>>, before = ''): FieldNode {
   const path = before + field.name
   if (path in filled) {
@@ -231,7 +238,10 @@ function filledIn(field: FieldNode, filled: Readonly<Record<string, unknown>>, b
   return { ...field, node: { ...node, fields } }
 }
 
-/** A field that has only its JSON schema. */
+/**
+ * A field that may exist only in the HTTP API. Such a field is described by its JSON schema, and not by a type of the
+ * protocol.
+ */
 type WrittenField = FieldNode & { readonly schema?: JsonSchema }
 
 function writtenField(name: string, schema: JsonSchema, isRequired: boolean): WrittenField {
@@ -241,7 +251,10 @@ function writtenField(name: string, schema: JsonSchema, isRequired: boolean): Wr
 
 const schemaIn = (field: WrittenField): JsonSchema => field.schema ?? fieldSchema(field)
 
-/** In a query, the parts of a structure have a dot. */
+/**
+ * Returns the OpenAPI query parameters for a field. A structure becomes one parameter for each part, with a dotted name
+ * such as `scope.company`.
+ */
 function inQuery(field: WrittenField, before = ''): Json[] {
   const name = `${before}${field.name}`
   const { node } = field
@@ -249,7 +262,7 @@ function inQuery(field: WrittenField, before = ''): Json[] {
     return node.fields.flatMap((part) => inQuery(part, `${name}.`))
   }
   const { description, ...schema } = schemaIn(field)
-  // Over HTTP a session has its namespace, also for reads.
+  // `namespace` is never required in a query, because a read over HTTP can take the namespace from its session.
   const required = field.presence === 'required' && field.name !== 'namespace'
   return [
     {
@@ -286,7 +299,10 @@ function answerOf(fields: readonly FieldNode[], example: unknown): Json {
   return { description: 'Done.', content: { 'application/json': { schema, example: toJson(example) } } }
 }
 
-/** The gateway adds the text with which every session can settle the number. */
+/**
+ * The field `reservation`, which the gateway adds to the result of `sequence.reserve`. With this string, any session
+ * can confirm or roll back the reserved number.
+ */
 const reservation: FieldNode = {
   name: 'reservation',
   presence: 'required',
@@ -306,7 +322,10 @@ function reserved(): Json {
   return answerOf([...result.fields, reservation], { ...exampleResult, reservation: text })
 }
 
-/** The first sentence, and all of them if there are more. */
+/**
+ * Returns the OpenAPI `summary`, which is the first sentence of `doc`. If `doc` is longer, the whole text is added as
+ * `description`.
+ */
 function summaryOf(doc: string): Json {
   const [first = doc] = doc.split(/(?<=[.:]) /, 1)
   return { summary: first.replace(/[.:]$/, ''), ...(first !== doc && { description: doc }) }

@@ -2,7 +2,10 @@ import type { FieldNode, SchemaNode } from '@tranca/protocol'
 import { toJson } from '../routes/fields.ts'
 import type { JsonSchema } from '../routes/reads-of.ts'
 
-/** A part of an operation as a JSON schema (2020-12), in the form in which `fields.ts` reads and writes it. */
+/**
+ * Converts the type of an operation's field into a JSON schema (2020-12). The schema describes the JSON form that
+ * `routes/fields.ts` reads and writes.
+ */
 export function schemaOf(node: SchemaNode): JsonSchema {
   switch (node.kind) {
     case 'integer':

@@ -4,7 +4,8 @@ import { holdingFields } from '../routes/holding.ts'
 import { place } from '../routes/reads-of.ts'
 import { schemaOf } from './json-schema.ts'
 
-// What is no operation of the protocol: sessions over HTTP, and who asks.
+// This file has the OpenAPI descriptions of the routes that do not map directly to an operation of the protocol, such
+// as those for HTTP sessions and sign-ins.
 
 interface OwnPath {
   readonly method: string

@@ -2,7 +2,7 @@ import { statusOf } from '@tranca/http'
 import { causes } from '@tranca/protocol'
 import { openApi } from './document.ts'
 
-// The same document for people: one page without scripts.
+// This file renders the OpenAPI document for human readers, as one HTML page without scripts.
 
 type Json = Readonly<Record<string, unknown>>
 
@@ -137,7 +137,7 @@ function paragraphs(text: string): string {
     .join('\n')
 }
 
-/** `code` and **bold** of the documentation. */
+/** Escapes a documentation text for HTML, and converts its Markdown `code` and **bold** spans into tags. */
 function inline(text: string): string {
   return escaped(text)
     .replace(/`([^`]*)`/g, '<code>$1</code>')

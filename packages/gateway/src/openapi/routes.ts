@@ -12,10 +12,13 @@ const texts: readonly (readonly [path: string, type: string, make: () => string]
   ['/v1/api.css', 'text/css; charset=utf-8', () => apiStyle],
 ]
 
-/** The description of everything below `/v1`, for programs and for people. Anybody may read it. */
+/**
+ * Adds the routes that serve the documentation of the `/v1` API, as OpenAPI JSON and as an HTML page. These routes need
+ * no credentials.
+ */
 export function addOpenApi(router: Router): void {
   for (const [path, type, make] of texts) {
-    // Made when somebody asks for the first time.
+    // The response text and its ETag are generated on the first request, and then cached.
     let made: { readonly text: string; readonly etag: string } | undefined
     router.add('GET', path, 'public', ({ method, request, response }) => {
       made ??= withTag(make())

@@ -12,8 +12,9 @@ import { holdMsOf, mustHaveSession, namespaceOf, newKey, stayAlive } from './ses
 import { renew } from './sessions.ts'
 
 /**
- * `POST /v1/holdings/check`: which entries of the program's list does its session hold no more? The answer always comes from the
- * ledger, so any gateway can give it. Events only end the wait, and name the reason.
+ * Handles `POST /v1/holdings/check`, which reports the entries of a program's list (locks, licenses, numbers and so on)
+ * that its session does not hold. The result always comes from the ledger, so any gateway can respond. Events are used
+ * only to end the wait and to name the reason for a loss.
  */
 export async function checkHoldings(
   exchange: Exchange,
@@ -29,7 +30,8 @@ export async function checkHoldings(
   const holder: Holder = { admin: caller.admin, namespace, session: session.session }
   for (const [index, holding] of holdings.entries()) {
     if (emergency === undefined || holding.kind !== 'license') continue
-    // The cluster knows a grant of an emergency by another number.
+    // A license that was granted in emergency mode has a different grant number at the cluster. Build a `license.renew`
+    // command, so that `emergency.answer` translates the number.
     const command = { op: 'license.renew', grant: holding.grant }
     const answer = await emergency.answer({ caller, session, request: newKey(), command })
     if ('command' in answer) holdings[index] = { ...holding, grant: Number(answer.command.grant) }
@@ -42,7 +44,8 @@ export async function checkHoldings(
     if (exchange.isGone) return
     lost = await findLost(holder, holdings)
   }
-  // Also the end of the session ends the wait: then this is refused, and the answer is 410.
+  // If something was lost, or an event ended the wait, the whole session may have ended. Renew the session to find out:
+  // for an ended session, the renewal is refused and the response is 410.
   if (lost.length > 0 || releases?.signal.aborted) await renew(exchange, caller, session)
   told(exchange, caller, session, { heard })
   const takings = releases?.takings ?? []
@@ -64,7 +67,12 @@ async function readCheck(exchange: Exchange): Promise<{ holdings: Holding[]; wai
   }
 }
 
-/** The signal fires when the session holds less. A program's own releases are gathered, the longer the longer its list is. */
+/**
+ * Watches a session for releases and losses. Returns a signal that fires when the session holds less than before, and
+ * the events in which the cluster took something away. Such an event fires the signal at once. The program's own
+ * releases fire the signal after a delay that grows with `count`, the length of the program's list, so that several
+ * releases are batched.
+ */
 async function followReleases(
   exchange: Exchange,
   { releases }: Caller,

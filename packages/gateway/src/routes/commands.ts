@@ -17,19 +17,24 @@ import { readReservation } from './reservation.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-// Each request passes a `shape`. It adds to the rest of what was given: `{ ...rest, more }` takes ten times as long in V8.
+// The `shape` functions, which convert HTTP fields into an operation's fields, run for each request. For speed, they
+// add fields by assigning to the object from a `...rest` destructuring. Building `{ ...rest, more }` instead takes ten
+// times as long in V8.
 
 /**
- * Where a command of a session is found. `{name}` in a path is the field `name`, the body has the other fields, and the
- * owner comes from the header `Tranca-Owner`.
+ * The HTTP route of a command that runs in a session. `{name}` in the path supplies the field `name`, the body has the
+ * other fields, and the owner comes from the header `Tranca-Owner`.
  */
 export interface CommandRoute {
   readonly method: 'POST' | 'PUT' | 'DELETE'
   readonly path: string
   readonly op: OperationName
-  /** From what people write to the fields of the operation. */
+  /** Converts the fields of the HTTP request into the fields of the protocol's operation. */
   readonly shape?: (given: Values) => Values
-  /** What `shape` reads, for the documentation. */
+  /**
+   * Describes the HTTP fields that `shape` accepts. The description is used for the API documentation, for validation
+   * and in error messages.
+   */
   readonly reads?: Reads
 }
 
@@ -41,22 +46,32 @@ function namesOf(given: Values): string[] {
   })
 }
 
-/** Several fields of a scope stand beside the others: nobody likes to nest them. */
+/**
+ * Moves the top-level fields `company`, `branch` and `period` of a request body into the operation's `scope`, so that
+ * HTTP callers need not nest them. Also fills in the defaults of `spec`.
+ */
 function scoped({ company = '', branch = '', period, spec, ...fields }: Record<string, unknown>): Values {
   fields.scope = period === undefined ? { company, branch } : { company, branch, period }
   if (spec !== undefined) fields.spec = counting(spec)
   return fields
 }
 
-/** What `counting` fills in. */
+/**
+ * The fields of a sequence's `spec` that `counting` fills in, for the API documentation. The value undefined means that
+ * the default depends on other fields.
+ */
 const filled = { 'spec.digits': 'decimal', 'spec.start': undefined }
 
-/** Most sequences are decimal and begin with 1, as in the command line: only `kind` and `width` must be there. */
+/**
+ * Fills in the defaults of a sequence's `spec`: decimal digits and a start at 1, as on the command line. So only `kind`
+ * and `width` are required.
+ */
 function counting(spec: unknown): unknown {
   if (typeof spec !== 'object' || spec === null || Array.isArray(spec)) return spec
   const { width, digits, start: given } = spec as Values
   if (digits !== undefined && given !== undefined) return spec
-  // A wrong width is refused with its own field.
+  // Compute the default start only for a valid width, so that the error for an invalid width names the field `width`
+  // and not `start`.
   const start = typeof width === 'number' && width >= 1 && width <= 20 && '1'.padStart(width, '0')
   return { digits: 'decimal', ...(start && { start }), ...spec }
 }
@@ -141,7 +156,7 @@ export const commandRoutes: readonly CommandRoute[] = [
   { method: 'DELETE', path: '/v1/owners/{owner}', op: 'owner.release' },
 ]
 
-/** Sessions themselves have their own paths. */
+/** The commands that get no generic route `/v1/ops/NAME`, because sessions are managed through their own routes. */
 const none: ReadonlySet<OperationName> = new Set([
   'session.open',
   'session.resume',
@@ -149,11 +164,12 @@ const none: ReadonlySet<OperationName> = new Set([
   'session.call',
   'session.close',
   'session.renew',
-  // Its callers know no ids: `DELETE /v1/requests/{request}` ends a wait.
+  // HTTP callers do not have the internal request ids that this command needs. They cancel a wait with
+  // `DELETE /v1/requests/{request}`.
   'request.cancel',
 ])
 
-/** Every command by its name, as in the protocol: `POST /v1/ops/license.rules`. */
+/** The generic routes that offer each command under its name in the protocol, such as `POST /v1/ops/license.rules`. */
 export const namedCommands: readonly CommandRoute[] = Object.values(operations)
   .filter(({ kind, name }) => kind === 'command' && !none.has(name))
   .map(({ name }) => ({ method: 'POST', path: `/v1/ops/${name}`, op: name }))

@@ -8,8 +8,9 @@ import { toJson } from './fields.ts'
 import { holdMsOf, namespaceOf, sessionOf, stayAlive } from './session.ts'
 
 /**
- * `GET /v1/events?namespace=&kinds=&prefix=&from=`: what the ledger did, as server-sent events. The id of an event is its
- * revision, so a browser continues by itself where it stopped.
+ * Handles `GET /v1/events?namespace=&kinds=&prefix=&from=`, which sends the ledger's changes as server-sent events, or
+ * as a long poll if the caller accepts JSON. The id of an event is its revision, so a browser automatically resumes
+ * where it stopped.
  */
 export async function sendEvents(exchange: Exchange, caller: Caller): Promise<void> {
   if (caller.streams >= limits.callerStreamsMax) {
@@ -17,7 +18,8 @@ export async function sendEvents(exchange: Exchange, caller: Caller): Promise<vo
   }
   const wantsJson = /\bapplication\/json\b/.test(exchange.header('accept') ?? '')
   if (exchange.method === 'HEAD') {
-    // It would wait for a body that nobody gets.
+    // Answer a HEAD request at once with only the headers. Otherwise the request would wait for events that are never
+    // sent to the caller.
     exchange.response.writeHead(200, { 'content-type': wantsJson ? 'application/json' : STREAM }).end()
     return
   }
@@ -32,7 +34,11 @@ export async function sendEvents(exchange: Exchange, caller: Caller): Promise<vo
   await sendNext(exchange, caller, options, Math.min(Number(waitMs ?? limits.holdMs), holdMsOf(exchange)))
 }
 
-/** From now on, the watch misses nothing. @throws TrancaError if no node accepts it in time */
+/**
+ * Waits until a node has accepted the watch. From then on, the watch misses no event.
+ *
+ * @throws TrancaError if no node accepts the watch in time
+ */
 export async function awaitStart(watch: Watch): Promise<void> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
@@ -42,8 +48,8 @@ export async function awaitStart(watch: Watch): Promise<void> {
 }
 
 /**
- * For programs that cannot read a stream: waits for the next events, and answers with them. `next` is the `from` of the
- * following request.
+ * Serves a long poll, for programs that cannot read a stream: waits for the next events, and responds with them as
+ * JSON. The caller passes the response's `next` as `from` in its following request.
  */
 async function sendNext(
   exchange: Exchange,
@@ -66,7 +72,8 @@ async function sendNext(
     for await (const change of watch) {
       events.push(change)
       if (events.length === limits.eventsMax) break
-      // What has happened already comes at once.
+      // After the first event, wait only briefly before responding. Events that have already happened arrive within
+      // that short time.
       if (events.length === 1) setTimeout(() => watch.close(), limits.gatherMs)
     }
   } catch (error) {
@@ -79,7 +86,8 @@ async function sendNext(
   if (exchange.signal.aborted) return
   const last = events.at(-1)?.revision
   const next = last === undefined ? watch.nextRevision : last + 1
-  // No node has said where the events are: the caller would miss what happens until it asks again.
+  // If no node has reported the current revision, fail the request. Without a `next` revision, the caller would miss
+  // the events that occur before its next request.
   if (next === undefined) throw new HttpError(503, 'noLeader', 'no node has answered')
   exchange.send(200, { events: toJson(events), next })
 }
@@ -90,7 +98,8 @@ async function stream(exchange: Exchange, caller: Caller, options: WatchOptions)
   const watch = caller.admin.watch({ ...options, signal: exchange.signal })
   caller.streams++
   try {
-    // Whoever names a revision need not wait: a browser would take an error for the end of the stream.
+    // Wait for the watch to start only if the caller gave no revision to resume from. With a revision no event can be
+    // missed, and an error response would make a browser stop reconnecting.
     if (options.fromRevision === undefined) await awaitStart(watch)
     await writeStream(exchange, watch)
   } finally {
@@ -105,9 +114,11 @@ async function writeStream({ response, signal }: Exchange, watch: Watch): Promis
     'cache-control': 'no-store',
     'x-accel-buffering': 'no',
   })
-  // A browser tries again after this time.
+  // The `retry` field of the event stream makes a browser reconnect 1000 ms after the stream breaks.
   response.write('retry: 1000\n\n')
-  // Between two turns of the event loop, all that the watch has received is written.
+  // Writes the event stream's current position as an event id without data. This function runs only between turns of
+  // the event loop, when all events that the watch has received are already written, so the position never skips an
+  // event.
   const sayPosition = () => {
     const { nextRevision = 0 } = watch
     response.write(nextRevision > 0 ? `id: ${nextRevision - 1}\n\n` : ':\n\n')
@@ -117,12 +128,13 @@ async function writeStream({ response, signal }: Exchange, watch: Watch): Promis
   try {
     for await (const change of watch) {
       response.write(frameOf(change))
-      // Its end would wait behind all that is not read.
+      // Destroy the connection of a reader that has fallen too far behind. A graceful end would have to wait behind all
+      // the unread data.
       if (response.writableLength > limits.streamUnreadMax) return void response.destroy()
     }
   } catch (error) {
     if (!(error instanceof TrancaError)) throw error
-    // The connection is in use for events: so an error is one, too.
+    // The response headers have already been sent, so report the error as an event of the type `problem`.
     if (!signal.aborted) response.write(`event: problem\ndata: ${JSON.stringify(problemOf(error).body)}\n\n`)
   } finally {
     clearImmediate(first)

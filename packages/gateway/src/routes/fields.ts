@@ -2,12 +2,18 @@ import { badField } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import type { FieldNode, SchemaNode } from '@tranca/protocol'
 
-// Between the fields of an operation and what HTTP carries. Sizes and ranges are checked where the request is written
-// for the cluster, by the schema itself; here a value gets its type, and a name that nobody knows is refused.
+// This file converts between the values in HTTP requests and responses and the fields of an operation. It gives each
+// value its type and rejects unknown field names. Sizes and ranges are checked later by the operation's schema, when
+// the request is encoded for the cluster.
 
 type Values = Readonly<Record<string, unknown>>
 
-/** From the text of a path or a query: `limit=10`, `kinds=a,b`, `scope.company=01`. @throws HttpError */
+/**
+ * Converts path and query parameters, such as `limit=10`, `kinds=a,b` or `scope.company=01`, into the typed fields of
+ * an operation.
+ *
+ * @throws HttpError if a name is unknown or a value has the wrong type
+ */
 export function fromText(fields: readonly FieldNode[], given: ReadonlyMap<string, string>): Values {
   const nested: Nested = Object.create(null)
   for (const [name, text] of given) {
@@ -19,19 +25,21 @@ export function fromText(fields: readonly FieldNode[], given: ReadonlyMap<string
       at[part] ??= Object.create(null) as Nested
       at = at[part]
     }
-    // `scope=1&scope.company=01`
+    // Reject a name that is given both as a single value and as a structure, as in `scope=1&scope.company=01`.
     if (at instanceof Text || last in at) throw badField(name, text, expect('valueOrParts'))
     at[last] = new Text(text)
   }
   return fromJson(fields, nested)
 }
 
-/** Without a prototype, so that every name is only a name. */
+/**
+ * The tree of dotted query parameters. Its objects have no prototype, so a name such as `__proto__` is an ordinary key.
+ */
 interface Nested {
   [name: string]: Nested | Text
 }
 
-/** A value that came without a type. */
+/** A string from a URL's path or query, which has not yet been converted to the type of its field. */
 export class Text {
   readonly text: string
 
@@ -44,14 +52,18 @@ export class Text {
   }
 }
 
-/** `null` is the same as no field. */
+/** Returns the object without its `null` fields, because `null` in a request means the same as an absent field. */
 export function withoutNulls(given: Values): Values {
   return Object.values(given).includes(null)
     ? Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null))
     : given
 }
 
-/** From a JSON object. @throws HttpError that names the field, its value and what was expected */
+/**
+ * Converts a JSON object into the typed fields of an operation.
+ *
+ * @throws HttpError that names the invalid field, its value and what was expected
+ */
 export function fromJson(fields: readonly FieldNode[], given: Values, where = ''): Values {
   const out: Record<string, unknown> = {}
   for (const name of Object.keys(given)) {
@@ -148,7 +160,7 @@ function mustBeObject(value: unknown, where: string): Values {
   throw badField(where, value, expect('object'))
 }
 
-/** The result of an operation as JSON can hold it: bytes become Base64. */
+/** Converts the result of an operation into a value that JSON can represent: byte arrays become Base64 strings. */
 export function toJson(value: unknown): unknown {
   if (!hasBytes(value)) return value
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
@@ -157,7 +169,10 @@ export function toJson(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, toJson(item)]))
 }
 
-/** Most results are plain, and stay as they are. */
+/**
+ * Returns true if a value contains a byte array at any depth. Most results contain none, and so can be sent as JSON
+ * without being copied.
+ */
 function hasBytes(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false
   return value instanceof Uint8Array || Object.values(value).some(hasBytes)

@@ -7,7 +7,7 @@ import { withoutNulls } from './fields.ts'
 import { type Reservation, readReservation } from './reservation.ts'
 import { inWords } from './written.ts'
 
-/** Something that a program believes to hold. */
+/** A lock, semaphore permit, code, license or reserved number that a program reports as held. */
 export type Holding = { readonly owner: string } & (
   | { readonly kind: 'lock'; readonly name: string; readonly token: number | undefined }
   | { readonly kind: 'semaphore'; readonly name: string; readonly permits: number }
@@ -16,7 +16,7 @@ export type Holding = { readonly owner: string } & (
   | { readonly kind: 'reservation'; readonly reservation: Reservation }
 )
 
-/** The fields beside `kind` and `owner`. */
+/** The fields that each kind of entry in `POST /v1/holdings/check` may have, in addition to `kind` and `owner`. */
 export const holdingFields: Readonly<Record<Holding['kind'], readonly string[]>> = {
   lock: ['name', 'company', 'branch', 'token'],
   semaphore: ['name', 'permits'],
@@ -25,7 +25,11 @@ export const holdingFields: Readonly<Record<Holding['kind'], readonly string[]>>
   reservation: ['reservation'],
 }
 
-/** @throws HttpError that names the field, its value and what was expected */
+/**
+ * Parses one entry of the list in `POST /v1/holdings/check`.
+ *
+ * @throws HttpError that names the invalid field, its value and what was expected
+ */
 export function readHolding(given: unknown, where: string, defaultOwner: string): Holding {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) {
     throw badField(where, given, expect('object'))
@@ -68,14 +72,18 @@ export function readHolding(given: unknown, where: string, defaultOwner: string)
   }
 }
 
-/** The session whose holdings are looked up. */
+/** The session whose locks, licenses and other holdings are checked, with the connection to use for the check. */
 export interface Holder {
   readonly admin: Admin
   readonly namespace: string
   readonly session: number
 }
 
-/** The indexes of what the session does not hold. @throws TrancaError if the leader does not answer */
+/**
+ * Returns the indexes of the entries in `holdings` that the session does not hold.
+ *
+ * @throws TrancaError if the leader does not respond
+ */
 export async function findLost(holder: Holder, holdings: readonly Holding[]): Promise<number[]> {
   const lost: number[] = []
   for (let from = 0; from < holdings.length; from += wireLimits.heldAskedMax) {
@@ -99,7 +107,11 @@ function onWire(holding: Holding) {
   return { kind, owner, name: holding.name }
 }
 
-/** `session.get` compares neither tokens nor permits, and knows no departed numbers. An older member says nothing at all. */
+/**
+ * Returns true if `isLost`, the result of `session.get`, is enough to decide whether an entry is still held.
+ * `session.get` compares neither fencing tokens nor permit counts, and does not find reserved numbers whose document
+ * has been sent (`sequence.depart`). A member of an older version gives no result, so `isLost` is undefined.
+ */
 function isConclusive(holding: Holding, isLost: boolean | undefined): boolean {
   if (isLost === undefined) return false
   if (isLost) return holding.kind !== 'reservation'
@@ -137,7 +149,7 @@ async function lookUp({ admin, namespace, session }: Holder, holding: Holding): 
       return holders.some((hold) => isOwn(hold) && hold.count >= holding.permits)
     }
     case 'code': {
-      // A code comes before all others that begin with it.
+      // One result is enough for the prefix search, because a code sorts before all longer codes that begin with it.
       const { codes } = await admin.request({ op: 'code.list', namespace, prefix: holding.name, limit: 1 })
       return codes.some(({ code, holder }) => code === holding.name && isOwn(holder))
     }
@@ -148,14 +160,18 @@ async function lookUp({ admin, namespace, session }: Holder, holding: Holding): 
     case 'reservation': {
       const { id, ...number } = holding.reservation
       const found = await admin.request({ op: 'sequence.lookup', namespace, ...number })
-      // A number in doubt without a document has lost its holder.
+      // A number is still held if it is reserved, or if it is in doubt because its document was sent. A number in doubt
+      // without a document has lost its holder.
       const isOpen = found.state === 'reserved' || (found.state === 'inDoubt' && found.document !== undefined)
       return isOpen && found.id === id && isOwn(found)
     }
   }
 }
 
-/** Whether the event says that the cluster took something away. Other events may be the program's own releases. */
+/**
+ * Returns true if the event says that the cluster took something away from its holder. Other events may come from the
+ * program's own releases.
+ */
 export function isTaking({ kind, reason }: Change): boolean {
   return (
     kind === 'holding.taken' ||
@@ -164,11 +180,15 @@ export function isTaking({ kind, reason }: Change): boolean {
   )
 }
 
-/** Why a holding was lost, as far as these events of `isTaking` say it. */
+/**
+ * Returns the reason why a lock, license or other holding was lost. `takings` are the events in which the cluster took
+ * something away. The reason is `unknown` if these events do not explain the loss.
+ */
 export function causeOf(holding: Holding, takings: readonly Change[]): { reason: string; detail?: string } {
   const own = takings.filter(({ owner }) => owner === holding.owner)
   if (holding.kind === 'license') {
-    // The event does not name the grant.
+    // A `license.revoked` event does not name the grant. So report a reason only if all such events of this owner have
+    // the same reason.
     const [reason = 'unknown', other] = new Set(
       own.filter(({ kind }) => kind === 'license.revoked').map((change) => change.reason),
     )

@@ -1,21 +1,27 @@
 import { limits } from '@tranca/protocol'
-// What people write where an operation has fields that only programs like: for the documentation of a route.
+// This file describes the simpler fields that some HTTP routes accept in place of an operation's own fields. The
+// descriptions are used in the API documentation of these routes.
 
-/** A JSON schema. */
 export type JsonSchema = Readonly<Record<string, unknown>>
 
 export interface Reads {
   readonly fields: Readonly<Record<string, JsonSchema>>
-  /** Fields of the operation that are not needed then. */
+  /** The operation's fields that the HTTP caller does not send, because the route's own `fields` replace them. */
   readonly insteadOf: readonly string[]
   readonly required?: readonly string[]
-  /** What the gateway itself fills in, by the path of the field; undefined: it depends on the other fields. */
+  /**
+   * The defaults that the gateway fills in, by the dotted path of the field. The value undefined means that the default
+   * depends on other fields.
+   */
   readonly filled?: Readonly<Record<string, unknown>>
   readonly example?: object
   readonly words?: Words
 }
 
-/** The operation's names of fields, and those that people write. */
+/**
+ * Pairs of a pattern for an operation's field name and the name that HTTP callers use instead. The pairs translate the
+ * field names in error messages.
+ */
 export type Words = readonly (readonly [theirs: RegExp, written: string])[]
 
 export const wordsOfScope: Words = [[/^scope\./, '']]
@@ -34,7 +40,9 @@ export const place = {
   company: text('Company; other companies do not meet the name.'),
   branch: text('Branch of the company.'),
 }
-/** For sequences: there, nothing written is the same as an empty text. */
+/**
+ * The schemas of `company` and `branch` for sequence routes, where an omitted field means the same as an empty string.
+ */
 export const scopeFields = {
   company: { ...place.company, default: '' },
   branch: { ...place.branch, default: '' },

@@ -3,22 +3,25 @@ import { ofReservation, period, type Reads, scopeFields, wordsOfScope } from './
 import { readReservation } from './reservation.ts'
 
 /**
- * Where an operation that needs no session is found. `{name}` in a path is the field `name`; the other fields are in the
- * query of a GET, and in the JSON body of a POST.
+ * The HTTP route of an operation that needs no session. `{name}` in the path supplies the field `name`. The other
+ * fields are in the query of a GET, or in the JSON body of a POST.
  */
 export interface OperationRoute {
   readonly method: 'GET' | 'POST'
   readonly path: string
   readonly op: OperationName
-  /** From the path and the query to the fields of the operation. */
+  /** Converts the path and query parameters into the fields of the protocol's operation. */
   readonly shape?: (given: Texts) => Texts
-  /** What `shape` reads, for the documentation. */
+  /** Describes the HTTP parameters that `shape` accepts, for the API documentation and for error messages. */
   readonly reads?: Reads
 }
 
 type Texts = ReadonlyMap<string, string>
 
-/** A scope in a query needs no dots: `company=01` is `scope.company=01`. What is missing is empty. */
+/**
+ * Renames the query parameters `company`, `branch` and `period` to the parts of `scope`: `company=01` becomes
+ * `scope.company=01`. A missing company or branch becomes an empty string.
+ */
 function scoped(given: Texts): Texts {
   const full = [...given].map(([name, text]): [string, string] => [
     SCOPE.has(name) ? `scope.${name}` : name,
@@ -64,7 +67,10 @@ const own: readonly OperationRoute[] = [
   { method: 'GET', path: '/v1/licenses/validity', op: 'license.validity' },
 ]
 
-/** What belongs to one connection, or has its own place here. */
+/**
+ * The operations that get no generic route `/v1/ops/NAME`, because they are tied to one connection or node, or because
+ * the gateway offers or uses them in another way.
+ */
 const none: ReadonlySet<OperationName> = new Set([
   'hello',
   'watch.start',
@@ -77,8 +83,9 @@ const none: ReadonlySet<OperationName> = new Set([
 ])
 
 /**
- * All operations that need no session. Each has an address that follows from its name, `/v1/ops/license.usage`, so a new
- * operation is there without a word here; those that people type have a shorter one besides.
+ * The routes of all operations that need no session. Each operation gets a path from its name, such as
+ * `/v1/ops/license.usage`, so a new operation needs no change in this file. Commonly used operations also have a
+ * shorter path.
  */
 export const operationRoutes: readonly OperationRoute[] = [
   ...own,

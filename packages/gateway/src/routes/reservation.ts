@@ -1,7 +1,7 @@
 import { badField } from '@tranca/http'
 import { expect } from '@tranca/messages'
 
-/** What `sequence.confirm` and its like need to find a reserved number. */
+/** The fields that identify a reserved number in `sequence.confirm`, `sequence.rollback` and similar commands. */
 export interface Reservation {
   readonly name: string
   readonly scope: { readonly company: string; readonly branch: string; readonly period: string }
@@ -11,13 +11,20 @@ export interface Reservation {
 
 const KINDS = 'string,string,string,string,string,number'
 
-/** One text in place of six fields: `PUT /v1/reservations/TEXT/confirm`. It is no secret. */
+/**
+ * Encodes the six fields that identify a reserved number as one string, for paths such as
+ * `PUT /v1/reservations/TEXT/confirm`. The string is not a secret.
+ */
 export function writeReservation({ name, scope, value, id }: Reservation): string {
   const fields = [name, scope.company, scope.branch, scope.period, value, id]
   return Buffer.from(JSON.stringify(fields)).toString('base64url')
 }
 
-/** @throws HttpError */
+/**
+ * Decodes a string from `writeReservation` into the fields that identify a reserved number.
+ *
+ * @throws HttpError if the string is malformed
+ */
 export function readReservation(text: string, field = 'reservation'): Reservation {
   let fields: unknown
   try {

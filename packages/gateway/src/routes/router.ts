@@ -3,15 +3,18 @@ import { expect, expecting } from '@tranca/messages'
 import { type OperationName, operations, type Scope } from '@tranca/protocol'
 
 export type Parameters = ReadonlyMap<string, string>
-/** Answers a request; a thrown error becomes a problem document. */
+/** A function that responds to an HTTP request. An error that it throws is sent as a problem document (RFC 9457). */
 export type Handler = (exchange: Exchange, parameters: Parameters) => Promise<void> | void
 
-/** One entry of the table of routes. */
+/** One entry in the table of HTTP routes. */
 export interface Endpoint {
   readonly method: string
   readonly path: string
   readonly scope: Scope
-  /** The operation that it only forwards, and whose scope it has. */
+  /**
+   * The protocol operation that this route forwards to the cluster, if the route does nothing else. The route then has
+   * that operation's `scope`.
+   */
   readonly op?: OperationName
 }
 
@@ -22,12 +25,18 @@ interface Route {
   readonly handlers: Map<string, Target>
 }
 
-/** Finds the handler of a path such as `/v1/locks/{name}`. Names in a path are URL-encoded, slashes included. */
+/**
+ * Finds the handler for an HTTP method and a path such as `/v1/locks/{name}`. A parameter in a path must be
+ * URL-encoded, including any slashes in the parameter.
+ */
 export class Router {
   readonly endpoints: Endpoint[] = []
-  /** Paths without parameters, which are most. */
+  /** The routes without path parameters, by path. Most routes are of this kind. */
   readonly #fixed = new Map<string, Route>()
-  /** By the number of parts and the first ones, up to the first parameter: few are looked at for one request. */
+  /**
+   * The routes with path parameters, grouped by their number of segments and their first two segments. So a request is
+   * compared with only a few routes.
+   */
   readonly #open = new Map<string, Route[]>()
 
   add(method: string, path: string, scope: Scope | { readonly op: OperationName }, handler: Handler): void {
@@ -47,7 +56,11 @@ export class Router {
     }
   }
 
-  /** @throws HttpError 404, 405 */
+  /**
+   * Returns the handler and the path parameters for a request.
+   *
+   * @throws HttpError 404 if the path is unknown, or 405 if the path does not support the method
+   */
   find(method: string, path: string): { readonly target: Target; readonly parameters: Parameters } {
     const fixed = this.#fixed.get(path)
     const found = fixed ? { route: fixed, parameters: none } : this.#match(path)
@@ -74,7 +87,10 @@ export class Router {
 
 const none: Parameters = new Map()
 
-/** All paths with parameters begin with `/v1/` and a word. */
+/**
+ * Returns the key that groups routes with path parameters: the number of segments and the first two segments. Those two
+ * are never parameters, because every such path begins with `/v1/` and a fixed word.
+ */
 const nearnessOf = (parts: readonly string[]): string => `${parts.length} ${parts[1]}/${parts[2]}`
 
 function fits(parts: readonly string[], given: readonly string[]): boolean {

@@ -24,7 +24,7 @@ interface Parts {
   readonly emergency?: Emergency | undefined
 }
 
-/** Everything below `/v1`. */
+/** Adds the main routes below `/v1`: reads, commands, sessions and events. */
 export function addRoutes(router: Router, { callers, signIns, emergency }: Parts): void {
   for (const route of operationRoutes) {
     router.add(route.method, route.path, route, async (exchange, parameters) => {
@@ -44,7 +44,10 @@ export function addRoutes(router: Router, { callers, signIns, emergency }: Parts
     const caller = await callers.of(exchange)
     await counted(caller, () => checkHoldings(exchange, caller, emergency))
   })
-  /** Who asks. A request that names a session renews it, whatever it asks for. */
+  /**
+   * Authenticates a request and returns its caller. If the request names a session, the session is renewed, whatever
+   * the request asks for.
+   */
   const asker = async (exchange: Exchange): Promise<Caller> => {
     const caller = await callers.of(exchange)
     const session = sessionOf(exchange)
@@ -83,9 +86,11 @@ async function askOperation(
   const session = sessionOf(exchange)
   const isPlaced = 'namespace' in query || !fields.some(({ name }) => name === 'namespace')
   const place = session && !isPlaced && { namespace: await namespaceOf(exchange, caller, session) }
-  // Its fields were checked by name and type here; the client checks sizes and ranges before it sends anything.
+  // The cast is safe, because the names and types of the fields have been checked. The client library checks sizes and
+  // ranges before it sends the request.
   const request = { op, ...place, ...body, ...query } as unknown as RequestOf<AdminOperationName>
-  // The leader asks the vendor first. If that takes its whole time, people must hear of the vendor, and not of the cluster.
+  // Activation operations get a longer deadline, because the leader first calls the vendor's service. If that call
+  // times out, the user must get an error about the vendor, and not a timeout of the cluster.
   const patience = method === 'POST' && op.startsWith('activation.') && { deadlineMs: limits.holdMs }
   const [answer] = await Promise.all([
     caller
@@ -97,12 +102,18 @@ async function askOperation(
   exchange.send(200, toJson(isDoubts ? withReservations(answer as ResultOf<'sequence.inDoubt'>) : answer))
 }
 
-/** Each number in doubt gets the text with which `PUT /v1/reservations/TEXT/confirm` settles it. */
+/**
+ * Adds to each number in doubt its `reservation` string, with which `PUT /v1/reservations/TEXT/confirm` settles that
+ * number.
+ */
 function withReservations(page: ResultOf<'sequence.inDoubt'>): object {
   return { ...page, numbers: page.numbers.map((one) => ({ ...one, reservation: writeReservation(one) })) }
 }
 
-/** Bounds what one caller may have in work. */
+/**
+ * Runs `work` and counts it as one of the caller's concurrent requests. Refuses with a 503 if the caller has reached
+ * its limit.
+ */
 export async function counted<T>(caller: Caller, work: () => Promise<T>): Promise<T> {
   if (caller.requests >= limits.callerRequestsMax) {
     throw new HttpError(503, 'busy', 'too many requests', {

@@ -30,32 +30,41 @@ import {
 import { inWords, requires, writtenIn } from './written.ts'
 
 type Values = Readonly<Record<string, unknown>>
-/** Names and types were checked by the schema; which operation it is decides the route. */
+/**
+ * A stand-in type for any command, used only in a cast. The route decides the real operation, and the field names and
+ * types were checked against that operation's schema.
+ */
 type Command = RequestOf<'lock.acquire'>
 
-/** Who acts where no header says it. */
+/** The default owner of a command that has no `Tranca-Owner` header. */
 const OWNER = 'main'
 const NAMESPACE = 'production'
-/** A session for one command of an administrator. */
+/**
+ * The lifetime of a session that is opened for a single command without a lease, such as an administrator's command.
+ */
 const MOMENT_MS = 10_000
 
-/** What a path stands for. */
+/** The route of a command, with the gateway's emergency mode if that is configured. */
 interface Place {
   readonly route: CommandRoute
   readonly emergency?: Emergency | undefined
 }
 
-/** What stands in the body beside the fields of the operation. */
+/** The gateway's own options in a command's JSON body, which are not fields of the operation. */
 interface Beside {
-  /** The owner loses what it has after this silence. */
+  /**
+   * The owner's lease: the owner loses everything that it holds if it sends no command for this long. 0 means no lease.
+   */
   readonly leaseMs: number
-  /** No unit free: answer 503, so that a proxy tries again elsewhere. */
+  /**
+   * If true, the response is 503 when no license unit is free, so that a proxy retries the request on another server.
+   */
   readonly stateless: boolean
-  /** Of a command without a session. */
+  /** The namespace for a command that is sent without a session. */
   readonly namespace: unknown
 }
 
-/** Executes a command of a session exactly once, and answers. */
+/** Executes the command of an HTTP request exactly once in its session, and sends the response. */
 export async function runCommand(
   exchange: Exchange,
   parameters: Parameters,
@@ -86,15 +95,20 @@ export async function runCommand(
   const session = given ?? (await oneShot(exchange, caller, { request, leaseMs, namespace, op: route.op }))
   let isRepeated = false
   const { session: id, key } = session
-  // The lease of a script is the life of its session, which the script may renew.
+  // A script that sent no session needs no lease for its owner. Its `leaseMs` is already the lifetime of the session
+  // that was opened for it, and the script may renew that session.
   const ownerMs = given === undefined ? 0 : leaseMs
   const to = { session: id, key, request, leaseMs: ownerMs, onRepeated: () => (isRepeated = true) }
   const hold = holdOf(exchange, command)
   const beganMs = performance.now()
-  // Also with 202: the program asks again for what still waits.
+  // Sets the header `Tranca-Session` if the gateway opened the session for this command. A 202 needs the header too,
+  // because the program uses the session to ask again about the waiting command.
   const name = () => given ?? exchange.response.setHeader('tranca-session', writeSession(session))
   const heard = hold === atOnce ? atFirst : stayAlive(exchange, caller, session)
-  /** The owner's lease does not end while it waits. */
+  /**
+   * Returns how long the owner's lease is safe, counted from the start of the request, or Infinity without a lease.
+   * Time spent waiting in a queue is added, because a lease does not expire while its owner waits.
+   */
   const leftMs = () => {
     const afterMs = hold === atOnce ? 0 : Math.floor(performance.now() - beganMs)
     return ownerMs === 0 ? Number.POSITIVE_INFINITY : safeMs(ownerMs, { afterMs })
@@ -121,7 +135,10 @@ export async function runCommand(
   }
 }
 
-/** Locks and numbers are not safe while no leader answers. */
+/**
+ * Sets the response header `Tranca-Safe-Ms` to 0, because a program cannot rely on its locks and numbers while no
+ * leader responds.
+ */
 export function withoutCluster({ response }: Exchange): void {
   response.setHeader('tranca-safe-ms', 0)
 }
@@ -129,11 +146,17 @@ export function withoutCluster({ response }: Exchange): void {
 interface Told {
   readonly isRepeated?: boolean
   readonly heard?: Heard
-  /** What the owner has is safe for this time at most: its lease may be shorter than the life of its session. */
+  /**
+   * An upper bound for the header `Tranca-Safe-Ms`, because the owner's lease may be shorter than the lifetime of its
+   * session.
+   */
   readonly leftMs?: number
 }
 
-/** What the answer says about the session, and whether it is an earlier answer. */
+/**
+ * Sets the response headers about the session: `Tranca-Safe-Ms`, `Tranca-Mark`, and `Tranca-Replayed` if the response
+ * is the stored result of an earlier request.
+ */
 export function told(
   { response }: Exchange,
   { marks }: Caller,
@@ -145,17 +168,26 @@ export function told(
   if (isRepeated) response.setHeader('tranca-replayed', 'true')
 }
 
-/** The request itself was the last sign of life. */
+/**
+ * The renewal time of a session that was renewed only by the HTTP request itself: 0 ms after the start of the request.
+ */
 const atFirst: Heard = { afterMs: 0 }
 
-/** The ledger refused the command, so the cluster has heard from the session. A node that refuses has perhaps no leader. */
+/**
+ * Returns true if the error is a refusal by the ledger that proves that the command reached the session and renewed it.
+ * A refusal by a node proves nothing, because that node may have no leader.
+ */
 function wasHeard(error: unknown): boolean {
   return error instanceof RefusedError && Object.hasOwn(ledgerCauses, error.code) && !unheard.has(error.code)
 }
 
 const unheard: ReadonlySet<string> = new Set<Cause>(['sessionUnknown', 'badKey', 'idReused', 'invalid'])
 
-/** @throws TrancaError if the cluster does not answer: then nobody knows whether the request waits */
+/**
+ * Renews the session, and responds with 202 to say that the command is still waiting in a queue.
+ *
+ * @throws TrancaError if the cluster does not respond, because it is then unknown whether the command is waiting
+ */
 async function stillWaiting(
   exchange: Exchange,
   caller: Caller,
@@ -184,7 +216,10 @@ export const ownerOf = (exchange: Exchange): string => exchange.textHeader('tran
 
 const ownerInHeader = [/^owner$/, 'Tranca-Owner'] as const
 
-/** Operations with an owner, which a header names unless the path does. */
+/**
+ * For each operation that has an `owner` field, all its other fields. The owner comes from the header `Tranca-Owner`,
+ * unless the path names the owner.
+ */
 const fieldsBesideOwner: ReadonlyMap<OperationName, readonly FieldNode[]> = new Map(
   Object.values(operations)
     .filter(({ request }) => request.fields.some(({ name }) => name === 'owner'))
@@ -193,14 +228,21 @@ const fieldsBesideOwner: ReadonlyMap<OperationName, readonly FieldNode[]> = new 
 
 const atOnce: CallOptions = { deadlineMs: limits.answerMs }
 
-/** A request that waits is held open for a time that proxies allow. */
+/**
+ * Returns the deadline and abort signal for sending a command to the cluster. For a command that may wait in a queue,
+ * the signal fires when the HTTP request has been open for as long as proxies allow.
+ */
 function holdOf(exchange: Exchange, { waitMs }: Values): CallOptions {
-  // Once it is sent it is done, whether its caller stays or not.
+  // A command that does not wait gets no abort signal. Once sent, the command is executed even if the HTTP caller
+  // disconnects.
   if (typeof waitMs !== 'number' || waitMs === 0) return atOnce
   return { signal: exchange.endOrAfter(holdMsOf(exchange)), deadlineMs: limits.holdMs + limits.answerMs }
 }
 
-/** A reserved number gets a text with which every session can settle it. */
+/**
+ * Adds a `reservation` string to each number in the result of `sequence.reserve`. With that string, any session can
+ * confirm or roll back the number.
+ */
 function withReservation({ name, scope }: Values, result: Values): Values {
   const { company, branch } = scope as { company: string; branch: string }
   const withText = (number: Values): Values => {
@@ -212,8 +254,8 @@ function withReservation({ name, scope }: Values, result: Values): Values {
 }
 
 /**
- * A session for a script that does only this: its life is the lease. An administrator's command needs no lease, because it
- * takes nothing.
+ * Opens a session for a single command that a script sent without a session. The session's lifetime is the command's
+ * `leaseMs`. An administrator's command or a `license.metric` needs no lease, because it acquires nothing.
  */
 async function oneShot(
   exchange: Exchange,
@@ -226,12 +268,16 @@ async function oneShot(
   }
   const { namespace = NAMESPACE } = asked
   const fields = { namespace, client: 'http', ttlMs: asked.leaseMs || MOMENT_MS }
-  // The same request finds the same session.
+  // Use the request's idempotency key as the session key, so that a retry of the request gets the same session.
   const opened = beginSession(exchange, caller, { ...fields, key: asked.request })
   return opened.catch((error) => inWords([[/^ttlMs$/, 'leaseMs']])(needing(asked.op, error)))
 }
 
-/** @throws HttpError, InvalidRequestError */
+/**
+ * Opens a session at the cluster for an HTTP caller.
+ *
+ * @throws HttpError, InvalidRequestError
+ */
 export async function beginSession(
   { signal }: Exchange,
   { admin }: Caller,
@@ -243,7 +289,10 @@ export async function beginSession(
   return { session, ttlMs, key }
 }
 
-/** `null` is the same as no field. */
+/**
+ * Reads the gateway's own options (`leaseMs`, `stateless` and `namespace`) from a command's body. A `null` value means
+ * the same as an absent field.
+ */
 function besideIn(body: Values): Beside {
   const stateless = body.stateless ?? false
   if (typeof stateless !== 'boolean')

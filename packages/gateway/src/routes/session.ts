@@ -5,7 +5,10 @@ import { expect } from '@tranca/messages'
 import type { Caller } from '../callers/caller.ts'
 import { limits } from '../limits.ts'
 
-/** What the string in `Tranca-Session` holds: whoever has it may use the session, with the same credentials. */
+/**
+ * The content of the string in the header `Tranca-Session`. Anyone who has this string, and the credentials that opened
+ * the session, can use the session.
+ */
 export interface SessionRef {
   readonly session: number
   readonly ttlMs: number
@@ -16,10 +19,14 @@ export function writeSession({ session, ttlMs, key }: SessionRef): string {
   return `${session}-${ttlMs}-${Buffer.from(key).toString('hex')}`
 }
 
-/** @throws HttpError */
+/**
+ * Parses the string that identifies an HTTP session.
+ *
+ * @throws HttpError if the string is malformed
+ */
 export function readSession(text: string, field = 'Tranca-Session'): SessionRef {
   const [, session, ttlMs, key] = /^(\d{1,15})-(\d{4,6})-([0-9a-f]{32})$/.exec(text) ?? []
-  // Never quoted: the text is a capability.
+  // The error must not quote the session string, because that string is a secret that gives access to the session.
   if (key === undefined) throw badField(field, 'another text', expect('session'))
   return { session: Number(session), ttlMs: Number(ttlMs), key: Buffer.from(key, 'hex') }
 }
@@ -29,14 +36,21 @@ export function sessionOf(exchange: Exchange): SessionRef | undefined {
   return text === undefined ? undefined : readSession(text)
 }
 
-/** @throws HttpError */
+/**
+ * Returns the session in the request's `Tranca-Session` header.
+ *
+ * @throws HttpError if the header is missing or malformed
+ */
 export function mustHaveSession(exchange: Exchange): SessionRef {
   const session = sessionOf(exchange)
   if (session === undefined) throw badField('Tranca-Session', undefined, expect('session'))
   return session
 }
 
-/** Over HTTP a session has its namespace, also for what needs no session. */
+/**
+ * Asks the cluster for the namespace of a session. Over HTTP, that namespace is also the default for operations that
+ * need no session.
+ */
 export async function namespaceOf(
   { signal }: Exchange,
   { admin }: Caller,
@@ -47,10 +61,11 @@ export async function namespaceOf(
 }
 
 /**
- * The caller's key of a command: a UUID.
+ * Returns the idempotency key of a command, which the caller sends as a UUID in the header `Idempotency-Key`.
  *
- * @param isOptional people look at what an administrator's command did before they repeat it
- * @throws HttpError
+ * @param isOptional if true, a missing key is replaced by a random one. This suits an administrator's commands, because
+ *   a person checks the result before repeating such a command.
+ * @throws HttpError if the key is malformed, or is required and missing
  */
 export function requestKeyOf(exchange: Exchange, isOptional: boolean): Uint8Array {
   const text = exchange.header('idempotency-key')
@@ -61,14 +76,21 @@ export function requestKeyOf(exchange: Exchange, isOptional: boolean): Uint8Arra
   return readUuid(text, 'Idempotency-Key')
 }
 
-/** @throws HttpError */
+/**
+ * Parses a UUID into its 16 bytes.
+ *
+ * @throws HttpError that names `field`, if the text is not a UUID
+ */
 export function readUuid(text: string, field: string): Uint8Array {
   const digits = text.replaceAll('-', '')
   if (!/^[0-9a-f]{32}$/i.test(digits)) throw badField(field, text, expect('uuid'))
   return Buffer.from(digits, 'hex')
 }
 
-/** How long this request may be held open. With `Prefer: wait=3` (RFC 7240), a caller notices a dead connection sooner. */
+/**
+ * Returns how long this HTTP request may be held open. A caller can shorten the time with a header such as
+ * `Prefer: wait=3` (RFC 7240), to notice a dead connection sooner.
+ */
 export function holdMsOf(exchange: Exchange): number {
   const seconds = /(?:^|,)\s*wait\s*=\s*"?(\d+)/i.exec(exchange.header('prefer') ?? '')?.[1]
   return seconds === undefined ? limits.holdMs : Math.min(Math.max(1, Number(seconds)) * 1_000, limits.holdMs)
@@ -76,15 +98,16 @@ export function holdMsOf(exchange: Exchange): number {
 
 export const newKey = (): Uint8Array => randomBytes(wireLimits.sessionKeySize)
 
-/** When the cluster heard from the session of an open request for the last time. */
+/** The time at which the session of an open HTTP request was last renewed at the cluster. */
 export interface Heard {
-  /** Counted from the beginning of the request. */
+  /** The time from the start of the HTTP request to the last successful renewal of its session. */
   readonly afterMs: number
 }
 
 /**
- * An open request is a sign of life of its session: a program with one thread can give no other one while it waits. This ends
- * with the request.
+ * Renews a session periodically for as long as its HTTP request is open. A single-threaded program cannot renew the
+ * session itself while it waits for the response. The returned object is updated with the time of each successful
+ * renewal.
  */
 export function stayAlive(exchange: Exchange, { admin }: Caller, session: SessionRef): Heard {
   const heard = { afterMs: 0 }
@@ -95,7 +118,7 @@ export function stayAlive(exchange: Exchange, { admin }: Caller, session: Sessio
       () => {
         heard.afterMs = Math.max(heard.afterMs, Math.floor(afterMs))
       },
-      // The request itself finds out what is wrong.
+      // Ignore a failed renewal of the session. The open request detects and reports the problem itself.
       () => undefined,
     )
   }, session.ttlMs / 3)
@@ -104,8 +127,9 @@ export function stayAlive(exchange: Exchange, { admin }: Caller, session: Sessio
 }
 
 /**
- * How long the caller may rely on what it holds, counted from the moment when it sent the request: the leader heard from the
- * session after that moment. A tenth is kept back, as in the client libraries.
+ * Returns how long the caller may rely on its locks and other holdings, counted from the moment when it sent the
+ * request. That start is safe, because the leader renewed the session after that moment. A tenth of `ttlMs`, and at
+ * least 250 ms, is subtracted as a margin, as in the client libraries.
  */
 export function safeMs(ttlMs: number, { afterMs }: Heard): number {
   return afterMs + Math.max(0, ttlMs - Math.max(250, Math.round(ttlMs / 10)))

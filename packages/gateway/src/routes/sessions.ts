@@ -20,7 +20,10 @@ import {
 } from './session.ts'
 import { inWords } from './written.ts'
 
-/** Sessions, their signs of life, their owners, and requests that wait for long. */
+/**
+ * Adds the routes that open, renew and close sessions, report a session's live owners, and poll or cancel waiting
+ * commands.
+ */
 export function addSessionRoutes(router: Router, callers: Callers, emergency: Emergency | undefined): void {
   router.add('POST', '/v1/sessions', 'namespace', async (exchange) => {
     const caller = await callers.of(exchange)
@@ -53,7 +56,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
       if (answer !== undefined && 'own' in answer) withoutCluster(exchange)
       else await caller.admin.call(session, command, { signal: exchange.signal })
     } catch (error) {
-      // It has ended, which is what was asked for.
+      // Ignore `sessionUnknown`: the session has already ended, and ending the session was the purpose of the request.
       if ((error as { code?: unknown }).code !== 'sessionUnknown') throw error
     }
     exchange.send(204, undefined)
@@ -91,19 +94,25 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
   })
 }
 
-/** Of a session that begins without the cluster. The cluster will not know it, so the program begins another one then. */
+/**
+ * The id of every session that is opened in emergency mode. The cluster will not recognize this id when it is back, so
+ * the program then opens a new session.
+ */
 const UNKNOWN_SESSION = 999_999_999_999_999
 
 const optional: ReadonlySet<string> = new Set(['lockDelayMs', 'codesMax'])
 const FIELDS = 'one of the fields namespace, client, type, ttlMs, key, lockDelayMs, codesMax'
 
-/** A sign of life. */
+/** Renews a session at the cluster, and sets the response headers that say how long the session is safe. */
 export async function renew(exchange: Exchange, caller: Caller, session: SessionRef): Promise<void> {
   await caller.admin.call(session, { op: 'session.renew' }, { signal: exchange.signal })
   told(exchange, caller, session)
 }
 
-/** Looks again and again, for as long as a request is held open: the request itself waits in the ledger. */
+/**
+ * Polls the cluster for the state of a command that waits in a queue of the ledger. Responds when the command stops
+ * waiting, or with 202 when the HTTP request has been held open for the maximum time.
+ */
 async function awaitRequest(
   exchange: Exchange,
   caller: Caller,

@@ -12,7 +12,10 @@ interface Parts {
   readonly trail: AuditTrail
 }
 
-/** How people come and go, and change their password. */
+/**
+ * Adds the routes with which people sign in, sign out and change their password, and with which administrators list and
+ * end sign-ins.
+ */
 export function addSignInRoutes(router: Router, { callers, signIns, trail }: Parts): void {
   router.add('POST', '/v1/sign-in', 'public', async (exchange) => {
     const shown = await signIns.read(exchange)
@@ -40,7 +43,12 @@ export function addSignInRoutes(router: Router, { callers, signIns, trail }: Par
     exchange.send(204, undefined)
   })
 
-  /** The nodes know nothing of sign-ins, so the gateway decides. @returns the administrator's name */
+  /**
+   * Checks that the caller is an administrator. The gateway must check the role itself, because sign-ins exist only in
+   * the gateway and these requests never reach the nodes.
+   *
+   * @returns the administrator's name
+   */
   const administrator = async (exchange: Exchange): Promise<string> => {
     const { name, role } = await (await callers.of(exchange)).principal()
     if (role !== 'admin')

@@ -5,17 +5,20 @@ import { operations } from '@tranca/protocol'
 import type { CommandRoute } from './commands.ts'
 import type { Words } from './reads-of.ts'
 
-// Where people write other fields than the operation has, an error names the fields that they wrote.
+// Some HTTP routes accept other field names than their operation has. This file makes errors name the fields as the
+// HTTP caller wrote them.
 
 type Values = Readonly<Record<string, unknown>>
 
-/** Stand in the body beside the fields of the operation. */
+/** The names of the gateway's own options, which a command's body may contain in addition to the operation's fields. */
 const beside: ReadonlySet<string> = new Set(['leaseMs', 'namespace', 'stateless'])
 
 /**
- * The fields of a command in a body, without `null`, which is the same as no field.
+ * Returns the fields of a command from a request body. The gateway's own options are left out, and so are `null`
+ * values, which mean the same as an absent field.
  *
- * @throws HttpError for a name that nobody knows, and for the type of a field that only people write
+ * @throws HttpError if a field name is unknown, or if a field that exists only in the HTTP API has an invalid type or
+ *   value
  */
 export function writtenIn(route: CommandRoute, body: Values): Record<string, unknown> {
   const own = route.reads?.fields ?? {}
@@ -37,11 +40,17 @@ export function writtenIn(route: CommandRoute, body: Values): Record<string, unk
   return written
 }
 
-/** A field that the operation itself requires is its own, as `leaseMs` of `site.terms`. */
+/**
+ * Returns true if the route's operation requires this field. The field then belongs to the operation even if a gateway
+ * option has the same name, as with `leaseMs` in `site.terms`.
+ */
 export const requires = ({ op }: CommandRoute, field: string): boolean =>
   operations[op].request.fields.some(({ name, presence }) => name === field && presence === 'required')
 
-/** By path and operation: made with the first request. */
+/**
+ * The field names that each route allows in a body, by path and operation. An entry is computed on the route's first
+ * request.
+ */
 const allNames = new Map<string, ReadonlySet<string>>()
 
 function namesIn({ op, path, reads }: CommandRoute): ReadonlySet<string> {
@@ -57,10 +66,10 @@ function namesIn({ op, path, reads }: CommandRoute): ReadonlySet<string> {
 }
 
 /**
- * For the errors of a request: the client checks sizes and ranges, and the ledger the rest. Both know only the fields of the
- * operation.
+ * Creates an error handler that translates the field name in a validation error. The client library checks sizes and
+ * ranges, and the ledger checks the rest, but both report only the operation's own field names.
  *
- * @returns throws the error again, with the name that people wrote
+ * @returns a function that rethrows the error, with the field name that the HTTP caller used
  */
 export function inWords(words: Words = []): (error: unknown) => never {
   return (error) => {
