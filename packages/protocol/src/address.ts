@@ -1,23 +1,27 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { limits } from './limits.ts'
 
-/** Where something listens, or is reached. */
+/** A network address (host and port) on which a server listens, or to which a client connects. */
 export interface Address {
   readonly host: string
   readonly port: number
 }
 
 export interface AddressUse {
-  /** For addresses that need not name a port. */
+  /** The port for an address that names none. Without this option, the address must have a port. */
   readonly defaultPort?: number
-  /** An address to listen on: it may stand for all of a machine's, and leave the port (0) to the system. */
+  /**
+   * True for an address to listen on. The host may then be a wildcard such as `0.0.0.0`, and the port may be 0, which
+   * lets the operating system choose one.
+   */
   readonly listen?: boolean
 }
 
 /**
- * The one way to read an address: `host:port`, `10.0.0.1:5555`, `[fd00::1]:5555`.
+ * Parses an address of the form `host:port`, such as `10.0.0.1:5555` or `[fd00::1]:5555`. Use this function wherever an
+ * address is parsed.
  *
- * @throws RangeError that names the address and what was expected
+ * @throws RangeError if the address is invalid; the message names the address and the expected form
  */
 export function parseAddress(text: string, use: AddressUse = {}): Address {
   const read = readAddress(text, use)
@@ -25,18 +29,24 @@ export function parseAddress(text: string, use: AddressUse = {}): Address {
   throw new RangeError(`address ${JSON.stringify(text)}: expected ${read}`)
 }
 
-/** The one way to write an address: an IPv6 host gets its brackets. */
+/**
+ * Formats an address as `host:port`, with brackets around an IPv6 host. Use this function wherever an address is
+ * formatted.
+ */
 export function formatAddress({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-/** True for addresses that only this machine reaches. */
+/** Returns true for a loopback address, which can be reached only from the same machine. */
 export function isLoopback(text: string, use: AddressUse = {}): boolean {
   const { host } = parseAddress(text, use)
   return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'))
 }
 
-/** True for addresses to listen at, by which nobody can be reached. */
+/**
+ * Returns true if the host of the address is a wildcard (`0.0.0.0` or `::`). A server can listen on such an address,
+ * but clients cannot use it to connect.
+ */
 export function isWildcard(text: string): boolean {
   return isAnyHost(parseAddress(text, { listen: true }).host)
 }
@@ -45,7 +55,7 @@ function isAnyHost(host: string): boolean {
   return host === '0.0.0.0' || (isIPv6(host) && /^[0:.]+$/.test(host))
 }
 
-/** The address, or in words what was expected of it. */
+/** Parses an address without throwing. For an invalid address, returns a string that describes the expected form. */
 export function readAddress(text: string, { defaultPort, listen = false }: AddressUse): Address | string {
   if (text.length > limits.addressSizeMax) return `at most ${limits.addressSizeMax} characters`
   if (/[^!-~]/.test(text)) return 'no blanks, and ASCII only'
@@ -69,7 +79,7 @@ export function readAddress(text: string, { defaultPort, listen = false }: Addre
   return { host, port }
 }
 
-/** Whether it is the name of a machine or an IPv4 address. */
+/** Returns true if the text is a valid host name or IPv4 address. */
 export function isHost(text: string): boolean {
   return faultOfHost(text) === undefined
 }
@@ -79,7 +89,7 @@ const HOST_LENGTH_MAX = 253
 const LABEL = /^[A-Za-z0-9_](?:[A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?$/
 
 function faultOfHost(host: string): string | undefined {
-  // The root's dot, at the end of a full name, is the only empty label.
+  // A fully qualified domain name may end with a dot. Remove that dot, because no other DNS label may be empty.
   const labels = host.replace(/\.$/, '').split('.')
   if (/^\d+$/.test(labels.at(-1) ?? '')) {
     return isIPv4(host) ? undefined : 'four numbers from 0 to 255, where a host is given as numbers'

@@ -1,4 +1,4 @@
-/** Why the ledger refused. */
+/** The causes (error codes) with which the ledger refuses a request, each with its description. */
 export const ledgerCauses = {
   sessionUnknown: 'There is no such session. It was closed, it has expired, or it never existed.',
   staleGeneration: 'Another connection has resumed the session since then. `{}`',
@@ -110,7 +110,7 @@ export const ledgerCauses = {
   invalid: 'A field has a value that the operation cannot take. `{field, value, expected}`',
 } as const
 
-/** Why the node refused, before the ledger saw the request. */
+/** The causes (error codes) with which a node refuses a request before the request reaches the ledger. */
 export const nodeCauses = {
   notLeader: 'Another node leads. `{leader?: {node, address}}`',
   noLeader: 'The node knows no leader at the moment. Ask again soon.',
@@ -169,7 +169,7 @@ export const nodeCauses = {
   transferFailed: 'Leadership did not move in time. `{to}`',
 } as const
 
-/** Causes of client libraries. They are never on the wire. */
+/** The causes (error codes) of failures that a client library detects itself. They are never sent over the network. */
 export const clientCauses = {
   sessionLost:
     'The client can no longer be sure of the session. Everything that the session held counts as lost.',
@@ -194,7 +194,10 @@ export const clientCauses = {
     'The client cannot count the cores of this machine. The program must say how many there are. `{why}`',
 } as const
 
-/** Causes of the HTTP gateway itself. They are never on the wire between clients and nodes. */
+/**
+ * The causes (error codes) with which the HTTP gateway itself refuses a request. They never occur in the binary
+ * protocol between clients and nodes.
+ */
 export const gatewayCauses = {
   unauthenticated: 'The request shows no credentials that the cluster knows.',
   tooManyAttempts: 'Too many wrong passwords were tried. `{remainingMs}`',
@@ -212,5 +215,8 @@ export const causes = { ...ledgerCauses, ...nodeCauses, ...clientCauses, ...gate
 export type LedgerCause = keyof typeof ledgerCauses
 export type NodeCause = keyof typeof nodeCauses
 export type ClientCause = keyof typeof clientCauses
-/** All words that a refusal may carry. A newer node may know more: readers keep unknown ones as text. */
+/**
+ * Any cause (error code) that a refusal may have. A newer node may send further causes, so decoders keep an unknown
+ * cause as a string.
+ */
 export type Cause = keyof typeof causes

@@ -3,22 +3,26 @@ import type { OperationKind } from './operation.ts'
 import type { FormerName, FormerOperations } from './operations/former-names.ts'
 import type { OperationName, Operations } from './operations/index.ts'
 
-// The types of all requests and answers. The schemas are their only source: whoever asks, answers, records or
-// compares takes them from here.
+// This file infers the types of all requests and responses from the schemas, which are their only source. All code that
+// sends, answers, records or compares requests imports the types from this file.
 
 type Messages = Operations & Duties & FormerOperations
 
-/** The decoded request of an operation or duty: `{ op: name, ...fields }`. */
+/**
+ * The decoded request of an operation or a duty (a command that the leader itself proposes): `{ op: name, ...fields }`.
+ */
 export type RequestOf<N extends OperationName | DutyName | FormerName> = ReturnType<
   Messages[N]['request']['read']
 >
-/** Its result, as a reader gets it and as the answering side must provide it. */
+/**
+ * The result of the operation `N`, as the decoder returns it. The handler of the operation must return this type too.
+ */
 export type ResultOf<N extends OperationName | DutyName | FormerName> = ReturnType<
   Messages[N]['result']['read']
 >
-/** The fields of a request as a writer takes them: those with a default may be left out. */
+/** The fields of a request, as the encoder accepts them: fields with a default may be omitted. */
 export type FieldsOf<N extends OperationName | FormerName> = Messages[N]['example']
-/** The result as a writer takes it. */
+/** The result of the operation `N`, as the encoder accepts it: fields with a default may be omitted. */
 export type ResultInputOf<N extends OperationName | FormerName> = Messages[N]['exampleResult']
 
 type NamesOfKind<K extends OperationKind> = {
@@ -30,17 +34,19 @@ export type CommandName = NamesOfKind<'command'>
 export type ReadName = NamesOfKind<'read'>
 export type AdminName = NamesOfKind<'admin'>
 export type LocalName = NamesOfKind<'local'>
-/** Commands that may wait in a queue: their answer may come later. */
+/**
+ * The names of the commands that may wait in a queue (for a lock, for example), so that their response may come later.
+ */
 export type WaitingName = {
   [N in CommandName]: Operations[N]['waits'] extends true ? N : never
 }[CommandName]
-/** Requests that go to the ledger through the log. */
+/** A request that is written to the Raft log and then applied to the ledger. */
 export type CommandRequest = RequestsOf<CommandName>
-/** Requests that the ledger answers from memory after a ReadIndex round. */
+/** A read-only request, which the ledger answers from memory after a Raft ReadIndex round. */
 export type ReadRequest = RequestsOf<ReadName>
-/** Requests that the leader does for the cluster. */
+/** An administrative request about the cluster itself (to add a member, for example), which the leader executes. */
 export type AdminRequest = RequestsOf<AdminName>
-/** Requests that each node answers itself. */
+/** A request that the receiving node answers itself, even if it is not the leader. */
 export type LocalRequest = RequestsOf<LocalName>
-/** Commands that the leader proposes by itself. */
+/** A duty: a command that the leader itself proposes, such as the expiry of a session. */
 export type DutyRequest = RequestsOf<DutyName>

@@ -1,8 +1,8 @@
-/** Everything that tells the counters of one sequence apart. */
+/** The company, branch and period that identify one counter among the counters of a sequence. */
 export interface CounterScope {
   readonly company: string
   readonly branch: string
-  /** Empty if the numbers never begin again. */
+  /** The year, month or day to which the counter belongs. Empty if the sequence never restarts its numbers. */
   readonly period: string
 }
 
@@ -11,11 +11,12 @@ const FNV_OFFSET = 0xcbf29ce484222325n
 const FNV_PRIME = 0x100000001b3n
 
 /**
- * The key of a counter in the application's table `tranca_numbers`, for example `nf/01/0101/2026#c1d4e0a96b3f7852`.
+ * Returns the key of a counter in the application's table `tranca_numbers`, for example
+ * `nf/01/0101/2026#c1d4e0a96b3f7852`.
  *
- * It has at most 100 characters of `[A-Za-z0-9_./#-]`, so it needs no quoting and fits every column encoding. The first part is
- * for people. The hash tells names apart that look alike there, also in a database that ignores case. Databases store this key:
- * it must never change.
+ * The key has at most 100 characters of `[A-Za-z0-9_./#-]`, so it needs no quoting and fits every column encoding. The
+ * part before `#` is for people to read. The hash after `#` distinguishes counters whose readable parts are equal, also
+ * in a database that ignores case. Databases store these keys, so the format must never change.
  */
 export function counterKey(
   namespace: string,
@@ -31,17 +32,23 @@ export function counterKey(
   return `${readable.slice(0, READABLE_LENGTH_MAX)}#${hash.toString(16).padStart(16, '0')}`
 }
 
-/** A name, company, branch or period as a {@link counterKey} shows it. */
+/**
+ * Returns a sequence name, company, branch or period as it appears in a {@link counterKey}: special characters become
+ * `_`.
+ */
 export function readablePart(part: string): string {
   return part.replace(/[^\w.-]/g, '_')
 }
 
-/** The part of a {@link counterKey} that is for people, such as `nf/01/0101`. */
+/** Returns the human-readable part of a {@link counterKey}, without the hash. An example is `nf/01/0101`. */
 export function counterLabel(key: string): string {
   return key.replace(/\/*#\w+$/, '')
 }
 
-/** ERPs fill their fields up with blanks: `01` and `01  ` are one company. */
+/**
+ * Removes spaces from both ends of a text. ERPs pad their fields with spaces, so a company `01` must be the same
+ * company with or without padding.
+ */
 export function withoutBlankEnds(text: string): string {
   let from = 0
   let to = text.length

@@ -1,4 +1,4 @@
-// Names of earlier releases. Programs that were written against them keep working.
+// This file exports the names of earlier releases, so that programs written for those releases keep working.
 
 import { duties } from './duties/index.ts'
 import { type EventKind, eventContents } from './frames/event-kinds.ts'
@@ -10,7 +10,10 @@ import { memberId } from './operations/shapes.ts'
 import { boolean } from './schema/scalars.ts'
 import type { Writer } from './wire/writer.ts'
 
-/** Operations by name: `operations['lock.acquire']`. Former names work too, but are not listed as keys. */
+/**
+ * All operations by name, such as `operations['lock.acquire']`. The former name of a renamed operation works too, but
+ * is not enumerable.
+ */
 export const operations = Object.defineProperties(
   { ...currentOperations },
   Object.fromEntries(

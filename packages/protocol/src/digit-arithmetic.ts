@@ -1,13 +1,14 @@
 import { type Digits, isAllDigits, successor } from './digits.ts'
 
-// Arithmetic on the values of a sequence.
+// This file does arithmetic on the values of a sequence.
 //
-// Numbers of up to 20 digits in base 36 do not fit a double: arithmetic on whole values uses bigint.
+// A value has up to 20 digits in base 36, which does not fit into a double. So calculations with complete values use
+// bigint.
 
 const NINE = 57
 const ALPHABET = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ'
 
-/** The value `count` steps after `value`, or undefined beyond the last. */
+/** Returns the sequence value that is `count` steps after `value`, or undefined if the sequence ends before that. */
 export function advance(value: string, count: bigint, digits: Digits): string | undefined {
   const width = value.length
   let from: string | undefined = value
@@ -34,7 +35,7 @@ export function advance(value: string, count: bigint, digits: Digits): string | 
   return from
 }
 
-/** How many values there are from `from`, inclusive, to `to`, stepping from `from`; 0 if `to` is before. */
+/** Counts the values that a sequence passes from `from` to `to`, both included. Returns 0 if `to` is before `from`. */
 export function countBetween(from: string, to: string, digits: Digits): bigint {
   if (digits === 'decimal') return from > to ? 0n : BigInt(to) - BigInt(from) + 1n
   const nines = '9'.repeat(from.length)
@@ -55,7 +56,7 @@ export function countBetween(from: string, to: string, digits: Digits): bigint {
   return count
 }
 
-/** Whether stepping from `from` comes to `value`. */
+/** Returns true if a sequence that counts up from `from` passes through `value`. */
 export function reaches(from: string, value: string, digits: Digits): boolean {
   if (value < from) return false
   if (digits === 'decimal') return true
@@ -64,13 +65,16 @@ export function reaches(from: string, value: string, digits: Digits): boolean {
   return turn === undefined || (turn !== from && value < turn) || value > '9'.repeat(from.length)
 }
 
-/** How many values come after `value`. */
+/** Counts the values that remain after `value` until the sequence overflows. */
 export function countAfter(value: string, digits: Digits): bigint {
   const next = successor(value, digits)
   return next === undefined ? 0n : countBetween(next, lastValue(value.length, digits), digits)
 }
 
-/** The largest value that still has `count` values after it, counting from zero upward; '' if none has. */
+/**
+ * Returns the largest sequence value that still has `count` values after it, in a sequence that starts at zero. Returns
+ * '' if the sequence is too short for that.
+ */
 export function valueWithAfter(count: bigint, width: number, digits: Digits): string {
   const total = countBetween('0'.repeat(width), lastValue(width, digits), digits)
   if (count >= total) return ''
@@ -81,14 +85,19 @@ function lastValue(width: number, digits: Digits): string {
   return (digits === 'decimal' ? '9' : 'Z').repeat(width)
 }
 
-/** The smallest value of digits only above a value with letters; undefined if there is none. */
+/**
+ * Returns the smallest sequence value without letters that is larger than `value`, or undefined if there is none.
+ * `value` must contain a letter.
+ */
 function nextAllDigits(value: string): string | undefined {
   const letterAt = firstLetter(value)
   const turn = letterAt === 0 ? undefined : successor(value.slice(0, letterAt), 'decimal')
   return turn === undefined ? undefined : turn + '0'.repeat(value.length - letterAt)
 }
 
-/** The largest value of digits only that is not above `value`; for values that begin with a digit. */
+/**
+ * Returns the largest sequence value without letters that is not larger than `value`. `value` must begin with a digit.
+ */
 function floorAllDigits(value: string): string {
   const letterAt = firstLetter(value)
   return value.slice(0, letterAt) + '9'.repeat(value.length - letterAt)

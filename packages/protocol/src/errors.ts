@@ -7,7 +7,10 @@ export const protocolErrorCodes = [
 
 export type ProtocolErrorCode = (typeof protocolErrorCodes)[number]
 
-/** A promise that this side or the other one broke. Refusals that are expected are values, not this. */
+/**
+ * The error for a violation of the protocol by either end of a connection, such as an oversized frame. Expected
+ * refusals of requests are returned as values, and are not thrown.
+ */
 export class ProtocolError extends Error {
   readonly code: ProtocolErrorCode
   readonly detail: ProtocolErrorDetail | undefined
@@ -20,7 +23,9 @@ export class ProtocolError extends Error {
   }
 }
 
-/** The field, its value (shortened) and what was expected. */
+/**
+ * The details of a protocol error: the invalid field, its value (shortened), and a description of the expected value.
+ */
 export interface ProtocolErrorDetail {
   readonly field: string
   readonly value: string

@@ -7,27 +7,37 @@ import type { FieldNode, SchemaNode } from './schema/schema.ts'
 
 const messages = [...operationList, ...Object.values(duties)] as readonly Message[]
 
-/** The level of the latest rule of the ledger that came without a new operation or field: see `ledger/src/levels.ts`. */
+/**
+ * The feature level of the latest change to the ledger's behavior that added no operation or field. See
+ * `ledger/src/levels.ts`.
+ */
 const RULES_LEVEL = 9
 
 /**
- * The abilities of this version as a number: the largest level of its rules, operations and fields. Members report their
- * level when they greet. The ledger has the level that all members support, and requests above it are refused
- * (`levelTooLow`). So no member gets a request that it cannot read, or of which it does not see everything.
+ * The feature level that this software version supports: the highest level among its ledger rules, operations and
+ * fields. Members report their level when they connect to each other. The ledger stores the level that all members
+ * support, and requests that need a higher level are refused (`levelTooLow`). So no member gets a request that it
+ * cannot decode completely.
  */
 export const featureLevel = Math.max(
   RULES_LEVEL,
   ...messages.map(({ level, request }) => Math.max(level, highest(request.fields))),
 )
 
-/** Only requests with later fields are looked into. */
+/**
+ * The names of the requests that have fields which need a feature level above 1. `levelOf` inspects the fields of these
+ * requests only.
+ */
 const withLaterFields = new Set(
   messages
     .filter(({ request }) => highest(request.fields.filter(({ isHint }) => !isHint)) > 1)
     .map(({ name }) => name),
 )
 
-/** The feature level that the cluster needs for this request: that of the operation, and of the fields that it uses. */
+/**
+ * Returns the feature level that the cluster needs for a request: the highest level of the operation and of the fields
+ * that the request uses.
+ */
 export function levelOf(request: CommandRequest | DutyRequest): number {
   const { op } = request
   const message: Message =
@@ -35,7 +45,10 @@ export function levelOf(request: CommandRequest | DutyRequest): number {
   return withLaterFields.has(op) ? levelWithFields(message, request) : message.level
 }
 
-/** The same for any message, with a look at each field. */
+/**
+ * Returns the feature level that the request `value` needs, for any message definition. Unlike `levelOf`, it always
+ * inspects every field.
+ */
 export function levelWithFields({ level, request }: Message, value: object): number {
   return Math.max(level, used(request.fields, value))
 }
@@ -51,7 +64,10 @@ function highestIn(node: SchemaNode): number {
   return node.kind === 'choice' ? Math.max(...node.variants.map(({ fields }) => highest(fields))) : 1
 }
 
-/** A field with its default says nothing that a member of the version before does not know. */
+/**
+ * Returns the highest feature level among the fields that `value` uses. A field with its default value does not count,
+ * because an older member that ignores the field loses no information.
+ */
 function used(fields: readonly FieldNode[], value: object): number {
   let most = 1
   for (const { name, fallback, level = 1, isHint, node } of fields) {

@@ -1,4 +1,7 @@
-/** The fields of a line of the cluster's history, in addition to its time. Fields that are not named are empty. */
+/**
+ * Describes what the fields mean in one kind of line of the cluster's history (audit trail). Every line also has a
+ * time. A field without a description is empty in the line.
+ */
 export interface HistoryContents {
   readonly name?: string
   readonly value?: string
@@ -17,11 +20,13 @@ const finding = {
 const users = { value: 'how many users; `5000+`: at least so many', reason: 'the first of them' } as const
 
 /**
- * What the history of the cluster tells: each thing that an administrator may ask about later. `by` is always the
- * person or program that asked for it, and empty if nobody asked. A newer node may know more kinds.
+ * The kinds of lines in the cluster's history (audit trail), which records each event that an administrator may ask
+ * about later. In every line, `by` is the person or program that requested the change, and is empty if there was no
+ * request. A newer node may have further kinds.
  *
- * To add a kind: one line here, and one call of `history.write` where the ledger does it (`ledger/src/history`). What
- * only a leader knows goes through the log as the duty `history.written`.
+ * To add a kind, add an entry to this table, and call `history.write` where the ledger makes the change
+ * (`ledger/src/history`). An event that only the leader can observe is proposed to the Raft log as the command
+ * `history.written`.
  */
 const contents = {
   'leader.changed': {

@@ -1,5 +1,6 @@
 /**
- * The wire that clients and nodes share: frames, operations, causes, limits. No sockets in here.
+ * The wire protocol that clients and nodes share: frames, operations, causes of refusals, and limits. This package
+ * opens no sockets.
  *
  * ```ts
  * // client
@@ -19,7 +20,7 @@
  * decodeServerFrame(body, (id) => waiting.get(id)?.operation) // { kind: 'ok', id: 1, value: { token: 42, counts: [1] } }
  * ```
  *
- * The form of everything is in docs/protocol.md.
+ * docs/protocol.md describes the format of all messages.
  */
 
 export {

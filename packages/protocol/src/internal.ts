@@ -1,4 +1,4 @@
-// Only for the other packages of this project.
+// These exports are only for the other packages of this project. They are not public API.
 export { formatAddress } from './address.ts'
 export { counterLabel, readablePart } from './counter-key.ts'
 export { advance, countAfter, countBetween, reaches, valueWithAfter } from './digit-arithmetic.ts'

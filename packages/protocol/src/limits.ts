@@ -1,152 +1,227 @@
-/** Bounds of the wire. A node names those that a client needs in its answer to hello. */
+/** The limits of the wire protocol. A node sends the limits that a client needs in its response to `hello`. */
 export const limits = {
-  /** Serials, challenges and public keys of hardlocks, and their signatures, in characters. */
+  /**
+   * The maximum length, in characters, of the serial number, challenge or public key of a hardlock (USB or TPM key).
+   * Signatures have their own limit, `hardlockSignatureMax`.
+   */
   hardlockTextMax: 64,
   hardlockSignatureMax: 88,
-  /** What a leader left below feature level 3. */
+  /**
+   * The maximum size of the hashes with which members check a candidate's hardlock (USB or TPM key), in the command
+   * `hardlock.escrow`. Leaders write that command only below feature level 3.
+   */
   hardlockHashesMax: 64 * 1024,
   hardlockSpentMax: 64,
-  /** Body of one frame, bytes. */
+  /** The maximum size of the body of one frame, in bytes. */
   frameSizeMax: 1_048_576,
-  /** The length that stands before each body, bytes. */
+  /** The size of the length prefix before each frame body, in bytes. */
   frameHeaderSize: 4,
-  /** Names, owners, namespaces: bytes of UTF-8. */
+  /** The maximum size of a name, an owner or a namespace, in bytes of UTF-8. */
   nameSizeMax: 512,
-  /** Report of a counter, for an auditor. */
+  /** The maximum size of the report on a counter's numbers for an auditor, in bytes. */
   reportSizeMax: 600_000,
-  /** What one alarm job shares with the others, bytes. */
+  /**
+   * The maximum size, in bytes, of the state that one member's `tranca alarm` job shares with the jobs of the other
+   * members.
+   */
   alarmMemorySizeMax: 65_536,
-  /** Values of sequences as text, bytes. The ledger is stricter. */
+  /** The maximum size of a sequence value as text, in bytes. The ledger applies a stricter limit. */
   valueSizeMax: 64,
-  /** Reasons in words, bytes. */
+  /** The maximum size of the free-text reason in a request, in bytes. */
   reasonSizeMax: 1_024,
-  /** The same reasons in characters. Only the reason of a declared gap has a minimum: the law wants it. */
+  /**
+   * The minimum and maximum length of a free-text reason, in characters. The minimum applies only to the reason for a
+   * declared gap in the invoice numbers, because the law requires it there.
+   */
   reasonLengthMin: 15,
   reasonLengthMax: 255,
-  /** `host:port`, bytes. */
+  /** The maximum size of an address (`host:port`), in bytes. */
   addressSizeMax: 256,
-  /** The token that a client may show in hello, bytes. */
+  /** The maximum size of the authentication token that a client may send in `hello`, in bytes. */
   authSizeMax: 4_096,
-  /** Keys of sessions, and of commands that come without a session, bytes. */
+  /**
+   * The size in bytes of a session's random key, and of the idempotency key of a command that is sent with
+   * `session.call`.
+   */
   sessionKeySize: 16,
-  /** Bytes of a mark. */
+  /** The maximum size of a mark (the signed record of the cluster's progress), in bytes. */
   markSizeMax: 256,
-  /** Bytes of the name of whoever proved that the cluster was set back. */
+  /**
+   * The maximum size, in bytes, of the name of the client or members that proved that the cluster was set back to older
+   * data.
+   */
   witnessSizeMax: 768,
-  /** Answered ids that one request may acknowledge. */
+  /** The maximum number of responses that one request may acknowledge. */
   acksMax: 65_536,
-  /** Ids that one resume may name as still without an answer. */
+  /** The maximum number of unanswered request ids that one `session.resume` may list. */
   outstandingMax: 65_536,
-  /** Names in one atomic acquire or release. So many of the longest names fit into a frame. */
+  /**
+   * The maximum number of locks in one atomic acquire or release. That many names still fit into one frame, even at the
+   * maximum name size.
+   */
   locksPerRequestMax: 2_000,
-  /** Tokens in `within` of one `lock.acquire`. */
+  /**
+   * The maximum number of tokens in the field `within` of one `lock.acquire`. That field lists the locks that the
+   * requesting task already holds.
+   */
   withinMax: 64,
-  /** Time to live of a session, milliseconds. */
+  /** The minimum and maximum time to live of a session, in milliseconds. */
   ttlMinMs: 2_000,
   ttlMaxMs: 600_000,
-  /** Longest time for which a session can be kept without a sign of life, milliseconds: 24 hours. */
+  /**
+   * The upper limit for a session's minimum life (the time during which it does not expire, even without heartbeats),
+   * in milliseconds: 24 hours.
+   */
   minLifeMaxMs: 86_400_000,
-  /** Delay before a lock of a dead session can be taken, milliseconds. */
+  /**
+   * The maximum lock-delay, in milliseconds: the time during which the locks of an expired session cannot be acquired.
+   */
   lockDelayMaxMs: 60_000,
-  /** Longest bounded wait, milliseconds: 24 hours. */
+  /** The longest finite time that a request may wait in a queue, in milliseconds: 24 hours. */
   waitMaxMs: 86_400_000,
-  /** Priority of a request that waits: from this number below zero up to this number. */
+  /** The limit for the priority of a waiting request, which ranges from `-priorityMax` to `priorityMax`. */
   priorityMax: 1_000,
-  /** Longest time that a member is drained for, milliseconds: a year. */
+  /** The maximum duration of a timed drain of a member, in milliseconds: a year. */
   drainForMaxMs: 366 * 86_400_000,
-  /** Owners that one `owner.keep` may name. */
+  /** The maximum number of owners that one `owner.keep` request may list. */
   ownersMax: 10_000,
-  /** Cap of code reservations that a session may ask for. */
+  /** The highest value that a session may choose as its limit on reserved record codes (keys of new ERP records). */
   codesMax: 100_000,
-  /** Permits of one semaphore. */
+  /** The maximum number of permits of one semaphore. */
   permitsMax: 1_000_000_000,
-  /** Width of a sequence's values, digits. */
+  /** The maximum number of digits in the values of a sequence. */
   widthMax: 20,
-  /** Text before each value, characters. */
+  /** The maximum length of the prefix that is printed before each value of a sequence, in characters. */
   prefixLengthMax: 64,
-  /** Distance of a time zone from UTC, to both sides. */
+  /** The maximum offset of a time zone from UTC, in minutes, east or west. */
   utcOffsetMinutesMax: 840,
-  /** Authorized ranges of one counter. */
+  /** The maximum number of authorized ranges (ranges of numbers that an authority has approved) of one counter. */
   rangesMax: 100,
-  /** Companies and branches in one `sequence.reconciled`. */
+  /**
+   * The maximum number of results in one `sequence.reconciled` request. There is one result for each company and
+   * branch.
+   */
   reconciliationsPerRequestMax: 3_000,
-  /** Values that one `sequence.next` may take. */
+  /** The maximum number of values that one `sequence.next` request may issue. */
   sequenceCountMax: 10_000,
-  /** Confirmations that one reservation carries. */
+  /** The maximum number of earlier reservations that one `sequence.reserve` may confirm in its field `confirm`. */
   confirmationsMax: 256,
-  /** Numbers of a gapless sequence that one request reserves or settles. A step of the leader must stay short. */
+  /**
+   * The maximum count of numbers of a gapless sequence that one request may reserve or settle (confirm or roll back).
+   * The limit keeps the leader's work for one request short.
+   */
   numbersPerRequestMax: 500,
-  /** Spans of rows that one task of `sequence.checkTable` counts. */
+  /**
+   * The maximum number of row ranges that a client is asked to count in its database in one task of
+   * `sequence.checkTable`.
+   */
   tableSpansMax: 100,
-  /** Counters in `committed` of one `sequence.checkTable`. */
+  /**
+   * The maximum number of counters for which one `sequence.checkTable` request may report the largest number that was
+   * committed in the application's database.
+   */
   committedMax: 250,
-  /** Longest life of a reservation, milliseconds: 24 hours. */
+  /** The maximum time to live of the reservation of a number, in milliseconds: 24 hours. */
   reservationTtlMaxMs: 86_400_000,
-  /** A product's number in a license key. */
+  /** The largest number that may identify a product in a license key. */
   productMax: 999_999_999,
-  /** Units in one checkout, and in one lease. */
+  /** The maximum number of license units in one checkout, and in one lease. */
   unitsMax: 1_000_000,
-  /** Items of a metric that is counted. */
+  /** The maximum value of a license metric (the number of items that an application reports for a product). */
   metricMax: 1_000_000_000_000,
-  /** Time for which a unit stays with its consumer after the check-in, milliseconds: 24 hours. */
+  /**
+   * The maximum time for which a license unit stays reserved for its consumer after the check-in, in milliseconds: 24
+   * hours.
+   */
   lingerMaxMs: 86_400_000,
-  /** Idle time after which a grant ends, milliseconds: 7 days. */
+  /** The maximum idle timeout of a license grant, in milliseconds: 7 days. */
   idleMaxMs: 604_800_000,
   usageDaysMax: 90,
-  /** Longest time for which a unit is borrowed. */
+  /** The maximum number of days for which a license unit may be borrowed for offline use. */
   borrowDaysMax: 90,
-  /** Time for which a consumer is kept away after a forced release, milliseconds: 24 hours. */
+  /**
+   * The maximum time for which a consumer is refused a license unit after the unit was taken from it by force, in
+   * milliseconds: 24 hours.
+   */
   coolDownMaxMs: 86_400_000,
-  /** Rules in force at a time. */
+  /** The maximum number of license rules that are in force at one time. */
   rulesMax: 10_000,
-  /** Versions of the rules that are kept. */
+  /** The maximum number of versions of the license rules that the cluster keeps. */
   ruleVersionsMax: 50,
-  /** Parts of one bundle. */
+  /** The maximum number of parts in one bundle (a request that takes licenses, locks and numbers atomically). */
   bundlePartsMax: 16,
-  /** A key file, bytes. */
+  /** The maximum size of a license key file, in bytes. */
   keyFileSizeMax: 524_288,
-  /** The canonical JSON of a key, as the log has it. Members of the first version read no more. */
+  /**
+   * The maximum size of a license key's canonical JSON in the Raft log, in bytes. Members of the first version cannot
+   * read a larger one.
+   */
   keyBodySizeMax: 262_144,
-  /** Units that a center lends to a site in one step, and the size of their tokens. */
+  /**
+   * The maximum number of license units that the center (the cluster with the contract) lends to a site (a secondary
+   * cluster) in one request. `siteTokenSizeMax` limits the size of each unit's token.
+   */
   siteUnitsMax: 200,
   siteTokenSizeMax: 2_048,
-  /** Hours of products in one report about an emergency. */
+  /**
+   * The maximum number of hourly usage records in one `license.emergencyUse`, which reports the licenses that a program
+   * granted while the cluster was unreachable.
+   */
   emergencyHoursMax: 500,
-  /** Used numbers in one report about an emergency, and also unused ones. */
+  /**
+   * The maximum count of used numbers, and separately of unused numbers, in one `sequence.emergencyUse`. That request
+   * reports the numbers that programs issued while the cluster was unreachable.
+   */
   emergencyNumbersMax: 1_000,
-  /** Sites of a center, and products that one of them may get units of. */
+  /**
+   * The maximum number of sites (secondary clusters) to which one cluster lends license units. `siteProductsMax` limits
+   * the products of one site.
+   */
   sitesMax: 200,
   siteProductsMax: 200,
   siteRangesMax: 200,
-  /** Counters that a site reports at once, the runs of numbers of each, and the conflicts that its center tells it. */
+  /**
+   * The maximum number of counters in one report of a site (a secondary cluster) to the center (the main cluster).
+   * `siteSpansMax` limits the ranges of issued numbers for each counter, and `siteConflictsMax` limits the conflicts in
+   * the center's response.
+   */
   siteCountersMax: 200,
   siteSpansMax: 16,
   siteConflictsMax: 50,
-  /** Id of an installation, characters. */
+  /** The maximum length of an installation id, in characters. */
   installationIdMax: 64,
   keySignatureMax: 128,
-  /** A piece of a backup, bytes. */
+  /** The maximum size of the piece of a backup that one `backup.read` returns, in bytes. */
   backupPieceSizeMax: 524_288,
-  /** Rows that one list read may return. */
+  /** The maximum number of rows in one page of a list request. */
   pageMax: 1_000,
-  /** Things that one `session.get` may ask about. */
+  /**
+   * The maximum number of locks, license grants and other held items that one `session.get` may ask the cluster to
+   * verify.
+   */
   heldAskedMax: 500,
-  /** Kinds that one watch may name. */
+  /** The maximum number of event kinds that one watch may subscribe to. */
   watchKindsMax: 32,
-  /** Name of a person who signs in to the web pages, and the hash of the password, bytes. */
+  /**
+   * The maximum size of the name of a person who signs in to the web pages, in bytes. `passwordHashSizeMax` is the
+   * limit for that person's password hash, also in bytes.
+   */
   userNameSizeMax: 128,
   passwordHashSizeMax: 256,
   usersMax: 1_000,
-  /** One text of the policy of the web pages, bytes. */
+  /**
+   * The maximum size, in bytes, of each text that `policy.set` stores for users who were refused a license, such as a
+   * support telephone number.
+   */
   policyTextSizeMax: 256,
-  /** Members of a cluster, voters and learners together. */
+  /** The maximum number of members of a cluster, voters and learners together. */
   membersMax: 31,
-  /** A member's number. It is never used again for another one. */
+  /** The largest member id. An id is never reused for another member. */
   memberIdMax: 65_535,
-  /** Nesting of free-form values (details of refusals). */
+  /** The maximum nesting depth of a value without a schema, such as the details of a refusal. */
   depthMax: 16,
-  /** Items in one free-form value, all levels together. */
+  /** The maximum number of items in one value without a schema, summed over all nesting levels. */
   itemsMax: 65_536,
-  /** A value quoted in a refusal, characters. */
+  /** The maximum length of an invalid value that is quoted in a refusal, in characters. */
   quoteMax: 48,
 } as const

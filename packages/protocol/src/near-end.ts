@@ -1,12 +1,16 @@
 import { countBetween } from './digit-arithmetic.ts'
 
-/** A program reads its largest number a little before other programs draw the last ones: one in so many. */
+/**
+ * The tolerance for deciding that a value is near a counter's last number: 1/100 of the counter's numbers. It is needed
+ * because other programs may take a few more numbers after one program has read the largest number from its database.
+ */
 const LAG_SHARE = 100n
 
 /**
- * Whether a program would find `value` as the largest number of a counter that ends at `last`.
+ * Returns true if `value` is close below or equal to a counter's last number `last`. A program that queried the largest
+ * number on the counter's documents may then have got `value`.
  *
- * @param unused how many numbers after `value` are known to be on no document
+ * @param unused how many numbers after `value` are known to be on no document; they widen the tolerance
  */
 export function isNearEnd(value: string, last: string, digits: 'decimal' | 'soma1', unused = 0): boolean {
   if (value > last) return false

@@ -1,4 +1,5 @@
-// A prefix such as `INV/{year}/` names the period of its number. The ledger and the clients write and read it by these rules.
+// The prefix of a sequence may have placeholders for the number's period, as in `INV/{year}/`. The ledger and the
+// clients both use the functions in this file to format and parse such prefixes.
 
 interface PrefixSpec {
   readonly prefix?: string | undefined
@@ -11,22 +12,32 @@ const CENTURY = '20'
 const PARTS = ['year', 'month', 'day']
 const PATTERNS = ['\\d{4}', '0[1-9]|1[0-2]', '0[1-9]|[12]\\d|3[01]']
 
-/** Beside `{year}`, `{yy}` is plain text. Every prefix with a period from feature level 6 has `{year}`, and so keeps its meaning. */
+/**
+ * Returns true if a number prefix uses `{yy}` as the placeholder for the year. In a prefix that also has `{year}`,
+ * `{yy}` is plain text. Every period prefix that was defined at feature level 6 has `{year}`, so those prefixes keep
+ * their meaning.
+ */
 export function hasShortYear(prefix: string): boolean {
   return prefix.includes('{yy}') && !prefix.includes('{year}')
 }
 
-/** Whether placeholders count in a new prefix. Without periods, `{yy}` stays the plain text that it always was. */
+/**
+ * Returns true if a newly defined number prefix has placeholders for the period, such as `{year}`. In a sequence
+ * without periods, `{yy}` alone is plain text and does not count as a placeholder.
+ */
 export function namesPeriod(prefix: string, hasPeriods: boolean): boolean {
   return prefix.search(PLACEHOLDER) >= 0 || (hasPeriods && hasShortYear(prefix))
 }
 
-/** The parts of a period that a prefix names, each once, from `year` to `day`. */
+/**
+ * Returns the parts of a date (`year`, `month`, `day`) for which a number prefix has a placeholder, each once and in
+ * that order.
+ */
 export function periodPartsIn(prefix: string): string[] {
   return PARTS.filter((part) => prefix.includes(`{${part}}`) || (part === 'year' && hasShortYear(prefix)))
 }
 
-/** What is printed before the numbers of this period. */
+/** Returns the prefix that is printed before the numbers of a period, with placeholders such as `{year}` filled in. */
 export function prefixOf({ prefix = '', hasPeriodPrefix }: PrefixSpec, period: string): string {
   if (hasPeriodPrefix !== true) return prefix
   const parts = period.split('-')
@@ -35,7 +46,10 @@ export function prefixOf({ prefix = '', hasPeriodPrefix }: PrefixSpec, period: s
   )
 }
 
-/** The period that a text such as `INV/2025/00002` names, and what follows the prefix. Undefined: it has no such prefix. */
+/**
+ * Splits a printed number such as `INV/2025/00002` into the period that its prefix names and the text after the prefix.
+ * Returns undefined if the sequence's prefix has no period, or if the text does not begin with that prefix.
+ */
 export function splitPeriodPrefix(
   spec: PrefixSpec,
   text: string,
@@ -55,7 +69,8 @@ export function splitPeriodPrefix(
     .filter((part) => names.includes(part))
     .map((part) => (part === 'yy' ? CENTURY : '') + found[1 + names.indexOf(part)])
     .join('-')
-  // A placeholder that is there twice must have one value.
+  // Format the prefix again and compare it, because a placeholder that occurs twice must have the same value both
+  // times.
   return prefixOf(spec, period) === found[0] ? { period, rest: text.slice(found[0].length) } : undefined
 }
 

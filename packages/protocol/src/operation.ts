@@ -4,20 +4,27 @@ import type { Fields, Input, Output } from './schema/schema.ts'
 import type { Reader } from './wire/reader.ts'
 
 /**
- * Who does the work: `command` = the ledger, through the log, for a session; `read` = the ledger, after a
- * ReadIndex round, no session needed; `admin` = the leader, about the cluster itself; `local` = the node that
- * was asked.
+ * Says which part of the cluster executes an operation.
+ * - `command`: the ledger executes it for a session, through the Raft log.
+ * - `read`: the ledger answers it after a ReadIndex round. It needs no session.
+ * - `admin`: the leader executes it. It is about the cluster itself.
+ * - `local`: the node that received the request answers it.
  */
 export type OperationKind = 'command' | 'read' | 'admin' | 'local'
 
 /**
- * Whose data an operation or a route reaches. It decides what a credential may ask if `access.rights` limits it to namespaces.
- * `public`: what all share, so every credential may ask. `namespace`: it needs the right to each namespace that the request
- * reaches. `cluster`: it needs the right to all namespaces.
+ * Says which data an operation or an HTTP route accesses. This decides whether a credential may use it when the setting
+ * `access.rights` limits that credential to certain namespaces.
+ * - `public`: shared data, which every credential may access.
+ * - `namespace`: the credential needs the right to each namespace that the request accesses.
+ * - `cluster`: the credential needs the right to all namespaces.
  */
 export type Scope = 'public' | 'namespace' | 'cluster'
 
-/** A request with its answer, by the fields of both: the common part of everything in this file. */
+/**
+ * The definition of a request and its response, with the fields of both. It is the common part of operations (which
+ * clients send) and duties (which the leader itself proposes).
+ */
 export interface Message<
   Name extends string = string,
   Request = unknown,
@@ -25,11 +32,14 @@ export interface Message<
   Result = unknown,
   ResultInput = unknown,
 > {
-  /** Unsigned and never used again for something else. Ranges: see `operations/index.ts`. */
+  /**
+   * The unsigned number that identifies the operation on the wire. A code is never reused for another operation.
+   * `operations/index.ts` lists the ranges of codes.
+   */
   readonly code: number
   readonly name: Name
   readonly doc: string
-  /** The feature level of the cluster from which it may be used: see `featureLevel`. */
+  /** The lowest feature level of the cluster at which the operation may be used: see `featureLevel`. */
   readonly level: number
   readonly request: Row<Request, RequestInput>
   readonly result: Row<Result, ResultInput>
@@ -37,7 +47,10 @@ export interface Message<
   readonly exampleResult: ResultInput
 }
 
-/** One operation of the protocol, with all its facts in one place. */
+/**
+ * The complete definition of one operation that clients can request: its code, fields, result, required role and
+ * documentation.
+ */
 export interface Operation<
   Name extends string = string,
   Kind extends OperationKind = OperationKind,
@@ -49,12 +62,13 @@ export interface Operation<
 > extends Message<Name, Request, RequestInput, Result, ResultInput> {
   readonly kind: Kind
   /**
-   * The least role that may ask for it: `monitor` looks, `client` does what an ERP server needs, `keyUser` also takes units
-   * back and names users, `admin` changes the cluster, the contract, or what belongs to others.
+   * The lowest role that may request the operation. `monitor` only reads. `client` does what an ERP server needs.
+   * `keyUser` also takes license units back and assigns them to named users. `admin` changes the cluster, the license
+   * contract, or what other clients hold.
    */
   readonly role: Role
   readonly scope: Scope
-  /** Whether it may wait in a queue, so that its answer comes later. */
+  /** True if the request may wait in a queue (for a lock, for example), so that its response comes later. */
   readonly waits: Waits
 }
 
@@ -64,18 +78,24 @@ interface Description<Name extends string, F extends Fields, R extends Fields> {
   readonly code: number
   readonly name: Name
   readonly doc: string
-  /** Default 1. One that comes later has the next level: members of the version before cannot read it. */
+  /**
+   * The feature level that the operation needs. Default 1. An operation that is added after a release gets the next
+   * level, because members of the previous version cannot decode it.
+   */
   readonly level?: number
   readonly fields: F
   readonly result: R
   readonly example: Input<F>
   readonly exampleResult: Input<R>
-  /** Reads the fields by hand: only for the hottest operations. */
+  /** A hand-written, faster decoder for the fields of the request. Only the most frequent operations have one. */
   readonly build?: (reader: Reader) => { op: Name } & Output<F>
   readonly buildResult?: (reader: Reader) => Output<R>
 }
 
-/** Describes an operation; the types of its request and result are inferred from the fields. */
+/**
+ * Defines an operation of the protocol. The types of its request and result are inferred from the schemas of the
+ * fields.
+ */
 export function operation<
   const Name extends string,
   const Kind extends OperationKind,
@@ -86,7 +106,10 @@ export function operation<
   description: Description<Name, F, R> & {
     readonly kind: Kind
     readonly role: Role
-    /** Default `cluster`. */
+    /**
+     * The data that the operation accesses, which decides the namespace rights that a caller needs. Default `cluster`
+     * (all namespaces).
+     */
     readonly scope?: Scope
     readonly waits?: Waits
   },
@@ -95,7 +118,7 @@ export function operation<
   return { ...duty(description), kind, role, scope, waits }
 }
 
-/** Describes a command that the leader proposes by itself. No client may send it, so it has no role. */
+/** Defines a duty: a command that the leader itself proposes. No client may send a duty, so it has no required role. */
 export function duty<const Name extends string, F extends Fields, R extends Fields>(
   description: Description<Name, F, R>,
 ): Message<Name, WithOp<Name, Output<F>>, Input<F>, Output<R>, Input<R>> {

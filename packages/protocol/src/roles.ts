@@ -1,4 +1,4 @@
-/** The rights of a client. Each role includes the roles before it. */
+/** The roles that a client can have. Each role includes the rights of the roles before it in the list. */
 export const roles = ['monitor', 'client', 'keyUser', 'admin'] as const
 
 export type Role = (typeof roles)[number]
@@ -6,13 +6,16 @@ export type Role = (typeof roles)[number]
 /** The roles of people who sign in to the web pages. */
 export const personRoles = ['monitor', 'keyUser', 'admin'] as const satisfies readonly Role[]
 
-/** For whom a gateway speaks: a client that it has checked. */
+/** The identity of a client that the HTTP gateway has authenticated, and on whose behalf the gateway sends requests. */
 export interface Behalf {
   readonly name: string
   readonly role: Role
-  /** Serial number of the certificate that the client has shown. */
+  /** The serial number of the certificate that the client presented. */
   readonly serial?: string | undefined
-  /** When that certificate ends, the fingerprint of its authority, and how long ago the client last used it. */
+  /**
+   * Details of the client's certificate: when it expires, the fingerprint of its certificate authority, and how long
+   * ago the client last used it.
+   */
   readonly certificate?:
     | {
         readonly endMs: number

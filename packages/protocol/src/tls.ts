@@ -2,9 +2,9 @@ import { constants } from 'node:crypto'
 import type { SecureContextOptions } from 'node:tls'
 
 /**
- * What every server takes that also speaks TLS 1.2, because .NET Framework and OpenEdge have no 1.3: keys of one
- * connection only, ciphers that notice any change (RFC 9325, section 4.2), and no short way back into a session, so that
- * whoever was shut out stays out.
+ * The TLS options of every server that also accepts TLS 1.2, which .NET Framework and OpenEdge need because they lack
+ * TLS 1.3. The options allow only ciphers with forward secrecy and authenticated encryption (RFC 9325, section 4.2).
+ * They disable session tickets and renegotiation, so that a revoked client cannot resume an earlier TLS session.
  */
 export const withTls12: SecureContextOptions = {
   minVersion: 'TLSv1.2',

@@ -1,6 +1,6 @@
 export type Detail = Readonly<Record<string, unknown>>
 
-/** An error with a stable `code`, and in `detail` the values that belong to that code. */
+/** An error with a stable `code` for programs to check. `detail` has the values that belong to that code. */
 export class TrancaError extends Error {
   readonly code: string
   readonly detail: Detail

@@ -1,13 +1,18 @@
-/** Protocol versions that this package speaks: both ends take the largest that both know. */
+/**
+ * The range of protocol versions that this package supports. Client and node use the highest version that both support.
+ */
 export const versions = { min: 1, max: 1 } as const
 
-/** Features of version 1 that an end may announce in hello. Unknown ones are ignored. */
+/**
+ * The optional features of protocol version 1 that a client or node may announce in `hello`. The receiver ignores
+ * unknown features.
+ */
 export const features = ['watch', 'resume', 'behalf', 'marks', 'repeats'] as const
 
 /**
- * The version that two ends share.
+ * Returns the highest protocol version that both this package and the other end of the connection support.
  *
- * @returns `undefined` if there is none: the node answers `unsupportedVersion`.
+ * @returns `undefined` if they have no version in common; the node then refuses with `unsupportedVersion`
  */
 export function agreeVersion(other: { readonly min: number; readonly max: number }): number | undefined {
   const version = Math.min(versions.max, other.max)

@@ -4,7 +4,10 @@ import { askedBy } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
 import { optional, since } from '../schema/schema.ts'
 
-/** The service has granted an activation or a refresh. */
+/**
+ * The Raft log command that records that the vendor's license service has granted an activation, or a refresh (the
+ * daily request for a new license key).
+ */
 export const activationAnswered = duty({
   code: 226,
   name: 'activation.answered',

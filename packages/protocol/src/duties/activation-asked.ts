@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { wallMs } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
 
-/** A refresh is about to leave. Until its answer has come, every leader asks the same. */
+/**
+ * The Raft log command that records a refresh (the daily request for a new license key) before it is sent to the
+ * vendor. Until the response arrives, every leader sends the same request.
+ */
 export const activationAsked = duty({
   code: 225,
   name: 'activation.asked',

@@ -4,7 +4,10 @@ import { wallMs } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** An activation is asked for: the identity is in the log before anybody outside hears of it. */
+/**
+ * The Raft log command that begins the activation of the cluster at the vendor. It stores the cluster's identity in the
+ * log before that identity is sent anywhere.
+ */
 export const activationBegun = duty({
   code: 224,
   name: 'activation.begun',

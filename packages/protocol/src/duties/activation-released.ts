@@ -2,7 +2,9 @@ import { duty } from '../operation.ts'
 import { installationId } from '../operations/activation-shapes.ts'
 import { askedBy } from '../operations/shapes.ts'
 
-/** The installation id was given up. */
+/**
+ * The Raft log command that records that the cluster has given up its installation id (its registration at the vendor).
+ */
 export const activationReleased = duty({
   code: 227,
   name: 'activation.released',

@@ -5,7 +5,10 @@ import { list, struct } from '../schema/containers.ts'
 import { boolean, count, text } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 
-/** The leader has proof that the cluster lost entries which it had acknowledged. */
+/**
+ * The command that the leader proposes when it has proof that the cluster has lost log entries that it had
+ * acknowledged.
+ */
 export const clusterSetBack = duty({
   code: 271,
   name: 'cluster.setBack',

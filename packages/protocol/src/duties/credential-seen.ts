@@ -4,7 +4,10 @@ import { clientName, credentialExample, credentialFields } from '../operations/c
 import { bytes, count, text } from '../schema/scalars.ts'
 import { byDefault, hintSince, optional } from '../schema/schema.ts'
 
-/** A client has shown a certificate or token, perhaps for a session. */
+/**
+ * The Raft log command that records that a client has presented a certificate or token, and optionally which session
+ * uses it.
+ */
 export const credentialSeen = duty({
   code: 233,
   name: 'credential.seen',

@@ -5,10 +5,11 @@ import { leaderStart } from './leader-start.ts'
 import { memberRemoved } from './member-removed.ts'
 
 /**
- * Reads the two duties that had only one field in directories of format 1, and gives the later fields an empty value.
- * For any other duty it reads nothing and returns undefined.
+ * Decodes the commands `leader.start` and `member.removed` as data directories of format 1 stored them, with only one
+ * field. The fields that were added later get an empty value. For any other command, reads nothing and returns
+ * undefined.
  *
- * @param reader stands after the code
+ * @param reader positioned after the code of the command
  */
 export function readFormat1Duty(code: number, reader: Reader): DutyRequest | undefined {
   if (reader.left !== 1) return undefined

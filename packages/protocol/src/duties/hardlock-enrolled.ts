@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { challenges, serial } from './hardlock-shapes.ts'
 
-/** Members write it only below feature level 3. After that, `hardlock.proved` takes its place. */
+/**
+ * The Raft log command that records which hardlock (USB or TPM key) a member holds. Members write it only below feature
+ * level 3. From level 3 on, `hardlock.proved` replaces it.
+ */
 export const hardlockEnrolled = duty({
   code: 253,
   name: 'hardlock.enrolled',

@@ -6,7 +6,10 @@ import { count, text } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { challenge, challenges } from './hardlock-shapes.ts'
 
-/** Members write it only below feature level 3. After that, `hardlock.verifier` takes its place. */
+/**
+ * The Raft log command that stores a challenge with which members check the hardlock (USB or TPM key) of later election
+ * candidates. Members write it only below feature level 3. From level 3 on, `hardlock.verifier` replaces it.
+ */
 export const hardlockEscrow = duty({
   code: 252,
   name: 'hardlock.escrow',

@@ -5,7 +5,10 @@ import { boolean, count } from '../schema/scalars.ts'
 import { optional, since, told } from '../schema/schema.ts'
 import { challenge, serial, signature } from './hardlock-shapes.ts'
 
-/** No member proves a hardlock, or one does again. */
+/**
+ * The Raft log command that records whether the leader has a hardlock (USB or TPM key). While no member has one, the
+ * cluster grants no new licenses.
+ */
 export const hardlockLed = duty({
   code: 254,
   name: 'hardlock.led',

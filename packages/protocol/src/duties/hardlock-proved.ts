@@ -4,7 +4,7 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { challenge, serial, signature } from './hardlock-shapes.ts'
 
-/** A member has proved which hardlock it holds. */
+/** The Raft log command that records that a member has proved which hardlock (USB or TPM key) it holds. */
 export const hardlockProved = duty({
   code: 239,
   name: 'hardlock.proved',

@@ -4,7 +4,10 @@ import { boolean } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { serial } from './hardlock-shapes.ts'
 
-/** An administrator says that a hardlock is lost, or that it is found again. */
+/**
+ * The Raft log command that records that an administrator has declared a hardlock (USB or TPM key) lost, or found
+ * again. A lost hardlock is not accepted.
+ */
 export const hardlockStruck = duty({
   code: 237,
   name: 'hardlock.struck',

@@ -1,7 +1,10 @@
 import { duty } from '../operation.ts'
 import { challenge, publicKey } from './hardlock-shapes.ts'
 
-/** A leader leaves a challenge by which the others check who stands after it. */
+/**
+ * The Raft log command with which a leader stores a challenge and a public key. The members use them to check the
+ * hardlock (USB or TPM key) of candidates in later elections.
+ */
 export const hardlockVerifier = duty({
   code: 238,
   name: 'hardlock.verifier',

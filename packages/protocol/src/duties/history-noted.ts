@@ -5,7 +5,10 @@ import { told } from '../schema/schema.ts'
 
 const note = struct({ kind: word, name: word, by: word, value: word, reason: word, count, ageMs: count })
 
-/** Lines of the history about what one member has seen. */
+/**
+ * The Raft log command that adds lines to the cluster's history (audit trail) about events that a member has reported
+ * to the leader.
+ */
 export const historyNoted = duty({
   code: 232,
   name: 'history.noted',

@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { count, word } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 
-/** The next leader continues from here. */
+/**
+ * The Raft log command that records which lines of the history (audit trail) were sent to the external log server, or
+ * failed to be sent. The next leader continues the export from that position.
+ */
 export const historySent = duty({
   code: 256,
   name: 'history.sent',

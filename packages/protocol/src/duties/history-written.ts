@@ -3,7 +3,10 @@ import { askedBy } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 
-/** A line of the history that only a leader can write. */
+/**
+ * The Raft log command that adds a line to the cluster's history (audit trail) about an event that only the leader can
+ * observe.
+ */
 export const historyWritten = duty({
   code: 234,
   name: 'history.written',

@@ -3,7 +3,10 @@ import { findingDetail, incidentKey } from '../operations/history-shapes.ts'
 import { count, oneOf, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 
-/** A step that the incident has taken already changes nothing, so any leader may repeat it. */
+/**
+ * The Raft log command that records in the history that an incident (a fault) has begun, ended or changed. A step that
+ * is already recorded changes nothing, so any leader may repeat the command.
+ */
 export const incidentChanged = duty({
   code: 278,
   name: 'incident.changed',

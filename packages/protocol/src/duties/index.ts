@@ -43,8 +43,8 @@ import { sessionNamed } from './session-named.ts'
 import { siteLent } from './site-lent.ts'
 
 /**
- * Commands that the leader proposes by itself. They stand in the log in the same form as requests, with codes
- * from 224 on; a node never takes them from a client.
+ * All duties: the commands that the leader itself proposes. The log stores them in the same form as requests, with
+ * codes from 224 on. A node never accepts a duty from a client.
  */
 const dutyList = [
   historyWritten,

@@ -6,14 +6,14 @@ import { askedBy } from '../operations/shapes.ts'
 import { text } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
 
-/** Installs a license key whose signature the leader has verified. */
+/** The Raft log command that installs a license key whose signature the leader has verified. */
 export const keyInstalled = duty({
   code: 246,
   name: 'key.installed',
   doc: 'Installs a license key whose signature the leader has verified.',
   fields: {
     body: text({ min: 1, max: limits.keyBodySizeMax }),
-    // Entries of older versions have neither.
+    // Log entries of older versions have neither `signature` nor `keyId`, so both fields have a default.
     signature: byDefault(text({ max: limits.keySignatureMax }), ''),
     keyId: byDefault(text({ max: limits.keySignatureMax }), ''),
     by: askedBy,

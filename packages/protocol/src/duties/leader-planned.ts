@@ -3,7 +3,7 @@ import { askedBy, memberId } from '../operations/shapes.ts'
 import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** A member is to lead from a time to come on, or no longer. */
+/** The Raft log command that schedules a member to become the leader at a future time, or cancels that plan. */
 export const leaderPlanned = duty({
   code: 236,
   name: 'leader.planned',

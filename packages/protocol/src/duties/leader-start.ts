@@ -3,7 +3,7 @@ import { memberId, nonce } from '../operations/shapes.ts'
 import { boolean } from '../schema/scalars.ts'
 import { hintSince, optional } from '../schema/schema.ts'
 
-/** First entry of each new term. */
+/** The command that a new leader writes as the first log entry of its Raft term. */
 export const leaderStart = duty({
   code: 240,
   name: 'leader.start',

@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** All members can do more: operations up to this feature level may be used from now on. */
+/**
+ * The Raft log command that raises the cluster's feature level once all members support the new level. Operations up to
+ * that level may then be used.
+ */
 export const levelRaised = duty({
   code: 255,
   name: 'level.raised',

@@ -3,7 +3,10 @@ import { validityState } from '../operations/license-shapes.ts'
 import { boolean, count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** What the wall clocks of the voters say. It decides the validity of license keys. */
+/**
+ * The Raft log command that records the median of the voting members' wall clocks. That time decides whether a license
+ * key is valid.
+ */
 export const licenseCalendar = duty({
   code: 247,
   name: 'license.calendar',

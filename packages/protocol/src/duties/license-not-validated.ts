@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { validationFailureFields } from '../operations/license-shapes.ts'
 
-/** An online validation has failed. */
+/** The Raft log command that records a failed online validation of the license key at the vendor. */
 export const licenseNotValidated = duty({
   code: 231,
   name: 'license.notValidated',

@@ -1,7 +1,10 @@
 import { duty } from '../operation.ts'
 import { reason } from '../operations/shapes.ts'
 
-/** The key failed its check of integrity, or passes it again. */
+/**
+ * The Raft log command that records that the installed license key has failed its integrity check, or passes the check
+ * again.
+ */
 export const licenseRestrict = duty({
   code: 249,
   name: 'license.restrict',

@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { boolean, name, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 
-/** The token of a borrowed unit leaves the cluster. */
+/**
+ * The Raft log command that records that the cluster hands out the signed token of a license unit that is borrowed for
+ * offline use. The unit then counts as used until the loan ends.
+ */
 export const licenseTokenIssued = duty({
   code: 230,
   name: 'license.tokenIssued',

@@ -5,7 +5,7 @@ import { wallMs } from '../operations/shapes.ts'
 import { count, word } from '../schema/scalars.ts'
 import { optional, since } from '../schema/schema.ts'
 
-/** An online validation has succeeded. */
+/** The Raft log command that records a successful online validation of the license key at the vendor. */
 export const licenseValidated = duty({
   code: 248,
   name: 'license.validated',

@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { nonce } from '../operations/shapes.ts'
 import { told } from '../schema/schema.ts'
 
-/** The cluster gets the key with which it signs its marks. */
+/**
+ * The Raft log command that gives the cluster the secret key for signing marks. A mark is a record of the cluster's
+ * progress that clients present again later, so that lost data is detected.
+ */
 export const marksBegun = duty({
   code: 270,
   name: 'marks.begun',

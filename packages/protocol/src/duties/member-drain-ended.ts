@@ -3,7 +3,7 @@ import { memberId } from '../operations/shapes.ts'
 import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** A member was drained for a time, and that is over. */
+/** The Raft log command that puts a member back into service when the time for which it was drained is over. */
 export const memberDrainEnded = duty({
   code: 251,
   name: 'member.drainEnded',

@@ -2,7 +2,7 @@ import { duty } from '../operation.ts'
 import { askedBy, drainForMs, memberId } from '../operations/shapes.ts'
 import { boolean } from '../schema/scalars.ts'
 
-/** Remembers that a member is drained, or no longer. */
+/** The Raft log command that records that a member is drained (taken out of service), or is back in service. */
 export const memberDrained = duty({
   code: 244,
   name: 'member.drained',

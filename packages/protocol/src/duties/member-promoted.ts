@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { askedBy } from '../operations/shapes.ts'
 import { mark } from './member-seen.ts'
 
-/** A start of a member was made a voter. Goes with the change of members that does so. */
+/**
+ * The Raft log command that records which process run (one start) of a member was promoted to voter. It accompanies the
+ * Raft membership change that promotes the member.
+ */
 export const memberPromoted = duty({
   code: 250,
   name: 'member.promoted',

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { askedBy, memberId, wallMs } from '../operations/shapes.ts'
 
-/** Takes a member out of the address book. */
+/** The Raft log command that deletes a member from the ledger's list of members and their addresses. */
 export const memberRemoved = duty({
   code: 243,
   name: 'member.removed',

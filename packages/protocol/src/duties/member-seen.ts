@@ -16,7 +16,7 @@ export const mark = struct({
   ),
 })
 
-/** Remembers how often members started and how far their logs had got. */
+/** The Raft log command that records, for each given member, how often it has started and the last index of its log. */
 export const memberSeen = duty({
   code: 245,
   name: 'member.seen',

@@ -3,7 +3,7 @@ import { askedBy, memberId } from '../operations/shapes.ts'
 import { address } from '../schema/address.ts'
 import { name } from '../schema/scalars.ts'
 
-/** Writes a member into the address book. */
+/** The Raft log command that stores the name and addresses of a member in the ledger's list of members. */
 export const memberSet = duty({
   code: 242,
   name: 'member.set',

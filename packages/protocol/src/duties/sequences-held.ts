@@ -2,7 +2,10 @@ import { duty } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** Members from before a restore have served again. */
+/**
+ * The Raft log command that blocks all sequences again after a restore, because members of the cluster from before the
+ * restore have served clients and may have issued numbers.
+ */
 export const sequencesHeld = duty({
   code: 229,
   name: 'sequences.held',

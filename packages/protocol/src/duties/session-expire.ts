@@ -3,7 +3,10 @@ import { sessionId } from '../operations/shapes.ts'
 import { boolean, count } from '../schema/scalars.ts'
 import { hintSince, optional, told } from '../schema/schema.ts'
 
-/** Ends a session that gave no sign of life; ignored unless generation and term are still the present ones. */
+/**
+ * The Raft log command that ends a session whose heartbeats have stopped. The ledger ignores the command if the session
+ * was resumed (its generation differs) or the Raft term has changed since the command was proposed.
+ */
 export const sessionExpire = duty({
   code: 241,
   name: 'session.expire',

@@ -3,7 +3,10 @@ import { many, sessionId } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
 import { optional, since, told } from '../schema/schema.ts'
 
-/** Who speaks for a session, before it does something that is kept with a name. */
+/**
+ * The Raft log command that records the identity of a session's client (credential, client name and address). It is
+ * written before the session sends a command that the ledger records together with its author.
+ */
 export const sessionNamed = duty({
   code: 235,
   name: 'session.named',

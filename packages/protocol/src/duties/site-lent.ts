@@ -5,7 +5,10 @@ import { list, struct } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** The center has lent units to this site. */
+/**
+ * The Raft log command with which a site (a secondary cluster of the customer) records the license units that the
+ * center (the cluster with the contract) has lent to it.
+ */
 export const siteLent = duty({
   code: 228,
   name: 'site.lent',

@@ -13,17 +13,19 @@ import { eventByCode, eventByName, type ServerEvent, type ServerEventInput } fro
 import { invalidValue } from './request.ts'
 import { tags } from './tags.ts'
 
-/** One frame from a node, as a client reads it. */
+/** A decoded frame that a client has received from a node. */
 export type ServerFrame =
   | { readonly kind: 'ok'; readonly id: number; readonly value: unknown }
   | { readonly kind: 'refused'; readonly id: number; readonly cause: string; readonly detail: ValueMap }
   | { readonly kind: 'event'; readonly event: ServerEvent }
   | { readonly kind: 'ping' | 'pong'; readonly nonce: number }
-  /** An answer to an id that nobody waits for (any more). */
+  /** A response whose request id matches no pending request. */
   | { readonly kind: 'orphan'; readonly id: number }
-  /** A frame or event of a newer node: to be passed over. */
+  /** A frame or event of a type that only a newer node has. The client must ignore it. */
   | { readonly kind: 'unknown' }
-  /** Bytes that cannot be read. If the id could be, the request of that id is the one concerned; else 0. */
+  /**
+   * A frame that cannot be decoded. Its `id` is that of the affected request, or 0 if the id could not be read either.
+   */
   | {
       readonly kind: 'unreadable'
       readonly id: number
@@ -33,8 +35,8 @@ export type ServerFrame =
 const reader = new Reader(new Uint8Array(0))
 
 /**
- * Writes the answer to a request that was done. An answer larger than a frame becomes the refusal
- * `answerTooLarge`.
+ * Writes the response frame for a successful request. If the result does not fit into one frame, writes the refusal
+ * `answerTooLarge` instead.
  *
  * @throws ProtocolError `INVALID_VALUE` if the result does not fit the operation's schema
  */
@@ -68,7 +70,7 @@ export function writeOk(
   }
 }
 
-/** Writes the answer to a request that was not done. A detail that does not fit is left out. */
+/** Writes the response frame for a refused request. `detail` is omitted if it would make the frame too large. */
 export function encodeRefused(writer: Writer, id: number, cause: Cause, detail: object = {}): void {
   writer.beginFrame()
   try {
@@ -107,9 +109,9 @@ function isTooLarge(error: unknown): boolean {
 }
 
 /**
- * Reads one frame from a node. Never throws for bytes, whatever they are.
+ * Decodes one frame that a client has received from a node. Invalid bytes never make it throw.
  *
- * @param opOf the operation that was asked under an id; `undefined` = nobody waits for it
+ * @param opOf returns the operation of the pending request with this id, or `undefined` if no such request is pending
  */
 export function decodeServerFrame(
   view: Uint8Array,

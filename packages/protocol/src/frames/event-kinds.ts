@@ -1,10 +1,14 @@
 /**
- * The fields of an event of the ledger, in addition to revision, kind and namespace. Fields that are not
- * named here are empty or absent. Named fields may also be empty, if the event has no particular author.
+ * Describes what the fields mean in one kind of ledger event. Every event also has a revision, a kind and a namespace.
+ * A field without a description is empty or absent in the event. A described field may be empty too, if no particular
+ * client caused the event.
  */
 export interface EventContents {
   readonly name?: string
-  /** Who did it: a session, one of its owners, or an administrator, who stands in the place of the owner. */
+  /**
+   * The author that the event names: a session, an owner of a session, or an administrator. An administrator's name is
+   * in the event's field `owner`.
+   */
   readonly by?: 'session' | 'owner' | 'administrator'
   readonly token?: string
   readonly value?: string
@@ -117,5 +121,8 @@ const contents = {
 
 export type EventKind = keyof typeof contents
 
-/** The kinds of events, with the names that watches use, and their fields. A newer node may know more. */
+/**
+ * The kinds of ledger events, by the names with which watches (event subscriptions) select them, each with the meaning
+ * of its fields. A newer node may send further kinds.
+ */
 export const eventContents: Readonly<Record<EventKind, EventContents>> = contents

@@ -199,11 +199,11 @@ type Named<O extends Listed, T> = { event: O['name'] } & T extends infer E ? { [
 type Read<O extends Listed> = O extends Listed ? Named<O, ReturnType<O['row']['read']>> : never
 type Written<O extends Listed> = O extends Listed ? Named<O, O['example']> : never
 
-/** A pushed event, discriminated by `event`. */
+/** An event that a node pushes to a client, as the client decodes it. The field `event` discriminates the union. */
 export type ServerEvent = Read<Listed>
-/** An event as a node writes it. */
+/** An event that a node pushes to a client, in the form that the encoder accepts. */
 export type ServerEventInput = Written<Listed>
-/** An event that a watch delivers. */
+/** A change in the ledger (a granted lock, for example), as a watch delivers it to a subscribed client. */
 export type Change = Extract<ServerEvent, { event: 'watch' }>['change']
 
 interface AnyEvent {

@@ -1,4 +1,5 @@
-// A mark comes with nearly every answer to a command. So its frame has a short way beside `encodeEvent` and `decodeServerFrame`.
+// A mark (the signed record of the cluster's progress) is sent with nearly every response to a command. So this file
+// has a fast path for the mark's frame, which bypasses `encodeEvent` and `decodeServerFrame`.
 import type { Writer } from '../wire/writer.ts'
 import { eventByName } from './events.ts'
 import { tags } from './tags.ts'
@@ -6,10 +7,16 @@ import { tags } from './tags.ts'
 const ARRAY_OF_THREE = 0x93
 const BIN_8 = 0xc4
 const HEAD = Uint8Array.of(ARRAY_OF_THREE, tags.event, eventByName('mark')!.code)
-/** After the head come the type of the mark and its length. */
+/**
+ * The offset of the mark's bytes in the frame body. Two bytes lie between `HEAD` and the mark: the MessagePack type and
+ * the length.
+ */
 const MARK_AT = HEAD.length + 2
 
-/** Writes the same bytes as `encodeEvent`. The caller vouches for the size of the mark. */
+/**
+ * Writes the event frame with a mark (the signed record of the cluster's progress). The bytes are the same as those of
+ * `encodeEvent`, but the size of the mark is not checked: the caller must guarantee it.
+ */
 export function encodeMark(writer: Writer, mark: Uint8Array): void {
   writer.beginFrame()
   writer.raw(HEAD)
@@ -17,7 +24,10 @@ export function encodeMark(writer: Writer, mark: Uint8Array): void {
   writer.endFrame()
 }
 
-/** A copy of the mark in this frame. Undefined: it is another frame, or a mark in a form that `decodeServerFrame` must read. */
+/**
+ * Returns a copy of the mark (the signed record of the cluster's progress) in a frame body. Returns undefined for any
+ * other frame, and for a mark in an encoding that only `decodeServerFrame` can read.
+ */
 export function markIn(body: Uint8Array): Uint8Array | undefined {
   const isMark = body[0] === HEAD[0] && body[1] === HEAD[1] && body[2] === HEAD[2] && body[3] === BIN_8
   const size = body.length - MARK_AT

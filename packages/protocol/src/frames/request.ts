@@ -24,27 +24,33 @@ import { tags } from './tags.ts'
 interface RequestHead<K extends OperationKind, O> {
   readonly kind: K
   readonly id: number
-  /** Ids whose answers the client has received. */
+  /** The ids of earlier requests whose responses the client has received. */
   readonly acks: readonly number[]
   readonly operation: O
 }
 
 export interface DecodedCommand extends RequestHead<'command', CommandRequest> {
-  /** See `bodyHash`. */
+  /** The hash of the request's operation code and encoded fields: see `bodyHash`. */
   readonly body: number
 }
 
-/** A request that was understood, by the part of the cluster that does it. */
+/** A successfully decoded request. `kind` says which part of the cluster executes it. */
 export type DecodedRequest =
   | DecodedCommand
   | RequestHead<'read', ReadRequest>
   | RequestHead<'admin', AdminRequest>
   | RequestHead<'local', LocalRequest>
 
-/** A request that was not understood: the answer to it, and whether the connection can stay open. */
+/**
+ * A request that could not be decoded. It has the refusal to send back, and its `id` shows whether the connection can
+ * stay open.
+ */
 export interface UnreadableRequest {
   readonly kind: 'unreadable'
-  /** 0 if not even the id could be read: then nobody can match an answer, and the connection should end. */
+  /**
+   * The id of the request, or 0 if not even the id could be read. With 0, the client cannot match the response to a
+   * request, so the connection should be closed.
+   */
   readonly id: number
   readonly cause: 'malformed' | 'unknownOperation'
   readonly detail: { readonly [field: string]: string | number }
@@ -55,22 +61,25 @@ export interface KeepAlive {
   readonly nonce: number
 }
 
-/** A command of the leader's own, from the log. */
+/** A duty (a command that the leader itself proposed), decoded from the Raft log. */
 export interface DecodedDuty {
   readonly kind: 'duty'
   readonly operation: DutyRequest
 }
 
-/** Code, id and acks stand before the fields. */
+/**
+ * The number of items before the fields in a request frame: the operation code, the request id and the list of acks.
+ */
 const HEAD_COUNT = 3
 const noAcks: readonly number[] = Object.freeze([])
 const acksList = list(count, { max: limits.acksMax })
 const reader = new Reader(new Uint8Array(0))
 
 /**
- * Reads one frame from a client. Pure; never throws for bytes, whatever they are.
+ * Decodes one frame from a client. The function has no side effects, and invalid bytes never make it throw.
  *
- * @param view the body of one frame: exactly these bytes may be stored and read again by {@link decodeOperation}
+ * @param view the body of one frame; exactly these bytes may be stored in the log and decoded again by
+ *   {@link decodeOperation}
  */
 export function decodeRequest(view: Uint8Array): DecodedRequest | KeepAlive | UnreadableRequest {
   let id = 0
@@ -107,13 +116,15 @@ export function decodeRequest(view: Uint8Array): DecodedRequest | KeepAlive | Un
 }
 
 /**
- * Reads bytes that a leader took into the log: a request as {@link decodeRequest} accepted it, or a command
- * from {@link encodeDuty}. The result is the same on every node.
+ * Decodes a command that a leader stored in the Raft log: either a client's request that {@link decodeRequest}
+ * accepted, or the leader's own command from {@link encodeDuty}. The result is the same on every node.
  *
- * @throws ProtocolError `STORED_REQUEST_UNREADABLE`: the log has what this version does not know, or is damaged
+ * @throws ProtocolError `STORED_REQUEST_UNREADABLE` if the entry is damaged, or has content that this version does not
+ *   support
  */
 export function decodeOperation(bytes: Uint8Array): DecodedRequest | DecodedDuty {
-  // The frequent requests have a code of one byte, and no duty has. So their head is read only once.
+  // The frequent client requests have a one-byte operation code, and the leader's own commands (duties) never do.
+  // Checking the code first avoids decoding the header of such a request twice.
   const hasShortCode = bytes[0]! >> 4 === 0x9 && bytes[1]! < 0x80
   const duty = hasShortCode ? undefined : decodeDuty(bytes)
   if (duty !== undefined) return duty
@@ -186,7 +197,8 @@ function unreadable(id: number, { field, value, expected }: Malformed): Unreadab
 /**
  * Writes one request as a frame.
  *
- * @throws ProtocolError `INVALID_VALUE` (with field, value, expected) or `FRAME_TOO_LARGE`; then nothing was written
+ * @throws ProtocolError `INVALID_VALUE` (with field, value, expected) or `FRAME_TOO_LARGE`; in both cases nothing is
+ *   written
  */
 export function encodeRequest<N extends OperationName | FormerName>(
   writer: Writer,
@@ -213,9 +225,10 @@ export function encodeRequest<N extends OperationName | FormerName>(
 }
 
 /**
- * The body of the same request with other acks. Its fields stay as they are, byte for byte, and so does their hash.
+ * Returns a copy of an encoded request with another list of acks (the ids of received responses). The request's fields
+ * are copied byte for byte, so their hash stays the same.
  *
- * @param view a body that {@link decodeRequest} accepted
+ * @param view a frame body that {@link decodeRequest} accepted
  */
 export function withAcks(view: Uint8Array, acks: readonly number[]): Buffer {
   reader.reset(view)
@@ -234,7 +247,9 @@ export function withAcks(view: Uint8Array, acks: readonly number[]): Buffer {
   return writer.take()
 }
 
-/** Writes a command of the leader in the form of the log, without a length before it. */
+/**
+ * Encodes a duty (a command that the leader itself proposes) for the Raft log. Unlike a frame, it has no length prefix.
+ */
 export function encodeDuty<C extends DutyRequest>(writer: Writer, command: C): void {
   writeDuty(writer, duties[command.op], command)
 }
@@ -254,7 +269,7 @@ export function encodePing(writer: Writer, nonce: number): void {
   writeKeepAlive(writer, tags.ping, nonce)
 }
 
-/** The answer to a ping carries its nonce. */
+/** Writes a pong, the response to a ping. `nonce` must be the nonce of that ping. */
 export function encodePong(writer: Writer, nonce: number): void {
   writeKeepAlive(writer, tags.pong, nonce)
 }
@@ -267,7 +282,10 @@ function writeKeepAlive(writer: Writer, tag: number, nonce: number): void {
   writer.endFrame()
 }
 
-/** The error for a caller whose value does not fit the schema. */
+/**
+ * Converts a `Malformed` from the encoder into the `ProtocolError` for a caller whose value does not fit the schema.
+ * Returns any other error unchanged.
+ */
 export function invalidValue(error: unknown, name: string): unknown {
   if (!(error instanceof Malformed)) return error
   const { field, value, expected } = error

@@ -3,7 +3,10 @@ import { text } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { exampleServiceAnswer, installationId, serviceAnswer, vendorService } from './activation-shapes.ts'
 
-/** Binds an installation id to this cluster. */
+/**
+ * Activates the cluster at the vendor's license service: binds an installation id to the cluster, and installs the
+ * license key that the service returns.
+ */
 export const activationActivate = operation({
   code: 136,
   name: 'activation.activate',

@@ -4,7 +4,7 @@ import { text } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { exampleServiceAnswer, serviceAnswer } from './activation-shapes.ts'
 
-/** Gets an emergency key for today. */
+/** Gets an emergency license key, valid only today, from the vendor's service, and installs it. */
 export const activationEmergency = operation({
   code: 138,
   name: 'activation.emergency',

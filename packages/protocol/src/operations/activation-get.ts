@@ -4,7 +4,10 @@ import { optional, told } from '../schema/schema.ts'
 import { vendorService } from './activation-shapes.ts'
 import { wallMs } from './shapes.ts'
 
-/** The identity of this cluster at the vendor's service. */
+/**
+ * Returns the identity under which the cluster is registered at the vendor's license service, and the state of that
+ * activation.
+ */
 export const activationGet = operation({
   code: 135,
   name: 'activation.get',

@@ -3,7 +3,10 @@ import { boolean } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
 import { exampleServiceAnswer, serviceAnswer } from './activation-shapes.ts'
 
-/** Asks for the authorization of the next days now. */
+/**
+ * Requests a new license key from the vendor's service at once, without waiting for the daily refresh, and installs the
+ * key.
+ */
 export const activationRefresh = operation({
   code: 137,
   name: 'activation.refresh',

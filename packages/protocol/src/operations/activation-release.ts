@@ -1,6 +1,9 @@
 import { operation } from '../operation.ts'
 
-/** Gives the installation id up. */
+/**
+ * Gives up the cluster's installation id (its registration at the vendor), so that other installations can use its
+ * license units.
+ */
 export const activationRelease = operation({
   code: 139,
   name: 'activation.release',

@@ -4,7 +4,10 @@ import { boolean, text, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { installationId } from './activation-shapes.ts'
 
-/** The request of a refresh, or of the activation, for people who carry it to the portal. */
+/**
+ * Returns the signed request for an activation or a new license key. If the cluster cannot reach the vendor, a person
+ * uploads this request to the vendor's portal.
+ */
 export const activationRequest = operation({
   code: 140,
   name: 'activation.request',

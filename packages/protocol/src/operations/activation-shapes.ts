@@ -9,13 +9,16 @@ export const installationId = told(
   'The id of the installation, `TR-...`.',
 )
 
-/** Keys that a vendor has at one time. */
+/** The maximum number of public keys that a vendor has at one time. */
 const VENDOR_KEYS_MAX = 8
-/** As in a key file. */
+/**
+ * The maximum number of successions (signed replacements of the vendor's signing key) in one list. A license key file
+ * has the same limit.
+ */
 const SUCCESSIONS_MAX = 16
 const signed = text({ max: limits.keySignatureMax })
 
-/** The vendor's service, as its portal names it. */
+/** The URL and public keys of the vendor's license service, as the vendor's portal shows them. */
 export const vendorService = struct({
   url: told(text({ min: 1, max: 512 }), '`https:`, or `http:` to a loopback address.'),
   publicKeys: told(
@@ -24,7 +27,10 @@ export const vendorService = struct({
   ),
 })
 
-/** The answer of the vendor's service, and its effect. */
+/**
+ * The result fields of the operations that get a license key from the vendor's service: what the service answered, and
+ * what the new key changes.
+ */
 export const serviceAnswer = {
   installed: told(boolean, 'False for a dry run, and if the installed key stays as it is.'),
   ...keyChanges,
@@ -49,7 +55,9 @@ export const exampleServiceAnswer = {
   validity: 'valid',
 } as const
 
-/** Changes of the vendor's key that the leader has verified. The cluster keeps them. */
+/**
+ * The field with the replacements of the vendor's signing key that the leader has verified. The cluster stores them.
+ */
 export const successions = since(
   5,
   optional(

@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { boolean, bytes, count, text } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 
-/** A backup of the node that is asked, piece by piece. */
+/** Returns the next piece of a backup file of the node that receives the request. */
 export const backupRead = operation({
   code: 116,
   name: 'backup.read',

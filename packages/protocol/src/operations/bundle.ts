@@ -25,7 +25,10 @@ const seedIfAbsent = optional(
   'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one.',
 )
 
-/** The parts have the codes of their operations, and their fields without owner, wait and priority. */
+/**
+ * One part of a bundle (an atomic request for several things). A part has the code and the fields of the corresponding
+ * single operation, except for the owner, the wait time and the priority.
+ */
 const bundlePart = choice(
   variant(80, 'license.checkout', {
     feature,
@@ -60,7 +63,7 @@ const bundlePart = choice(
   }),
 )
 
-/** Licenses, locks, permits and numbers in one step. */
+/** Takes licenses, locks, semaphore permits and sequence numbers atomically: all of them or none. */
 export const bundle = operation({
   code: 93,
   name: 'bundle',

@@ -34,7 +34,7 @@ const nearLimit = map({
   max: count,
 })
 
-/** How much of the members' memory the ledger takes, and for whom. */
+/** The schema of the report on how much of the members' memory the ledger uses, and which namespaces use most. */
 export const capacity = map({
   usedBytes: told(count, 'An estimate, which is the same on all members.'),
   budgetBytes: optional(count, 'What the fullest heap allows; absent: the heaps are not measured yet.'),

@@ -4,7 +4,7 @@ import { name } from '../schema/scalars.ts'
 import { optional } from '../schema/schema.ts'
 import { after, cursor, holder, limit, many, namespaceAsked, prefix, total } from './shapes.ts'
 
-/** Code reservations in the order of the codes. */
+/** Lists the reserved record codes (keys of new ERP records) with their holders, sorted by code. */
 export const codeList = operation({
   code: 42,
   name: 'code.list',

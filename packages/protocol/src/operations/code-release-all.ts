@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 import { owner } from './shapes.ts'
 
-/** Gives all record codes of an owner back. */
+/** Releases all record codes (keys of new ERP records) that an owner has reserved. */
 export const codeReleaseAll = operation({
   code: 38,
   name: 'code.releaseAll',

@@ -3,7 +3,7 @@ import { boolean, name } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { owner } from './shapes.ts'
 
-/** Gives a record code back. */
+/** Releases one record code (the key of a new ERP record) that an owner has reserved. */
 export const codeRelease = operation({
   code: 37,
   name: 'code.release',

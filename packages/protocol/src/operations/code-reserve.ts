@@ -3,7 +3,7 @@ import { always, name } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { owner } from './shapes.ts'
 
-/** Reserves a record code, as MayIUseCode does. */
+/** Reserves a record code (the key of a new ERP record) for an owner, like the ERP's function `MayIUseCode`. */
 export const codeReserve = operation({
   code: 36,
   name: 'code.reserve',

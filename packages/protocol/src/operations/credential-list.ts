@@ -23,7 +23,7 @@ const client = struct({
   ),
 })
 
-/** The certificates and tokens that the cluster knows. */
+/** Lists the clients' certificates and tokens that the cluster has recorded, including the revoked ones. */
 export const credentialList = operation({
   code: 214,
   name: 'credential.list',

@@ -3,7 +3,10 @@ import { boolean } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
 import { clientName, credentialExample, credentialFields } from './credential-shapes.ts'
 
-/** Makes a new certificate or token known. */
+/**
+ * Records a client's new certificate or token, so that the cluster accepts it even if the client's name was revoked
+ * before.
+ */
 export const credentialRecord = operation({
   code: 213,
   name: 'credential.record',

@@ -4,7 +4,7 @@ import { boolean, count, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { clientName, credentialSerial } from './credential-shapes.ts'
 
-/** Shuts a client out. */
+/** Revokes a client's certificates and tokens, and ends the sessions that use them. */
 export const credentialRevoke = operation({
   code: 212,
   name: 'credential.revoke',

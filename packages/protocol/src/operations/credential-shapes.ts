@@ -8,7 +8,7 @@ export const credentialSerial = told(
   'Serial number of a certificate, in lower-case hex without leading zeros. For a token: `token:` and the first 16 hex digits of its SHA-256.',
 )
 
-/** One certificate or token of a client. */
+/** The fields that describe one certificate or token of a client. */
 export const credentialFields = {
   serial: credentialSerial,
   keyId: byDefault(

@@ -3,7 +3,10 @@ import { count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { wallMs } from './shapes.ts'
 
-/** What the application writes into its table `tranca_numbers`, besides the number and the id of the reservation. */
+/**
+ * The values that the application inserts into its table `tranca_numbers` for a reserved number, in addition to the
+ * number and the reservation id.
+ */
 export const numberRow = optional(
   struct({
     counter: told(word, 'Key of the counter: at most 100 characters of `[A-Za-z0-9_./#-]`.'),
@@ -12,5 +15,5 @@ export const numberRow = optional(
   'Only of a reservation with `database`: the values for its row in the table `tranca_numbers`.',
 )
 
-/** The id of an application's database, as its table `tranca_numbers` has it. */
+/** The id of an application's database, as stored in that database's table `tranca_numbers`. */
 export const databaseId = count

@@ -1,6 +1,9 @@
 import type { Operations } from './index.ts'
 
-/** Operations that had another name in an earlier release. Their codes and fields are the same. */
+/**
+ * Maps the name that an operation had in an earlier release to its current name. The operation's code and fields are
+ * the same under both names.
+ */
 export const formerNames = {
   'license.pool': 'license.lease',
   'license.poolTake': 'license.leaseTake',

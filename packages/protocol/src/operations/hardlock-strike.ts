@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
 
-/** A lost or stolen hardlock counts no more, without a new license key. */
+/** Revokes a lost or stolen hardlock (USB or TPM key), without the need for a new license key. */
 export const hardlockStrike = operation({
   code: 208,
   name: 'hardlock.strike',

@@ -44,7 +44,7 @@ const report = map({
   ),
 })
 
-/** Whether a node can do its work: a meaning, not an open port. */
+/** Reports whether the node can really do its work, which an open port alone does not show. */
 export const health = operation({
   code: 113,
   name: 'health',

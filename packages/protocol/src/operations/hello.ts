@@ -84,7 +84,10 @@ const welcome = map({
   serverTimeMs: told(count, "The node's wall clock, milliseconds since 1970. For people only."),
 })
 
-/** The first frame of a connection: the versions that the client speaks. */
+/**
+ * The handshake, which must be the first request on a connection. The client sends the protocol versions that it
+ * supports.
+ */
 export const hello = operation({
   code: 0,
   name: 'hello',

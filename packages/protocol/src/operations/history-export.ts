@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { boolean, count, oneOf, text } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 
-/** Where the history goes. */
+/** Sets the external log server to which the leader sends the cluster's history (audit trail). */
 export const historyExport = operation({
   code: 194,
   name: 'history.export',

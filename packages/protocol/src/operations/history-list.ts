@@ -23,14 +23,21 @@ const line = struct({
   detail: optional(findingDetail, 'The finding as JSON, with its `topic` and `values`.'),
 })
 
-/** Lines about the members and the contract. They name no client and no user. */
+/**
+ * The kinds of history lines that every caller may read. They are about the members and the license contract, and name
+ * no client or user.
+ */
 const PUBLIC_KINDS =
   /^((leader|member|absence|service|hardlock|policy)\..*|cluster\.restored|license\.(key|keyInForce|activated|extraUnits|vendorKey|released|rules|requested))$/
-/** Lines that name clients, users or sites, but no lock, code, semaphore or sequence. */
+/**
+ * The kinds of history lines that need the right to all namespaces. They name clients, users or sites, but no lock,
+ * record code, semaphore or sequence.
+ */
 const CLUSTER_KINDS = /^(cluster|license|site)\./
 
 function ownershipOfLine(view: ReturnType<typeof line.read>): Ownership {
-  // A finding may name any lock or sequence of its namespace.
+  // A history line about a finding (a problem that a health check found) may name any lock or sequence of its
+  // namespace. So the caller needs the right to all locks, or to all sequences, of that namespace.
   if (view.namespace !== undefined && view.kind.startsWith('finding.'))
     return { namespace: view.namespace, kind: /lock/i.test(view.name) ? 'lock' : 'sequence' }
   if (view.namespace !== undefined) return ownershipOfEvent(view)
@@ -38,7 +45,7 @@ function ownershipOfLine(view: ReturnType<typeof line.read>): Ownership {
   return CLUSTER_KINDS.test(view.kind) ? WHOLE_CLUSTER : { hasAnyName: true }
 }
 
-/** What was done with the cluster, the latest first. */
+/** Lists the cluster's history (audit trail): its events and the actions of administrators, the latest first. */
 export const historyList = operation({
   code: 188,
   name: 'history.list',

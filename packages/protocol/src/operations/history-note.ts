@@ -2,7 +2,10 @@ import { operation } from '../operation.ts'
 import { count, integer, oneOf, text, word } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 
-/** What happens outside the ledger. */
+/**
+ * Adds a line to the cluster's history (audit trail) about an event outside the ledger, such as a sign-in at the HTTP
+ * gateway.
+ */
 export const historyNote = operation({
   code: 193,
   name: 'history.note',

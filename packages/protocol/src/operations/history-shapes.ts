@@ -3,7 +3,7 @@ import { count, text, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { wallMs } from './shapes.ts'
 
-/** How far the history has left the cluster. */
+/** The schema of the progress report on the export of the history (audit trail) to an external log server. */
 export const delivery = map({
   target: told(word, 'Such as `tls://logs.example.com:6514`.'),
   format: word,
@@ -17,7 +17,10 @@ export const delivery = map({
   ),
 })
 
-/** It may contain a namespace. */
+/**
+ * The key that identifies an incident (a fault) in the cluster's history. Its size limit is large enough for a key that
+ * contains a namespace.
+ */
 export const incidentKey = text({ min: 1, max: 600 })
 
 export const DETAIL_SIZE_MAX = 3_000

@@ -3,7 +3,10 @@ import { count, name, oneOf } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { reason, sessionId } from './shapes.ts'
 
-/** Takes a lock, a record code or permits away from their holders. */
+/**
+ * Takes a lock, a reserved record code or the permits of a semaphore away from their holders, at an administrator's
+ * request.
+ */
 export const holdingForceRelease = operation({
   code: 177,
   name: 'holding.forceRelease',

@@ -155,7 +155,7 @@ import { watchStart } from './watch-start.ts'
 import { watchStop } from './watch-stop.ts'
 
 /**
- * All operations, in the order of their codes. Codes are given by area:
+ * All operations that a client can request, roughly in the order of their codes. Most codes are assigned by area:
  *
  * | codes | area |
  * |---|---|
@@ -170,7 +170,7 @@ import { watchStop } from './watch-stop.ts'
  * | 128-159, 188-196 | members, leadership and administration |
  * | 160-166 | license keys |
  * | 198-207 | gateway |
- * | 208-211 | hardlock |
+ * | 208-211 | hardlock (USB or TPM key) |
  * | 212-215 | certificates and tokens of clients |
  * | 216-223 | users of the monitor |
  * | 224-287 | the leader's own commands (`duties`): never from a client |
@@ -334,7 +334,7 @@ export const operationList = [
 
 type Listed = (typeof operationList)[number]
 
-/** Operations by name: `operations['lock.acquire']`. */
+/** The type of the table of all operations by name, as in `operations['lock.acquire']`. */
 export type Operations = { readonly [O in Listed as O['name']]: O }
 
 export type OperationName = Listed['name']

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { keyView } from './license-shapes.ts'
 import { many } from './shapes.ts'
 
-/** All license keys that were ever installed. */
+/** Lists all license keys that were ever installed. */
 export const keyHistory = operation({
   code: 162,
   name: 'key.history',

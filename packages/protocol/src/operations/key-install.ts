@@ -7,7 +7,7 @@ import { keyChanges, keyStart, quantities } from './license-shapes.ts'
 import { previewFields } from './preview-shapes.ts'
 import { many, memberId } from './shapes.ts'
 
-/** Installs a license key, or says what it would change. */
+/** Installs a license key. A dry run only reports what the key would change. */
 export const keyInstall = operation({
   code: 160,
   name: 'key.install',

@@ -5,7 +5,7 @@ import { byDefault, told } from '../schema/schema.ts'
 import { validity } from './license-shapes.ts'
 import { wallMs } from './shapes.ts'
 
-/** The installed license key. */
+/** Returns the installed license key. */
 export const keyShow = operation({
   code: 161,
   name: 'key.show',

@@ -3,7 +3,9 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { memberId } from './shapes.ts'
 
-/** A hand-over at a quiet hour, while the administrator sleeps. */
+/**
+ * Schedules a transfer of leadership for a future time, so that it can happen at a quiet hour without an administrator.
+ */
 export const leaderPlan = operation({
   code: 190,
   name: 'leader.plan',

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { optional } from '../schema/schema.ts'
 import { memberId } from './shapes.ts'
 
-/** Hands leadership over. */
+/** Transfers the Raft leadership to another member. */
 export const leaderTransfer = operation({
   code: 131,
   name: 'leader.transfer',

@@ -3,7 +3,7 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { product, userNamed } from './license-shapes.ts'
 
-/** Gives a user a unit of a named product before the first check-out. */
+/** Assigns a unit of a product with named-user licensing to a user, before that user's first checkout. */
 export const licenseAssign = operation({
   code: 87,
   name: 'license.assign',

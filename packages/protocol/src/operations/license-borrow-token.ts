@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { name, text } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** The signed token of a borrowed unit. */
+/** Returns the signed token with which a user proves offline that a license unit is borrowed. */
 export const licenseBorrowToken = operation({
   code: 104,
   name: 'license.borrowToken',

@@ -4,7 +4,7 @@ import { optional, since, told } from '../schema/schema.ts'
 import { grant, product, userNamed } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
-/** Keeps a unit for a user who goes offline. */
+/** Borrows a license unit for a user who will work offline. The unit stays with the user after the session ends. */
 export const licenseBorrow = operation({
   code: 90,
   name: 'license.borrow',

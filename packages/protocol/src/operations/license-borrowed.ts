@@ -5,7 +5,7 @@ import { optional } from '../schema/schema.ts'
 import { borrowView, product } from './license-shapes.ts'
 import { limit, many } from './shapes.ts'
 
-/** Units that went with their users. */
+/** Lists the license units that users have borrowed for offline use. */
 export const licenseBorrowed = operation({
   code: 103,
   name: 'license.borrowed',

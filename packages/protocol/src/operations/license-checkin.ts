@@ -10,7 +10,7 @@ const status = told(
   'State of the unit after the check-in: free, still in use by others who share it, kept for reuse, or kept for its consumer.',
 )
 
-/** Gives a grant back. */
+/** Releases a license grant that a checkout created. */
 export const licenseCheckin = operation({
   code: 81,
   name: 'license.checkin',

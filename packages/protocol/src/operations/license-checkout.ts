@@ -32,7 +32,10 @@ const priority = byDefault(
 )
 const counted = told(count, 'Units that count for this consumer now; 0 if nothing is counted.')
 
-/** Takes a unit for a feature or a product, or shares one that its consumer has already. */
+/**
+ * Takes a license unit for a feature or a product. If the consumer (the user, for example) already has a unit, the new
+ * grant shares that unit.
+ */
 export const licenseCheckout = operation({
   code: 80,
   name: 'license.checkout',

@@ -27,7 +27,7 @@ const day = struct({
   refused: told(count, 'Consumers who were refused or had to wait for lack of a unit.'),
 })
 
-/** Whether the contract was large enough. */
+/** Compares the daily peaks of license use with the contract, to show whether the contract had enough units. */
 export const licenseDays = operation({
   code: 106,
   name: 'license.days',

@@ -27,7 +27,7 @@ const blocked = struct({
   ),
 })
 
-/** Refused check-outs, the latest first. */
+/** Lists the refused license checkouts, the latest first. */
 export const licenseDenials = operation({
   code: 100,
   name: 'license.denials',

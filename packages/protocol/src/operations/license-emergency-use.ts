@@ -5,7 +5,9 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { feature, module, productAsked, who } from './license-shapes.ts'
 
-/** Reports the licenses that a program gave while no member answered. */
+/**
+ * Lets a program report the licenses that it granted by itself, in emergency mode, while the cluster was unreachable.
+ */
 export const licenseEmergencyUse = operation({
   code: 141,
   name: 'license.emergencyUse',

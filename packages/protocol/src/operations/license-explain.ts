@@ -37,7 +37,7 @@ export const explainResult = {
   leaseEnded: optional(boolean, 'This cluster is a site, and its lease of the product has ended.'),
 }
 
-/** The answer that a check-out would get now, and the reason. */
+/** Returns the response that a license checkout would get at this moment, and the reason, without taking a unit. */
 export const licenseExplain = operation({
   code: 98,
   name: 'license.explain',

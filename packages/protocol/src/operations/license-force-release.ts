@@ -5,7 +5,7 @@ import { byDefault, optional, told } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 import { reason } from './shapes.ts'
 
-/** Takes a unit back by force. */
+/** Takes a license unit away from its holder by force. */
 export const licenseForceRelease = operation({
   code: 89,
   name: 'license.forceRelease',

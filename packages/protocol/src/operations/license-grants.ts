@@ -5,7 +5,7 @@ import { optional } from '../schema/schema.ts'
 import { grantView, product } from './license-shapes.ts'
 import { limit, many } from './shapes.ts'
 
-/** The holders of units. */
+/** Lists the current license grants with their holders. */
 export const licenseGrants = operation({
   code: 97,
   name: 'license.grants',

@@ -4,7 +4,10 @@ import { told } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
-/** Takes a unit of a lease back from its holder. */
+/**
+ * Takes one license unit back from its holder and puts it back into the lease (a block of units that the lease's owner
+ * distributes itself).
+ */
 export const licenseLeaseGive = operation({
   code: 86,
   name: 'license.leaseGive',

@@ -4,7 +4,10 @@ import { told } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
-/** Hands one unit of a lease to a holder; the same holder again takes nothing more. */
+/**
+ * Gives a holder one license unit from a lease (a block of units that the lease's owner distributes itself). A holder
+ * that already has one gets no second unit.
+ */
 export const licenseLeaseTake = operation({
   code: 85,
   name: 'license.leaseTake',

@@ -5,7 +5,10 @@ import { byDefault, told } from '../schema/schema.ts'
 import { grant, host, product } from './license-shapes.ts'
 import { owner, token } from './shapes.ts'
 
-/** Leases all free units of a product, which the owner gives out itself. */
+/**
+ * Leases the free license units of a product as one block, optionally up to a maximum. The owner of the lease then
+ * distributes the units itself.
+ */
 export const licenseLease = operation({
   code: 84,
   name: 'license.lease',

@@ -15,7 +15,7 @@ const peaks = struct({
   sessionsMs: wallMs,
 })
 
-/** Products with their valid, used and free units. */
+/** Lists the licensed products, each with its total, used and free units. */
 export const licenseList = operation({
   code: 96,
   name: 'license.list',

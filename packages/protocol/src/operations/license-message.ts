@@ -4,7 +4,7 @@ import { oneOf, text } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 
-/** Sends a message to the application of somebody who has a unit. */
+/** Sends a text message to the application of a user who holds a license unit. */
 export const licenseMessage = operation({
   code: 204,
   name: 'license.message',

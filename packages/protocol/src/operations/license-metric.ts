@@ -3,7 +3,10 @@ import { boolean, count } from '../schema/scalars.ts'
 import { optional, since, told } from '../schema/schema.ts'
 import { metricValue, product, who } from './license-shapes.ts'
 
-/** Reports how many items the metric of an onDemand product has. */
+/**
+ * Lets a client report the current number of items for an `onDemand` product, whose license limits a measured quantity
+ * (a metric).
+ */
 export const licenseMetric = operation({
   code: 83,
   name: 'license.metric',

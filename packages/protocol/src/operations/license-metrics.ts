@@ -12,7 +12,7 @@ const metric = struct({
   by: optional(word, 'Who reported the value.'),
 })
 
-/** What each company has reported about the metric of an onDemand product. */
+/** Lists the value that each company has reported for the metric (the licensed quantity) of an `onDemand` product. */
 export const licenseMetrics = operation({
   code: 223,
   name: 'license.metrics',

@@ -5,7 +5,7 @@ import { optional } from '../schema/schema.ts'
 import { namedView, product } from './license-shapes.ts'
 import { installation, limit, many } from './shapes.ts'
 
-/** Users with a unit of a named product. */
+/** Lists the users who have a unit of a product with named-user licensing. */
 export const licenseNamed = operation({
   code: 94,
   name: 'license.named',

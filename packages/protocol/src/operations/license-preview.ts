@@ -5,7 +5,10 @@ import { product, rules } from './license-shapes.ts'
 import { previewFields } from './preview-shapes.ts'
 import { siteMax, siteMin, siteName } from './site-shapes.ts'
 
-/** Whom new rules, or another share of a site, would shut out. */
+/**
+ * Previews who would lose a license unit or be refused one after a change. The change is either new license rules, or
+ * another share of units for a site (a secondary cluster).
+ */
 export const licensePreview = operation({
   code: 166,
   name: 'license.preview',

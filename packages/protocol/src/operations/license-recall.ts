@@ -3,7 +3,7 @@ import { name, word } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { countsUntilMs, product } from './license-shapes.ts'
 
-/** Gives back for a user what is borrowed. */
+/** Lets an administrator give back a borrowed license unit on behalf of the user who borrowed it. */
 export const licenseRecall = operation({
   code: 105,
   name: 'license.recall',

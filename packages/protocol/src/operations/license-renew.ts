@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { grant } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
-/** Says that a grant is alive: its idle time begins again. */
+/** Reports that a license grant is still in use, which restarts its idle timeout. */
 export const licenseRenew = operation({
   code: 82,
   name: 'license.renew',

@@ -3,7 +3,7 @@ import { count, name, word } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { countsUntilMs } from './license-shapes.ts'
 
-/** Gives back early what was borrowed. */
+/** Gives back a license unit that was borrowed for offline use, before the loan ends. */
 export const licenseReturnBorrowed = operation({
   code: 91,
   name: 'license.returnBorrowed',

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 import { rules, usageDays } from './license-shapes.ts'
 
-/** The rules in force. */
+/** Returns the license rules that are in force, and their version. */
 export const licenseRulesGet = operation({
   code: 102,
   name: 'license.rulesGet',

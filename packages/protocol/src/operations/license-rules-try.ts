@@ -4,7 +4,7 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { grant, rules } from './license-shapes.ts'
 
-/** What new rules would end. */
+/** Reports which license grants would end if the given rules replaced the current license rules. It changes nothing. */
 export const licenseRulesTry = operation({
   code: 205,
   name: 'license.rulesTry',

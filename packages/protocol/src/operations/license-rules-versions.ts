@@ -15,7 +15,7 @@ const version = struct({
   rules: optional(rules, 'Only if one version was asked for.'),
 })
 
-/** The last versions of the rules. */
+/** Lists the latest versions of the license rules, each with its author and time. */
 export const licenseRulesVersions = operation({
   code: 206,
   name: 'license.rulesVersions',

@@ -4,7 +4,7 @@ import { count, integer } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { rules } from './license-shapes.ts'
 
-/** Replaces all rules of the administrator in one step. */
+/** Replaces all of the administrator's license rules atomically. */
 export const licenseRules = operation({
   code: 92,
   name: 'license.rules',

@@ -5,7 +5,7 @@ import { boolean, count, integer, oneOf, text, word } from '../schema/scalars.ts
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { installation, many, namespace, sessionId, token, wallMs } from './shapes.ts'
 
-// Parts that several operations on licenses share.
+// This file has the field schemas that several license operations share.
 
 export const who = text({ max: limits.nameSizeMax, plain: true })
 
@@ -37,7 +37,10 @@ const aboutFields = {
   thread: optional(who, 'Thread or process of the application server.'),
   counted: optional(who, 'How the cores of the host were counted.'),
 }
-/** For people: nothing is counted by it. */
+/**
+ * Optional details of a license checkout, such as the user's full name. They are only shown to people, and do not
+ * affect how units are counted.
+ */
 export const about = optional(map(aboutFields), 'What lists of grants also show. Nothing is counted by it.')
 export const company = byDefault(who, '', 'Company.')
 export const host = byDefault(who, '', 'Machine.')
@@ -94,7 +97,10 @@ export const rule = owned(
   }),
   ofRule,
 )
-/** Members of this version report it; an older member keeps 30 days. */
+/**
+ * The field with the number of days for which license usage and denials are kept. An older member does not send the
+ * field and keeps 30 days, so that is the default.
+ */
 export const usageDays = byDefault(count, 30, 'Days for which usage and denials are kept.')
 export const rules = list(rule, { max: limits.rulesMax })
 
@@ -134,13 +140,16 @@ export const validationFailureFields = {
   nextMs: told(count, 'Time of the next attempt.'),
 }
 
-/** A result that has `keyChanges` ends with this field: fields are sent by position. */
+/**
+ * The result field that lists the products whose number of units a license key changes. It is separate from the related
+ * fields in `keyChanges` because results are encoded by position, so it must come after a result's older fields.
+ */
 export const quantities = optional(
   many(struct({ product: count, name: word, from: count, to: count })),
   'Products that have another number of units than before. Absent: none, or a feature level below 4.',
 )
 
-/** Of a key that waits for its day. */
+/** The result fields that say when a license key takes effect, if it was installed before its first valid day. */
 export const keyStart = {
   startsOn: optional(word, 'The day on which the key takes over. Absent: it is in force at once.'),
   startMs: optional(count, 'The same as wall clock.'),
@@ -333,7 +342,7 @@ export const keyView = struct({
   quantities,
 })
 
-/** The changes by an installed key. */
+/** The result fields that say what the installation of a license key changes. */
 export const keyChanges = {
   kind: oneOf('license', 'emergency'),
   serial: count,

@@ -3,7 +3,10 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { product, userNamed } from './license-shapes.ts'
 
-/** Takes the unit of a named product from a user: free as soon as the last grant ends. */
+/**
+ * Removes a user's assignment to a product with named-user licensing. The license unit is free as soon as the user's
+ * last grant ends.
+ */
 export const licenseUnassign = operation({
   code: 88,
   name: 'license.unassign',

@@ -7,7 +7,9 @@ import { optional, told } from '../schema/schema.ts'
 import { usageDays } from './license-shapes.ts'
 import { after, cursor, installation, limit, many } from './shapes.ts'
 
-/** A slash and the number of a product. */
+/**
+ * The maximum length of the product suffix in the key of a usage row: a slash and the product number, as in `01/4000`.
+ */
 const productSizeMax = 1 + String(limits.productMax).length
 
 const usage = struct({
@@ -29,7 +31,7 @@ const usage = struct({
   refusedUsersByCause: optional(dictionary(count), 'The same for each cause.'),
 })
 
-/** Use by product, user, company, hour, or company and product. */
+/** Returns license usage, grouped by product, user, company, hour, feature, or company and product. */
 export const licenseUsage = operation({
   code: 99,
   name: 'license.usage',

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { validityFields } from './license-shapes.ts'
 
-/** Whether the installed key is valid, and until when. */
+/** Reports whether the installed license key is valid, and until when. */
 export const licenseValidity = operation({
   code: 101,
   name: 'license.validity',

@@ -37,7 +37,7 @@ const counts = told(
   'How many times the owner holds each name now, in the order of `locks`.',
 )
 
-/** Takes one or several locks in one step. */
+/** Acquires one or several locks atomically: all of them or none. */
 export const lockAcquire = operation({
   code: 32,
   name: 'lock.acquire',

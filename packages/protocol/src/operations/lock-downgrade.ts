@@ -3,7 +3,10 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { grantMode, grantToken, lockNames, owner } from './shapes.ts'
 
-/** Turns exclusive locks into shared ones, and lets nobody in between. */
+/**
+ * Turns exclusive locks into shared locks without releasing them, so that no other owner can get exclusive access in
+ * between.
+ */
 export const lockDowngrade = operation({
   code: 34,
   name: 'lock.downgrade',

@@ -12,7 +12,7 @@ import {
   waiter,
 } from './shapes.ts'
 
-/** The holders of a lock, and the requests that wait for it. */
+/** Returns the holders of a lock, and the requests that wait for it. */
 export const lockGet = operation({
   code: 40,
   name: 'lock.get',

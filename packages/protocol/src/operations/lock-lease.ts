@@ -4,7 +4,7 @@ import { integer } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { lockNames, owner, token } from './shapes.ts'
 
-/** Keeps locks for a time, whatever becomes of the program that took them. */
+/** Keeps locks held for a given time, even if the program that acquired them stops. */
 export const lockLease = operation({
   code: 35,
   name: 'lock.lease',

@@ -6,7 +6,7 @@ import { after, cursor, holder, holderCount, limit, many, namespaceAsked, prefix
 
 const summary = struct({ name, holders: many(holder), queued: count, delayMs: optional(count), holderCount })
 
-/** Locks in the order of their names. */
+/** Lists the locks that are in use, sorted by name. */
 export const lockList = operation({
   code: 41,
   name: 'lock.list',

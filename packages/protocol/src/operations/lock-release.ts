@@ -10,7 +10,9 @@ const counts = told(
   'How many times the owner still holds each name.',
 )
 
-/** Gives locks back, once each. */
+/**
+ * Releases each of the given locks once. An owner that has acquired a lock several times must release it as many times.
+ */
 export const lockRelease = operation({
   code: 33,
   name: 'lock.release',

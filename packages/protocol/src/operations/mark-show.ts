@@ -1,7 +1,10 @@
 import { operation } from '../operation.ts'
 import { mark } from './shapes.ts'
 
-/** A client shows how far the cluster had come when it answered last. */
+/**
+ * Lets a client present the last mark (the signed record of the cluster's progress) that it received. From the mark,
+ * the cluster detects whether it has lost data since then.
+ */
 export const markShow = operation({
   code: 21,
   name: 'mark.show',

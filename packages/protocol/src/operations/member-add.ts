@@ -3,7 +3,7 @@ import { address } from '../schema/address.ts'
 import { name } from '../schema/scalars.ts'
 import { memberId } from './shapes.ts'
 
-/** Adds a learner. */
+/** Adds a member to the cluster as a Raft learner (without a vote). */
 export const memberAdd = operation({
   code: 128,
   name: 'member.add',

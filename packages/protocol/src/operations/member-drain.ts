@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { drainForMs, memberId } from './shapes.ts'
 
-/** Takes a member out of service: it gives up leadership, and leads again only where nobody else can. */
+/** Takes a member out of service. The member gives up leadership, and leads again only if no other member can. */
 export const memberDrain = operation({
   code: 133,
   name: 'member.drain',

@@ -26,7 +26,7 @@ export const memberFields = {
   chosen: optional(boolean, 'An administrator has made it the leader, so the preference waits.'),
 }
 
-/** The address book, as the ledger knows it. */
+/** Lists the members of the cluster with their addresses, as the ledger stores them. */
 export const memberList = operation({
   code: 132,
   name: 'member.list',

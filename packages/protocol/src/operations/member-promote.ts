@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { memberId } from './shapes.ts'
 
-/** Makes a learner that has caught up a voter. */
+/** Promotes a Raft learner to a voter. The learner must have caught up with the log. */
 export const memberPromote = operation({
   code: 129,
   name: 'member.promote',

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { optional } from '../schema/schema.ts'
 import { after, cursor, limit, many, namespace } from './shapes.ts'
 
-/** The environments that have anything. */
+/** Lists the namespaces that contain a session, a sequence or a semaphore. */
 export const namespaceList = operation({
   code: 222,
   name: 'namespace.list',

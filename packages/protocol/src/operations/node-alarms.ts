@@ -11,7 +11,10 @@ const failure = map({
   reason: text({ max: limits.reasonSizeMax }),
 })
 
-/** What `tranca doctor` needs to know about the alarm job of one member. */
+/**
+ * The fields in which one member's `tranca alarm` job (which sends alerts) reports its state for the diagnostic command
+ * `tranca doctor`.
+ */
 export const alarmJobFields = {
   member: memberId,
   targets: told(count, 'How many targets its settings have.'),
@@ -23,7 +26,10 @@ export const alarmAgeMs = told(count, 'Time since this node heard from that job.
 
 const memory = told(text({ max: limits.alarmMemorySizeMax }), 'What the job has sent. Nodes do not read it.')
 
-/** The alarm jobs meet in the memory of the nodes, so they need no leader, no majority and no disk. */
+/**
+ * Exchanges reports between the members' `tranca alarm` jobs (which send alerts). The nodes keep the reports only in
+ * memory, so the jobs need no leader, no majority and no disk.
+ */
 export const nodeAlarms = operation({
   code: 196,
   name: 'node.alarms',

@@ -32,7 +32,10 @@ const certificates = map({
   ),
 })
 
-/** The certificates that one node uses, accepts and has seen. */
+/**
+ * Returns the certificate authorities that a node accepts, the issuer of its own certificate, and the certificates that
+ * its clients have presented.
+ */
 export const nodeCertificates = operation({
   code: 187,
   name: 'node.certificates',

@@ -215,7 +215,7 @@ const examination = map({
   ),
 })
 
-/** What only the node itself can find out about its machine and its configuration. */
+/** Returns the diagnostic facts that only the node itself can collect about its machine and its configuration. */
 export const nodeExamine = operation({
   code: 189,
   name: 'node.examine',

@@ -2,7 +2,10 @@ import { operation } from '../operation.ts'
 import { told } from '../schema/schema.ts'
 import { passwordHash, userName, userRole } from './user-shapes.ts'
 
-/** What a gateway needs to check a password while no member leads. */
+/**
+ * Returns a person's role and password hash from the node's own copy of the ledger, so that the HTTP gateway can check
+ * a password while the cluster has no leader.
+ */
 export const nodePassword = operation({
   code: 215,
   name: 'node.password',

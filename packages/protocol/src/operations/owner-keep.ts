@@ -4,7 +4,10 @@ import { list } from '../schema/containers.ts'
 import { count, name } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** Releases what dead users and threads have left. */
+/**
+ * Lets a client name the owners (users or threads) of its session that are still alive. The ledger then releases
+ * whatever the dead owners still hold.
+ */
 export const ownerKeep = operation({
   code: 201,
   name: 'owner.keep',

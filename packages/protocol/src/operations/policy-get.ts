@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 import { policyFields } from './policy-shapes.ts'
 
-/** The policy of the web pages. */
+/** Returns the policy for the web pages: the information that users see when they are refused a license. */
 export const policyGet = operation({
   code: 221,
   name: 'policy.get',

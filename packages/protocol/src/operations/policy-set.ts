@@ -3,7 +3,7 @@ import { count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { policyFields } from './policy-shapes.ts'
 
-/** Replaces the policy of the web pages. */
+/** Replaces the policy for the web pages: the information that users see when they are refused a license. */
 export const policySet = operation({
   code: 220,
   name: 'policy.set',

@@ -4,7 +4,10 @@ import { byDefault } from '../schema/schema.ts'
 
 const line = text({ max: limits.policyTextSizeMax, plain: true })
 
-/** What people who were refused a license get to see. */
+/**
+ * The settings that decide what users see when they are refused a license, such as the current holders and a support
+ * contact.
+ */
 export const policyFields = {
   holders: byDefault(
     oneOf('names', 'count', 'nothing'),

@@ -49,7 +49,10 @@ const note = struct({
   groups: optional(many(word), 'The first groups that the key has.'),
 })
 
-/** What a change of key, rules or lending would do. */
+/**
+ * The result fields of a preview, which shows the effects of a license change before it is made. The change is a new
+ * license key, new license rules, or another share of units for a site (a secondary cluster).
+ */
 export const previewFields = {
   nowMs: told(count, 'The calendar of the licenses.'),
   utcOffsetMinutes: told(signed, 'The zone in which the days of the key begin.'),

@@ -3,7 +3,7 @@ import { boolean, name, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { scopePart } from './shapes.ts'
 
-/** What a removal is about. */
+/** The request fields that select which sequences, periods or counters are to be removed. */
 export const removalFields = {
   name: told(name, 'A sequence. With `*` at its end: all sequences that begin like this.'),
   before: optional(

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { boolean, count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** Ends the wait of a request of the same session. */
+/** Cancels a request of the same session that is waiting in a queue. */
 export const requestCancel = operation({
   code: 20,
   name: 'request.cancel',

@@ -5,7 +5,7 @@ import { bytes, count, oneOf, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
-/** The state of a request of `session.call`. */
+/** Returns the state (unknown, waiting, done or refused) of a command that was sent with `session.call`. */
 export const requestGet = operation({
   code: 202,
   name: 'request.get',

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { boolean, name } from '../schema/scalars.ts'
 
-/** Lets a semaphore vanish when it is idle. */
+/** Deletes a semaphore as soon as it is not in use. */
 export const semaphoreDelete = operation({
   code: 49,
   name: 'semaphore.delete',

@@ -11,7 +11,7 @@ import {
   waiter,
 } from './shapes.ts'
 
-/** One semaphore, its holders and its waiting requests. */
+/** Returns one semaphore with its holders and its waiting requests. */
 export const semaphoreGet = operation({
   code: 56,
   name: 'semaphore.get',

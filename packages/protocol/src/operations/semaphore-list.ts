@@ -6,7 +6,7 @@ import { after, cursor, limit, many, namespaceAsked, prefix, total } from './sha
 
 const summary = struct({ name, total: count, used: count, explicit: boolean, queued: count })
 
-/** Semaphores in the order of their names. */
+/** Lists the semaphores, sorted by name. */
 export const semaphoreList = operation({
   code: 57,
   name: 'semaphore.list',

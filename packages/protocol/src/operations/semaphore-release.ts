@@ -3,7 +3,7 @@ import { count, name } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
 import { owner, permits } from './shapes.ts'
 
-/** Gives permits back. */
+/** Releases permits that an owner holds of a semaphore. */
 export const semaphoreRelease = operation({
   code: 51,
   name: 'semaphore.release',

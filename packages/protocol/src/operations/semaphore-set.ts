@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { count, name } from '../schema/scalars.ts'
 import { permits } from './shapes.ts'
 
-/** Creates a semaphore that stays, or changes how many permits it has. */
+/** Creates a permanent semaphore, or changes a semaphore's total number of permits. */
 export const semaphoreSet = operation({
   code: 48,
   name: 'semaphore.set',

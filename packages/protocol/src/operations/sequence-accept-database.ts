@@ -5,7 +5,10 @@ import { optional, since, told } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { reason, settledScope, value } from './shapes.ts'
 
-/** Ends the findings about a database. */
+/**
+ * Lets an administrator accept an application's database as it is, which clears the problems that checks have found in
+ * its table `tranca_numbers`.
+ */
 export const sequenceAcceptDatabase = operation({
   code: 165,
   name: 'sequence.acceptDatabase',

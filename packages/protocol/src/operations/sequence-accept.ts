@@ -3,7 +3,9 @@ import { boolean, count, word } from '../schema/scalars.ts'
 import { byDefault, optional, since, told } from '../schema/schema.ts'
 import { owner, reason } from './shapes.ts'
 
-/** Lets held sequences go on after a restore. */
+/**
+ * Unblocks sequences that a restore of the cluster has put on hold. Their counters continue from the restored values.
+ */
 export const sequenceAccept = operation({
   code: 72,
   name: 'sequence.accept',

@@ -4,7 +4,7 @@ import { name, text, word } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { owner, settledScope } from './shapes.ts'
 
-/** A report of one counter for an auditor. */
+/** Creates a report for an auditor on the state of every number of one counter. */
 export const sequenceAttest = operation({
   code: 184,
   name: 'sequence.attest',

@@ -5,7 +5,10 @@ import { count, name } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { authorizedRange, owner, reason, scope, sequenceSpec } from './shapes.ts'
 
-/** Ranges of numbers that an authority has authorized. */
+/**
+ * Sets the ranges of numbers that an authority (the tax authority, for example) has authorized for a counter. The
+ * counter then issues numbers only from these ranges.
+ */
 export const sequenceAuthorize = operation({
   code: 180,
   name: 'sequence.authorize',

@@ -5,7 +5,7 @@ import { optional, told } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { many, scopePart, sequenceSpec } from './shapes.ts'
 
-/** Binds a sequence to the application's database. */
+/** Binds a sequence to the application's database, so that every new number must be recorded in that database. */
 export const sequenceBind = operation({
   code: 95,
   name: 'sequence.bind',

@@ -22,7 +22,10 @@ const task = struct({
   step: told(count, 'For the cluster.'),
 })
 
-/** Compares a table `tranca_numbers` with what the cluster remembers of it. */
+/**
+ * Checks that the application's table `tranca_numbers` still has the numbers that the cluster recorded as confirmed in
+ * that database.
+ */
 export const sequenceCheckTable = operation({
   code: 163,
   name: 'sequence.checkTable',

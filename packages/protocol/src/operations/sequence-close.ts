@@ -4,7 +4,7 @@ import { byDefault, told } from '../schema/schema.ts'
 import { removalFields } from './removal-shapes.ts'
 import { wallMs } from './shapes.ts'
 
-/** The first step of a removal. */
+/** Closes sequences or periods, so that they issue no more numbers. This is the first step of removing them. */
 export const sequenceClose = operation({
   code: 168,
   name: 'sequence.close',

@@ -2,7 +2,10 @@ import { operation } from '../operation.ts'
 import { boolean, count, name } from '../schema/scalars.ts'
 import { optional, since } from '../schema/schema.ts'
 
-/** What the administrator decides about a sequence, whatever its clients say. */
+/**
+ * Changes the settings of a sequence that only an administrator may change. The definitions that clients send do not
+ * affect these settings.
+ */
 export const sequenceConfigure = operation({
   code: 178,
   name: 'sequence.configure',

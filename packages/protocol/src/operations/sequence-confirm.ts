@@ -3,7 +3,7 @@ import { readField, readOptional } from '../schema/containers.ts'
 import { name } from '../schema/scalars.ts'
 import { owner, reservationId, settledScope, value } from './shapes.ts'
 
-/** Confirms a reserved number. */
+/** Confirms a reserved number of a sequence as permanently used. */
 export const sequenceConfirm = operation({
   code: 67,
   name: 'sequence.confirm',

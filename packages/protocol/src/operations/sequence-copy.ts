@@ -3,7 +3,10 @@ import { count, name } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 
-/** Prepares a namespace for a copy of a production database. */
+/**
+ * Copies the sequences of another namespace into the session's namespace, for tests with a copy of a production
+ * database.
+ */
 export const sequenceCopy = operation({
   code: 175,
   name: 'sequence.copy',

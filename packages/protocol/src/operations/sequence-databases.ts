@@ -19,7 +19,10 @@ const observer = struct({
   server: told(word, 'The database server and catalog, as far as the client has named them, or `-`.'),
 })
 
-/** What the cluster knows of one database. */
+/**
+ * The schema of the cluster's record about one application database: what the checks of its table `tranca_numbers` have
+ * found.
+ */
 export const databaseView = struct({
   namespace: word,
   database: databaseId,
@@ -85,7 +88,10 @@ export const databaseView = struct({
   ),
 })
 
-/** The databases that record numbers. */
+/**
+ * Lists the application databases that record issued numbers in a table `tranca_numbers`, with the results of their
+ * checks.
+ */
 export const sequenceDatabases = operation({
   code: 164,
   name: 'sequence.databases',

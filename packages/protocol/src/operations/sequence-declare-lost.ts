@@ -3,7 +3,7 @@ import { boolean, count, name } from '../schema/scalars.ts'
 import { optional, since, told } from '../schema/schema.ts'
 import { owner, reason, settledScope, value } from './shapes.ts'
 
-/** Declares confirmed numbers as a gap, because their documents are gone. */
+/** Declares confirmed numbers as a gap in the sequence, because their documents were lost. */
 export const sequenceDeclareLost = operation({
   code: 174,
   name: 'sequence.declareLost',

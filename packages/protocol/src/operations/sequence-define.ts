@@ -3,7 +3,7 @@ import { boolean, name, word } from '../schema/scalars.ts'
 import { optional } from '../schema/schema.ts'
 import { sequenceSpec } from './shapes.ts'
 
-/** Defines a sequence, or changes what may be changed. */
+/** Defines a sequence. For an existing sequence, updates the settings that may change later, such as the prefix. */
 export const sequenceDefine = operation({
   code: 64,
   name: 'sequence.define',

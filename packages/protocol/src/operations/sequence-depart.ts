@@ -3,7 +3,10 @@ import { count, name } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 import { documentKey, owner, reservationId, settledScope, value } from './shapes.ts'
 
-/** Says that the document with a reserved number leaves the house. */
+/**
+ * Reports that the document with a reserved number is about to be sent out, for example to the tax authority. From then
+ * on, the number is not reissued automatically.
+ */
 export const sequenceDepart = operation({
   code: 73,
   name: 'sequence.depart',

@@ -5,7 +5,7 @@ import { boolean, count, name } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 import { settledScope, value } from './shapes.ts'
 
-/** Numbers that were taken for lost are on documents. */
+/** Lets a client report that it has found documents with numbers that the cluster had recorded as lost. */
 export const sequenceDocumented = operation({
   code: 171,
   name: 'sequence.documented',

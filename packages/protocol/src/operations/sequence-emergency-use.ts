@@ -7,7 +7,10 @@ import { scope, sequenceSpec, value } from './shapes.ts'
 
 const values = list(value, { max: limits.emergencyNumbersMax })
 
-/** Reports the numbers that programs issued while no member answered. */
+/**
+ * Lets a client report the sequence numbers that programs issued by themselves, in emergency mode, while the cluster
+ * was unreachable.
+ */
 export const sequenceEmergencyUse = operation({
   code: 79,
   name: 'sequence.emergencyUse',

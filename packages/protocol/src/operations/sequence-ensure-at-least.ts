@@ -3,7 +3,7 @@ import { boolean, name } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
 import { owner, reason, scope, sequenceSpec, value } from './shapes.ts'
 
-/** Moves a counter beyond a value that is in use already. */
+/** Advances a counter past a value that is already in use, so that the next number is larger than that value. */
 export const sequenceEnsureAtLeast = operation({
   code: 69,
   name: 'sequence.ensureAtLeast',

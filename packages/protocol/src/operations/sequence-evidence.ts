@@ -20,7 +20,10 @@ const table = struct({
   hasMoved: told(boolean, 'The database has changed its server since the restored state.'),
 })
 
-/** What tables and programs have told the cluster since a restore. */
+/**
+ * Returns the evidence about issued numbers that the cluster has collected from application databases and client
+ * programs since it was restored.
+ */
 export const sequenceEvidence = operation({
   code: 172,
   name: 'sequence.evidence',

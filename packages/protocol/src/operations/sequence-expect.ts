@@ -5,7 +5,10 @@ import { count, name } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { reason, scope, value } from './shapes.ts'
 
-/** The last numbers of a sequence whose definition a restore has lost. */
+/**
+ * Records the last used numbers of a sequence whose definition was lost in a restore. When a client defines the
+ * sequence again, its counters continue after these numbers.
+ */
 export const sequenceExpect = operation({
   code: 173,
   name: 'sequence.expect',

@@ -4,7 +4,7 @@ import { count, name, word } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 import { filingState, owner } from './shapes.ts'
 
-/** The answers of the tax authority about gaps. */
+/** Records the state of the declarations of number gaps to the tax authority, such as filed, accepted or rejected. */
 export const sequenceFile = operation({
   code: 182,
   name: 'sequence.file',

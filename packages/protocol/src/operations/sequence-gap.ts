@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { count, name } from '../schema/scalars.ts'
 import { owner, reason, settledScope, value } from './shapes.ts'
 
-/** Declares free numbers as a gap, permanently. */
+/** Declares unused numbers of a sequence as a permanent gap, so that they are never issued. */
 export const sequenceGap = operation({
   code: 71,
   name: 'sequence.gap',

@@ -55,7 +55,7 @@ const stranded = struct({
   wallMs: told(wallMs, 'The time from which their declaration is due.'),
 })
 
-/** The gap records of a sequence: ranges with author and reason. */
+/** Lists the gaps of a sequence: the ranges of numbers that will never be issued, each with its author and reason. */
 export const sequenceGaps = operation({
   code: 78,
   name: 'sequence.gaps',

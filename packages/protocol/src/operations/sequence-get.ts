@@ -21,7 +21,7 @@ const reservation = struct({
   expiresInMs: optional(count),
 })
 
-/** One counter of a sequence, with its reservations. */
+/** Returns one counter of a sequence, with its open reservations. */
 export const sequenceGet = operation({
   code: 76,
   name: 'sequence.get',

@@ -35,7 +35,10 @@ const doubt = struct({
   ),
 })
 
-/** Numbers whose document was sent, and nobody has reported the result. */
+/**
+ * Lists the numbers in doubt: reserved numbers whose document was sent or whose holder was lost, and whose outcome has
+ * not been reported yet.
+ */
 export const sequenceInDoubt = operation({
   code: 74,
   name: 'sequence.inDoubt',

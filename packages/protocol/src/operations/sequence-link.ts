@@ -2,7 +2,10 @@ import { operation } from '../operation.ts'
 import { name } from '../schema/scalars.ts'
 import { hash, owner, reservationId, settledScope, value } from './shapes.ts'
 
-/** Confirms a number of a chained sequence. */
+/**
+ * Confirms a number of a chained sequence (in which each document contains the hash of the previous one), and stores
+ * the hash of the number's document.
+ */
 export const sequenceLink = operation({
   code: 183,
   name: 'sequence.link',

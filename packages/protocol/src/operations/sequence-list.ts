@@ -55,7 +55,7 @@ const summary = struct({
   ),
 })
 
-/** Counters of sequences in the order of their names. */
+/** Lists the counters of the sequences, sorted by name. */
 export const sequenceList = operation({
   code: 77,
   name: 'sequence.list',

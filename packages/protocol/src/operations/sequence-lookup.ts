@@ -13,7 +13,7 @@ import {
   wallMs,
 } from './shapes.ts'
 
-/** The state of one number. */
+/** Returns the state of one number of a sequence, such as reserved, confirmed or free. */
 export const sequenceLookup = operation({
   code: 75,
   name: 'sequence.lookup',

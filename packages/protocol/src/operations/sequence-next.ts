@@ -16,7 +16,7 @@ const seed = optional(
   'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one.',
 )
 
-/** Issues the next value, or a block of them. */
+/** Issues the next value of a sequence, or a block of consecutive values. */
 export const sequenceNext = operation({
   code: 65,
   name: 'sequence.next',

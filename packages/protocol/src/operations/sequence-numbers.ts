@@ -16,7 +16,10 @@ const run = struct({
   laterId: optional(count, 'Reservations from this id on were made after its confirmation.'),
 })
 
-/** The states of all numbers of a counter. */
+/**
+ * Lists the open and the recently confirmed numbers of a counter. Together with the counter's gap records, this gives
+ * the state of every number.
+ */
 export const sequenceNumbers = operation({
   code: 185,
   name: 'sequence.numbers',

@@ -8,7 +8,7 @@ import { reconciliationFields, scopePart } from './shapes.ts'
 const position = told(text({ min: 0, max: 80 }), '`period/value`. Positions are compared as texts.')
 const span = struct({ from: position, to: position })
 
-/** Records the result of a comparison with the application's documents. */
+/** Records the result of a reconciliation: a comparison of a sequence's numbers with the application's documents. */
 export const sequenceReconciled = operation({
   code: 186,
   name: 'sequence.reconciled',

@@ -12,7 +12,10 @@ const reconciliation = struct({
   hasMoved: told(boolean, 'New numbers were issued since.'),
 })
 
-/** The last results of `sequence.reconciled`. */
+/**
+ * Lists the latest results of the comparisons of sequences with the application's documents, as `sequence.reconciled`
+ * recorded them.
+ */
 export const sequenceReconciliations = operation({
   code: 197,
   name: 'sequence.reconciliations',

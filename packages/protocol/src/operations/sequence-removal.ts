@@ -5,7 +5,7 @@ import { byDefault, optional, told } from '../schema/schema.ts'
 import { removalFields } from './removal-shapes.ts'
 import { after, cursor, many, namespaceAsked, sessionId, wallMs } from './shapes.ts'
 
-/** What a removal would take away. */
+/** Previews which sequences, counters and records `sequence.remove` would delete. */
 export const sequenceRemoval = operation({
   code: 167,
   name: 'sequence.removal',

@@ -4,7 +4,10 @@ import { optional, told } from '../schema/schema.ts'
 import { removalFields } from './removal-shapes.ts'
 import { after, cursor, wallMs } from './shapes.ts'
 
-/** The last step of a removal. */
+/**
+ * Deletes one batch of the sequences or counters that `sequence.close` has closed. This is the last step of removing
+ * them.
+ */
 export const sequenceRemove = operation({
   code: 169,
   name: 'sequence.remove',

@@ -4,7 +4,7 @@ import { hintSince, optional, since } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { owner, reason, reservationId, settledScope, value } from './shapes.ts'
 
-/** Gives a reserved number back. */
+/** Rolls back the reservation of a number, so that the sequence can issue the number again. */
 export const sequenceRollback = operation({
   code: 68,
   name: 'sequence.rollback',

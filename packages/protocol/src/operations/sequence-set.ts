@@ -3,7 +3,7 @@ import { name } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
 import { owner, reason, scope, sequenceSpec, value } from './shapes.ts'
 
-/** The administrator's way to move a counter. */
+/** Lets an administrator advance a counter, so that it continues after the given value. */
 export const sequenceSet = operation({
   code: 70,
   name: 'sequence.set',

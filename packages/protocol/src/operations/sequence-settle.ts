@@ -6,7 +6,10 @@ import { byDefault, optional, told } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { documentKey, owner, reason, settledScope, value } from './shapes.ts'
 
-/** Confirms many numbers, gives them back, or puts them in doubt. */
+/**
+ * Confirms or rolls back many reserved numbers in one request, or marks them as in doubt (their documents are being
+ * sent).
+ */
 export const sequenceSettle = operation({
   code: 170,
   name: 'sequence.settle',

@@ -3,7 +3,7 @@ import { name } from '../schema/scalars.ts'
 import { optional } from '../schema/schema.ts'
 import { owner, reason, scope, value } from './shapes.ts'
 
-/** Takes the last jump of a counter back. */
+/** Undoes the last jump of a counter: a skip of numbers by `sequence.ensureAtLeast` or `sequence.set`. */
 export const sequenceUndo = operation({
   code: 179,
   name: 'sequence.undo',

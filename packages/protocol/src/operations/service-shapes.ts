@@ -16,7 +16,10 @@ const stopFields = {
   of: optional(count, 'How many counters there are.'),
 }
 
-/** It has no names, because `/readyz` shows it without credentials. */
+/**
+ * The leader's report on which services (numbers, locks, licenses) are stopped, and why. It names no sequence, product
+ * or client, because `/readyz` shows it without authentication.
+ */
 export const serviceReport = optional(
   map({
     hasKey: told(boolean, 'A license key is installed.'),

@@ -5,7 +5,7 @@ import { optional, since } from '../schema/schema.ts'
 import { openingFields, sessionOpen } from './session-open.ts'
 import { sessionId } from './shapes.ts'
 
-/** Opens a session that belongs to no connection: programs reach it through any gateway. */
+/** Opens a session that is not bound to a connection, so that programs can use it through any HTTP gateway. */
 export const sessionBegin = operation({
   code: 198,
   name: 'session.begin',

@@ -4,7 +4,7 @@ import { bytes, integer } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
-/** A command of a session that belongs to no connection. */
+/** Wraps and executes a command for a session that is not bound to a connection (see `session.begin`). */
 export const sessionCall = operation({
   code: 199,
   name: 'session.call',

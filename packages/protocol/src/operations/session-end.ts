@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { told } from '../schema/schema.ts'
 import { reason, sessionId } from './shapes.ts'
 
-/** Ends the session of another client. */
+/** Lets an administrator end the session of any client. */
 export const sessionEnd = operation({
   code: 176,
   name: 'session.end',

@@ -12,7 +12,7 @@ const holding = struct({
   id: byDefault(count, 0, 'Number of a grant, or id of a reservation.'),
 })
 
-/** One session and how much it holds. */
+/** Returns one session, with the counts of the locks, reservations and other things that it holds. */
 export const sessionGet = operation({
   code: 24,
   name: 'session.get',

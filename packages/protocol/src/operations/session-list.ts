@@ -4,7 +4,7 @@ import { count } from '../schema/scalars.ts'
 import { optional } from '../schema/schema.ts'
 import { limit, many, sessionFields } from './shapes.ts'
 
-/** Sessions of all namespaces in the order of their numbers. */
+/** Lists the sessions of all namespaces, sorted by session id. */
 export const sessionList = operation({
   code: 25,
   name: 'session.list',

@@ -25,7 +25,7 @@ export const openingFields = {
   codesMax: byDefault(integer(0, limits.codesMax), 20, 'Largest number of code reservations.'),
 }
 
-/** Opens a session, or finds the one that the same key opened before. */
+/** Opens a session. If the same session key has opened one before, returns that session, so a retry is safe. */
 export const sessionOpen = operation({
   code: 16,
   name: 'session.open',

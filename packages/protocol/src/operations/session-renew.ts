@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 
-/** A sign of life of a session that belongs to no connection. */
+/** Sends a heartbeat for a session that is not bound to a connection. */
 export const sessionRenew = operation({
   code: 200,
   name: 'session.renew',

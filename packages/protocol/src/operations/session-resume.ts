@@ -5,7 +5,7 @@ import { bytes, count } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
-/** Takes a session over to this connection after a break. */
+/** Moves an existing session to the current connection, after its previous connection broke. */
 export const sessionResume = operation({
   code: 17,
   name: 'session.resume',

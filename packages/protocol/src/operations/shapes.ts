@@ -3,7 +3,7 @@ import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
 import { byDefault, hintSince, optional, type Schema, since, told } from '../schema/schema.ts'
 
-// Parts that several operations share: sessions, locks and sequences.
+// This file has the field schemas that several operations on sessions, locks and sequences share.
 
 export const namespace = told(name, 'Environment to which the names belong.')
 export const namespaceAsked = told(
@@ -13,7 +13,10 @@ export const namespaceAsked = told(
 export const owner = told(name, 'User or thread inside the session; any text.')
 export const sessionId = told(count, 'Number of the session.')
 export const memberId = integer(1, limits.memberIdMax)
-/** What an administrator declares of a member. */
+/**
+ * The fields that an administrator can set for a member: its location, whether it is a witness (leads only if no other
+ * member can), and whether it is the preferred leader.
+ */
 export const declaration = {
   place: optional(
     text({ max: 64, plain: true }),
@@ -30,13 +33,16 @@ export const drainForMs = byDefault(
   0,
   'How long the member is drained; 0 = until somebody undrains it.',
 )
-/** Random, in hexadecimal digits. */
+/** The schema of a random value, written in hexadecimal digits. */
 export const nonce = text({ min: 1, max: 64, plain: true })
 export const mark = told(
   bytes({ min: 1, max: limits.markSizeMax }),
   'How far the cluster has come. Only members can read it.',
 )
-/** An address from a node. It was checked when it was configured or added. */
+/**
+ * The schema of a member's address that a node sends to a client. The syntax is not checked again, because it was
+ * checked when the address was configured or the member was added.
+ */
 export const toldAddress = text({ min: 1, max: limits.addressSizeMax, plain: true })
 export const memberAddresses = list(toldAddress, { max: limits.membersMax })
 export const installation = told(
@@ -135,7 +141,10 @@ export const scope = told(
   'Which counter of the sequence.',
 )
 
-/** The scope of a number that was issued. Its period may have ended since. */
+/**
+ * The field that selects the counter (company, branch and period) of a number that is already issued. If the sequence
+ * has periods, the field must name the number's period, because that period may have ended since.
+ */
 export const settledScope = told(
   scope,
   'Which counter of the sequence. If periods reset the sequence, `period` is necessary: use the period with which the number was issued.',
@@ -219,7 +228,10 @@ export const after = optional(cursor, "The last page's `next`.")
 export const limit = byDefault(integer(1, limits.pageMax), 100, 'Rows of a page.')
 export const total = optional(count, 'On a first page that has `next`: the rows of all pages.')
 export const holderCount = optional(count, 'How many hold it, if `holders` is full: it has at most 32.')
-/** Fields of a read of one lock or semaphore. Members below feature level 5 ignore them. */
+/**
+ * The request fields that page and filter the holders when one lock or semaphore is read. Members below feature level 5
+ * ignore these fields.
+ */
 export const holdersAsked = {
   holdersFrom: optional(count, 'Up to 1,000 holders from this place on; the first is 0.'),
   owner: optional(name, 'Only the holders with this owner.'),
@@ -232,12 +244,18 @@ export const queueLength = optional(count, 'How many wait, if `queue` is full: i
 
 export const leader = struct({ node: memberId, address: toldAddress, name: optional(word) })
 
-/** A list whose length the writer bounds: pages, holders. */
+/**
+ * Returns the schema of a list that has only the general size limit, because the sender bounds its length. Examples are
+ * a page of results and a list of holders.
+ */
 export function many<T, I>(item: Schema<T, 'required', I>): Schema<readonly T[], 'required', readonly I[]> {
   return list(item, { max: limits.itemsMax })
 }
 
-/** A scope whose period was filled in. */
+/**
+ * The company, branch and period of a counter in a response. The period is always filled in, even if the request
+ * omitted it.
+ */
 export const filledScope = struct({ company: word, branch: word, period: word })
 
 export const sessionFields = {

@@ -3,7 +3,10 @@ import { boolean } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 import { siteName } from './site-shapes.ts'
 
-/** At the center: another cluster of the customer may get units. */
+/**
+ * Registers a site (another cluster of the customer) at the center (the cluster with the license contract), so that the
+ * site may get license units.
+ */
 export const siteAdd = operation({
   code: 152,
   name: 'site.add',

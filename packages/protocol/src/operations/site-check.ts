@@ -19,7 +19,10 @@ const lease = struct({
   count: told(count, 'With `loans` and `named`: how many are too many.'),
 })
 
-/** What is wrong between a center and its sites. */
+/**
+ * Reports the problems between the center (the cluster with the license contract) and its sites (secondary clusters),
+ * such as a late renewal of lent units, or numbers that two clusters have issued.
+ */
 export const siteCheck = operation({
   code: 159,
   name: 'site.check',

@@ -2,7 +2,10 @@ import { operation } from '../operation.ts'
 import { product } from './license-shapes.ts'
 import { siteMax, siteMin, siteName, stillLent } from './site-shapes.ts'
 
-/** At the center: how many units of a product a site may have. */
+/**
+ * Sets how many license units of a product a site (a secondary cluster) may get. The request goes to the center, the
+ * cluster with the license contract.
+ */
 export const siteDelegate = operation({
   code: 153,
   name: 'site.delegate',

@@ -3,7 +3,10 @@ import { boolean, count } from '../schema/scalars.ts'
 import { byDefault, told } from '../schema/schema.ts'
 import { siteUnitList } from './site-shapes.ts'
 
-/** At a site: units that nobody needs go back to the center. */
+/**
+ * Makes a site (a secondary cluster) give up lent license units that it does not need, so that they can return to the
+ * center (the cluster with the contract).
+ */
 export const siteGiveBack = operation({
   code: 157,
   name: 'site.giveBack',

@@ -4,7 +4,10 @@ import { list } from '../schema/containers.ts'
 import { count, text } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-/** Brings units to a site. */
+/**
+ * Delivers to a site (a secondary cluster) the signed tokens of the license units that the center (the cluster with the
+ * contract) has lent to it.
+ */
 export const siteLend = operation({
   code: 150,
   name: 'site.lend',

@@ -5,7 +5,10 @@ import { told } from '../schema/schema.ts'
 import { many, wallMs } from './shapes.ts'
 import { siteName, siteProduct } from './site-shapes.ts'
 
-/** At the center: the sites, and what they have. */
+/**
+ * Lists the sites (secondary clusters) and the license units that each one has. The request goes to the center, the
+ * cluster with the license contract.
+ */
 export const siteList = operation({
   code: 156,
   name: 'site.list',

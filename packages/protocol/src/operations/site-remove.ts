@@ -1,7 +1,10 @@
 import { operation } from '../operation.ts'
 import { siteName, stillLent } from './site-shapes.ts'
 
-/** At the center: a site gets no more units. */
+/**
+ * Removes a site (a secondary cluster) at the center (the cluster with the license contract), so that the site gets no
+ * more license units.
+ */
 export const siteRemove = operation({
   code: 154,
   name: 'site.remove',

@@ -19,7 +19,10 @@ import {
 
 const { site: _site, ...rangeFields } = authorizedRangeFields
 
-/** A site tells the center what it does, and hears what it may have. */
+/**
+ * Lets a site (a secondary cluster) report its license use to the center (the cluster with the contract). The response
+ * says how many units the site may have.
+ */
 export const siteReport = operation({
   code: 155,
   name: 'site.report',

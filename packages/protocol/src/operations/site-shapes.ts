@@ -5,7 +5,8 @@ import { optional, told } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { namespace, value } from './shapes.ts'
 
-// Parts that several operations on sites share.
+// This file has the field schemas that several operations on sites share. A site is a secondary cluster that leases
+// license units from the cluster with the contract.
 
 export const siteName = told(
   text({ min: 1, max: limits.installationIdMax, plain: true }),
@@ -21,7 +22,9 @@ const most = integer(0, limits.siteUnitsMax)
 export const siteMin = told(most, 'Units that the site has also while nobody uses them.')
 export const siteMax = told(most, 'Units that it gets if its users need them; 0: none from now on.')
 
-/** Which one of the product's units at a site. */
+/**
+ * The ordinal number, from 1, of one of the license units of a product that a site (a secondary cluster) has leased.
+ */
 export const siteUnit = told(
   integer(1, limits.siteUnitsMax),
   "Which one of the product's units at this site.",
@@ -29,7 +32,10 @@ export const siteUnit = told(
 
 export const siteUnitList = list(struct({ product, unit: siteUnit }), { max: limits.siteUnitsMax })
 
-/** What a site still has after a change at the center. */
+/**
+ * The result fields that say how many lent license units a site (a secondary cluster) still has, and until when, after
+ * its share was changed or removed.
+ */
 export const stillLent = {
   lent: told(count, 'Units that the site has now.'),
   untilMs: told(count, 'When the last of them ends at the latest, milliseconds since 1970; 0: it has none.'),

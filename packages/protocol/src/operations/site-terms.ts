@@ -1,7 +1,10 @@
 import { operation } from '../operation.ts'
 import { siteTermsFields } from './site-shapes.ts'
 
-/** At a site: the result of its last contact with the center. */
+/**
+ * Stores at a site (a secondary cluster) the result of its last contact with the center (the cluster that lends it
+ * license units).
+ */
 export const siteTerms = operation({
   code: 158,
   name: 'site.terms',

@@ -5,7 +5,10 @@ import { optional, told } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { many } from './shapes.ts'
 
-/** The units that the center has lent to this site. */
+/**
+ * Lists, at a site (a secondary cluster), the license units that the center (the cluster with the contract) has lent to
+ * it.
+ */
 export const siteUnits = operation({
   code: 151,
   name: 'site.units',

@@ -172,7 +172,7 @@ const report = map({
   ),
 })
 
-/** The status of a node: its facts about itself and the cluster. */
+/** Returns the status of the node that receives the request, and that node's view of the cluster. */
 export const status = operation({
   code: 112,
   name: 'status',

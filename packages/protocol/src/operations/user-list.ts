@@ -4,7 +4,7 @@ import { told } from '../schema/schema.ts'
 import { many, wallMs } from './shapes.ts'
 import { userName, userRole } from './user-shapes.ts'
 
-/** People who may sign in to the web pages. */
+/** Lists the people who may sign in to the web pages. */
 export const userList = operation({
   code: 218,
   name: 'user.list',

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { told } from '../schema/schema.ts'
 import { passwordHash, userName, userRole } from './user-shapes.ts'
 
-/** What a gateway needs to check a password. */
+/** Returns a person's role and password hash, so that the HTTP gateway can check the person's password. */
 export const userPassword = operation({
   code: 219,
   name: 'user.password',

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
 import { userName } from './user-shapes.ts'
 
-/** Removes a person from the web pages. */
+/** Deletes a person's account for the web pages. */
 export const userRemove = operation({
   code: 217,
   name: 'user.remove',

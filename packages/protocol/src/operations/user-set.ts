@@ -3,7 +3,7 @@ import { boolean } from '../schema/scalars.ts'
 import { optional, since, told } from '../schema/schema.ts'
 import { passwordHash, userName, userRole } from './user-shapes.ts'
 
-/** Adds a person who may sign in to the web pages, or changes one. */
+/** Creates or changes the account of a person who may sign in to the web pages. */
 export const userSet = operation({
   code: 216,
   name: 'user.set',

@@ -3,7 +3,8 @@ import { personRoles } from '../roles.ts'
 import { oneOf, text } from '../schema/scalars.ts'
 import { told } from '../schema/schema.ts'
 
-// Parts that the operations on people share: those who sign in to the web pages with a name and a password.
+// This file has the field schemas that the `user.*` operations share. These operations manage the people who sign in to
+// the web pages with a name and a password.
 
 export const userName = told(
   text({ min: 1, max: limits.userNameSizeMax, plain: true }),

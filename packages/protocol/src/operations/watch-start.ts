@@ -5,7 +5,7 @@ import { boolean, count, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { prefix } from './shapes.ts'
 
-/** Asks for events from now on, or from a revision. */
+/** Starts a watch: a subscription to the ledger's events, from the current revision or from a given one. */
 export const watchStart = operation({
   code: 114,
   name: 'watch.start',

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
 
-/** Ends a watch of this connection. */
+/** Ends a watch (a subscription to events) that was started on the same connection. */
 export const watchStop = operation({
   code: 115,
   name: 'watch.stop',

@@ -6,7 +6,9 @@ import type { Schema } from './schema.ts'
 
 const plain = text({ min: 1, max: limits.addressSizeMax, plain: true })
 
-/** Where a member is reached: `host:port`, `[IPv6]:port`. */
+/**
+ * The schema of a member's network address, `host:port` or `[IPv6]:port`. The syntax is checked on reading and writing.
+ */
 export const address: Schema<string> = {
   ...plain,
   node: { kind: 'address' },

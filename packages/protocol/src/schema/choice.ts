@@ -2,7 +2,7 @@ import { Malformed, quote } from '../wire/malformed.ts'
 import { type Row, row } from './containers.ts'
 import type { Fields, Input, Output, Schema } from './schema.ts'
 
-/** One of several forms that a value may have: an operation's name, its code, and its own fields. */
+/** One alternative of a tagged union (see `choice`). It has the name and code of an operation, and its own fields. */
 export interface Variant<N extends string, T, I> {
   readonly code: number
   readonly name: N
@@ -31,8 +31,8 @@ type Read<V> = V extends { row: { read(...args: never[]): infer T } } ? T : neve
 type Written<V> = V extends { row: { size(value: infer I): number } } ? I : never
 
 /**
- * A value in one of several forms; `op` says which one. On the wire: an array of the code of the form and its
- * fields.
+ * Returns the schema of a tagged union, whose field `op` names the variant. On the wire, the value is an array: the
+ * variant's code, followed by its fields.
  */
 export function choice<const V extends readonly AnyVariant[]>(
   ...variants: V

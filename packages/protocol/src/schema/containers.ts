@@ -3,7 +3,10 @@ import type { Reader } from '../wire/reader.ts'
 import type { Writer } from '../wire/writer.ts'
 import type { FieldNode, Fields, FormerBounds, Input, Output, Presence, Schema } from './schema.ts'
 
-/** Many of one kind: an array. `distinct` names the item's field that may not come twice ('' = the item). */
+/**
+ * Returns the schema of an array whose items all have the schema `item`. The option `distinct` names a field that must
+ * be unique among the items; '' means that the items themselves must be unique.
+ */
 export function list<T, I>(
   item: Schema<T, 'required', I>,
   options: { min?: number; max: number; distinct?: string; below?: FormerBounds },
@@ -47,7 +50,10 @@ export function list<T, I>(
   }
 }
 
-/** Whether members that know only these bounds can read the list. */
+/**
+ * Returns true if a list is within the size and uniqueness limits of an earlier feature level, so that older members
+ * can decode it.
+ */
 export function fits(items: readonly unknown[], { max, distinct }: FormerBounds): boolean {
   if (items.length > max) return false
   return distinct === undefined || new Set(items.map((item) => keyOf(item, distinct))).size === items.length
@@ -69,19 +75,25 @@ function mustDiffer(items: readonly unknown[], key: string): void {
 }
 
 /**
- * Several fields in a row, in an array whose header was already read. The fields of a request follow its id,
- * and so do those of a result. The fields of a struct have their own array.
+ * The encoder and decoder for consecutive fields inside a MessagePack array, without the array's header. The fields of
+ * a request or a result are in the frame's array, after the request id. The fields of a struct have their own array.
  */
 export interface Row<T, I> {
   readonly fields: readonly FieldNode[]
-  /** Reads `reader.left` items: missing ones are absent, those too many are passed over. */
+  /**
+   * Decodes the fields from the `reader.left` remaining items of the array. Missing items count as absent fields, and
+   * extra items are skipped.
+   */
   read(reader: Reader): T
-  /** How many items {@link write} will write: absent ones at the end are left out. */
+  /** Returns how many array items {@link write} will write for the value. Absent fields at the end are omitted. */
   size(value: I): number
   write(writer: Writer, value: I, size: number): void
 }
 
-/** Reads one field of the row. Row readers written by hand call this once for each field, in order. */
+/**
+ * Decodes the next field of an array, and returns the field's default if it is absent. A hand-written decoder calls
+ * this function once for each field, in order.
+ */
 export function readField<T>(reader: Reader, schema: Schema<T, 'required' | 'default', never>): T {
   const value = readOptional(reader, schema)
   if (value !== undefined) return value
@@ -98,8 +110,11 @@ export function readOptional<T>(reader: Reader, schema: Schema<T, Presence, neve
 }
 
 /**
- * @param options.op if given, objects get it as their first property `op`
- * @param options.build reads all fields by hand, for rows so hot that the general way costs too much
+ * Creates the encoder and decoder for fields that are sent by position in an array.
+ *
+ * @param options.op if given, each decoded object gets this value as its first property, `op`
+ * @param options.build a hand-written decoder for all fields, for messages so frequent that the generic decoder is too
+ *   slow
  */
 export function row<F extends Fields>(
   fields: F,
@@ -166,7 +181,7 @@ export function row<F extends Fields>(
   }
 }
 
-/** Several fields in a separate array. */
+/** Returns the schema of an object whose fields are sent by position, in a nested array. */
 export function struct<F extends Fields>(
   fields: F,
   build?: (reader: Reader) => Output<F>,
@@ -194,8 +209,8 @@ export function struct<F extends Fields>(
 }
 
 /**
- * Several fields in a map whose keys are their names. Use it for rare messages that grow with time. Unknown
- * keys are ignored, and absent fields are not written.
+ * Returns the schema of an object that is sent as a MessagePack map, with the field names as keys. Use it for rare
+ * messages that gain fields over time. Unknown keys are ignored, and absent fields are not written.
  */
 export function map<F extends Fields>(fields: F): Schema<Output<F>, 'required', Input<F>> {
   const names = Object.keys(fields)

@@ -3,7 +3,10 @@ import { Malformed, quote } from '../wire/malformed.ts'
 import { readValue, type Value, writeValue } from '../wire/value.ts'
 import type { Schema } from './schema.ts'
 
-/** Any plain value. Another operation describes its content. */
+/**
+ * The schema that accepts any JSON-like value. It is for fields whose content another operation defines, such as that
+ * operation's result.
+ */
 export const free: Schema<Value, 'required', unknown> = {
   presence: 'required',
   fallback: undefined,
@@ -13,7 +16,10 @@ export const free: Schema<Value, 'required', unknown> = {
   write: (writer, value) => writeValue(writer, value),
 }
 
-/** A map whose keys are not known before: text, none of them `__proto__`. */
+/**
+ * Returns the schema of a map with arbitrary string keys, whose values have the schema `item`. The decoder rejects the
+ * key `__proto__`.
+ */
 export function dictionary<T, I>(
   item: Schema<T, 'required', I>,
 ): Schema<Readonly<Record<string, T>>, 'required', Readonly<Record<string, I>>> {

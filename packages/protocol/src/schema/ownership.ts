@@ -1,19 +1,23 @@
 import type { Presence, Schema, SchemaNode } from './schema.ts'
 
-// Whose a part of an answer is. A member leaves out each part to which the caller has no right.
+// This file defines which namespace or client each part of a response belongs to. A member omits each part that the
+// caller has no right to see.
 
-/** The rights that a caller needs to see something. It needs all that are given. */
+/** The rights that a caller needs to see a part of a response. The caller must satisfy every field that is set. */
 export interface Ownership {
-  /** `''`: all namespaces. */
+  /** The namespace to which the caller needs the right. `''` means all namespaces. */
   readonly namespace?: string | undefined
-  /** The namespace of this session. */
+  /** The id of a session. The caller needs the right to that session's namespace. */
   readonly session?: number
-  /** The credential with this name, or the right to all namespaces. */
+  /** The name of a credential. The caller must use that credential, or have the right to all namespaces. */
   readonly credential?: string
-  /** `lock`, `code`, `semaphore` or `sequence`. Names of other kinds need no right. */
+  /**
+   * The kind of thing that `name` names: `lock`, `code`, `semaphore` or `sequence`. The caller needs the right to that
+   * name. Names of other kinds need no right.
+   */
   readonly kind?: string
   readonly name?: string
-  /** It may have any name, so it is only for callers without any limit. */
+  /** True if the data may contain any name. Only callers whose rights are not restricted at all may see the data. */
   readonly hasAnyName?: true
 }
 
@@ -24,7 +28,10 @@ type Declaration<T, Parent> = (value: T, parent: Parent) => Ownership
 
 const declarations = new WeakMap<SchemaNode, Declaration<never, never>>()
 
-/** Declares whose a value is. An object with a field `namespace` needs no declaration: it belongs to that namespace. */
+/**
+ * Returns a copy of a schema that declares which rights a caller needs to see its values. An object with a field
+ * `namespace` needs no declaration, because it belongs to that namespace.
+ */
 export function owned<T, P extends Presence, I, Parent>(
   schema: Schema<T, P, I>,
   ownership: Declaration<T, Parent>,
@@ -34,7 +41,10 @@ export function owned<T, P extends Presence, I, Parent>(
   return { ...schema, node }
 }
 
-/** The value may have names of any namespace. */
+/**
+ * Marks a schema as visible only to callers with the right to all namespaces, because its values may contain names from
+ * any namespace.
+ */
 export function clusterOnly<T, P extends Presence, I>(schema: Schema<T, P, I>): Schema<T, P, I> {
   return owned(schema, () => WHOLE_CLUSTER)
 }
@@ -49,12 +59,16 @@ export function ofSequence({
   return { namespace, kind: 'sequence', name }
 }
 
-/** A rule that limits a consumer is about that consumer. A rule that keeps it out in favor of others names those others. */
+/**
+ * Returns the rights that a caller needs to see a license rule. A `reserve` or `include` rule names the other consumers
+ * that it favors, so it needs the right to all namespaces. Any other rule is about the consumer that it limits, and is
+ * public.
+ */
 export function ofRule({ kind }: { readonly kind: string }): Ownership {
   return kind === 'reserve' || kind === 'include' ? WHOLE_CLUSTER : PUBLIC
 }
 
-/** Of an event or a line of the history. */
+/** Returns the rights that a caller needs to see an event, or a line of the cluster's history. */
 export function ownershipOfEvent(event: {
   readonly namespace?: string | undefined
   readonly kind: string
@@ -62,11 +76,16 @@ export function ownershipOfEvent(event: {
   readonly value?: string | undefined
 }): Ownership {
   const { namespace, kind, name, value = '' } = event
-  // The value of `holding.taken` begins with the kind of the holding.
+  // In a `holding.taken` event, the kind of the thing (lock, code or semaphore) is the first word of `value`. In any
+  // other event, it is the part of `kind` before the dot.
   return { namespace, name, kind: (kind === 'holding.taken' ? value : kind).split(/[ .]/, 1)[0]! }
 }
 
-/** @param node undefined: the value has no schema, as in the detail of a refusal */
+/**
+ * Returns the rights that a caller needs to see one value in a response.
+ *
+ * @param node the value's schema; undefined if the value has none, as in the details of a refusal
+ */
 export function ownershipIn(node: SchemaNode | undefined, value: unknown, parent: object): Ownership {
   const declared = node && declarations.get(node)
   if (declared !== undefined) return declared(value as never, parent as never)
@@ -74,12 +93,16 @@ export function ownershipIn(node: SchemaNode | undefined, value: unknown, parent
   const { namespace, session, subject, kind } = value as Readonly<Record<string, unknown>>
   if (typeof namespace === 'string') return { namespace }
   if (node !== undefined) return PUBLIC
-  // The holders of a license and the members of a deadlock may be of several namespaces.
+  // In a refusal, the listed license holders or deadlock participants may be from several namespaces. So each list item
+  // needs the right to the namespace of its session.
   if (typeof session === 'number' && Array.isArray(parent)) return { session }
   return subject === undefined ? PUBLIC : ofRule({ kind: String(kind) })
 }
 
-/** A pattern of `access.rights` is a name, or the beginning of names followed by `*`. */
+/**
+ * Returns true if a name matches a pattern of the setting `access.rights`. A pattern is an exact name, or a prefix
+ * followed by `*`.
+ */
 export function fitsRight(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
 }

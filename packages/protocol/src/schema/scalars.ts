@@ -6,7 +6,7 @@ function required<T>(node: SchemaNode, read: Schema<T>['read'], write: Schema<T>
   return { presence: 'required', fallback: undefined, doc: '', node, read, write }
 }
 
-/** A whole number within bounds, both included. */
+/** Returns the schema of an integer from `min` to `max`, both included. */
 export function integer(min: number, max: number): Schema<number> {
   const expected =
     max === Number.MAX_SAFE_INTEGER ? `an integer, at least ${min}` : `an integer from ${min} to ${max}`
@@ -25,13 +25,13 @@ export function integer(min: number, max: number): Schema<number> {
   )
 }
 
-/** Ids, indexes, counters: 0 to 2^53 - 1. */
+/** The schema of an integer from 0 to 2^53 - 1, for ids, indexes and counts. */
 export const count: Schema<number> = integer(0, Number.MAX_SAFE_INTEGER)
 
-/** Any whole number below 2^53. */
+/** The schema of a positive or negative integer whose absolute value is below 2^53. */
 export const signed: Schema<number> = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
 
-/** A finite number that need not be whole. */
+/** The schema of a finite number, which may have a fraction. */
 export const float: Schema<number> = required(
   { kind: 'float' },
   (reader) => reader.float(),
@@ -51,7 +51,7 @@ export const boolean: Schema<boolean> = required(
   },
 )
 
-/** A result that can only be true. */
+/** The schema of a result field whose only valid value is `true`. */
 export const always: Schema<true> = required<true>(
   { kind: 'true' },
   (reader) => {
@@ -62,7 +62,10 @@ export const always: Schema<true> = required<true>(
   (writer) => writer.boolean(true),
 )
 
-/** Text bounded in bytes of UTF-8. `plain` text has no control characters (U+0000 to U+001F). */
+/**
+ * Returns the schema of a string whose size limits are in bytes of UTF-8. With `plain`, the string must have no control
+ * characters (U+0000 to U+001F).
+ */
 export function text(options: { min?: number; max: number; plain?: boolean }): Schema<string> {
   const { min = 0, max, plain = false } = options
   const expected = `text of ${min} to ${max} bytes${plain ? ' without control characters' : ''}`
@@ -94,13 +97,18 @@ function hasControl(value: string): boolean {
   return false
 }
 
-/** Names, owners, namespaces: 1 to 512 bytes, no control characters. */
+/** The schema of a name, an owner or a namespace: 1 to 512 bytes without control characters. */
 export const name: Schema<string> = text({ min: 1, max: limits.nameSizeMax, plain: true })
 
-/** Text that this version does not look into: words that newer nodes may add to. */
+/**
+ * The schema of a string whose content the decoder does not check. It is used instead of an enum where newer nodes may
+ * add values.
+ */
 export const word: Schema<string> = text({ max: limits.nameSizeMax })
 
-/** One word of a closed list; on the wire its place in the list, from 0. */
+/**
+ * Returns the schema of an enum with a fixed list of strings. On the wire, a value is its index in the list, from 0.
+ */
 export function oneOf<const V extends readonly string[]>(...values: V): Schema<V[number]> {
   const expected = `${values.map((value, index) => `${index} (${value})`).join(', ')}`
   return required<V[number]>(

@@ -5,29 +5,36 @@ import type { Writer } from '../wire/writer.ts'
 export type Presence = 'required' | 'optional' | 'default'
 
 /**
- * One field's form on the wire: how it is read, checked, written, documented and made up in tests.
+ * The wire format of one field: how it is decoded, validated, encoded and documented, and how tests generate values for
+ * it.
  *
- * `T` is what a reader gets, `I` what a writer takes: fields with a default may be left out there, and arrays
- * may be read-only.
+ * `T` is the type that the decoder returns. `I` is the type that the encoder accepts, in which fields with a default
+ * may be omitted and arrays may be read-only.
  */
 export interface Schema<T, P extends Presence = 'required', I = T> {
   readonly presence: P
-  /** Stands for the field when it is absent. */
+  /** The default value, which the decoder returns when the field is absent. */
   readonly fallback: T | undefined
-  /** One sentence for the documentation; may be empty. */
+  /** The field's description in the generated documentation, as one sentence. It may be empty. */
   readonly doc: string
   readonly node: SchemaNode
-  /** The feature level from which the field may be used. Absent: since there is the operation. See {@link since}. */
+  /**
+   * The feature level from which the field may be used. Absent if the field is as old as its operation. See
+   * {@link since}.
+   */
   readonly level?: number
-  /** Below its level the field is ignored, and not refused. See {@link hintSince}. */
+  /**
+   * True if a cluster below the field's feature level ignores the field, instead of refusing the request. See
+   * {@link hintSince}.
+   */
   readonly isHint?: true
-  /** @throws Malformed */
+  /** @throws Malformed if the bytes are not a valid value of this schema */
   read(reader: Reader): T
-  /** @throws Malformed */
+  /** @throws Malformed if the value does not fit this schema */
   write(writer: Writer, value: I): void
 }
 
-/** The schema as data, for the documentation and for generators of tests. */
+/** A description of a schema as plain data, from which the documentation and test values are generated. */
 export type SchemaNode =
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
   | { readonly kind: 'float' }
@@ -51,14 +58,20 @@ export type SchemaNode =
   | { readonly kind: 'dictionary'; readonly item: SchemaNode }
   | { readonly kind: 'choice'; readonly variants: readonly VariantNode[] }
 
-/** What a list took below the feature level that has widened it. A list beyond these bounds needs that level. */
+/**
+ * The stricter limits that a list had before the feature level `level` relaxed them. A request whose list exceeds these
+ * limits needs that level.
+ */
 export interface FormerBounds {
   readonly level: number
   readonly max: number
   readonly distinct?: string
 }
 
-/** One form of a choice; on the wire its code stands before its fields. */
+/**
+ * The description of one alternative of a tagged union (`choice`). On the wire, the alternative's code precedes its
+ * fields.
+ */
 export interface VariantNode {
   readonly code: number
   readonly name: string
@@ -84,26 +97,32 @@ type Keys<F extends Fields, P extends Presence> = {
   [K in keyof F]: F[K]['presence'] extends P ? K : never
 }[keyof F]
 
-/** The object that a reader of these fields gets. Optional fields that are absent are not there at all. */
+/**
+ * The type of the object that the decoder returns for the fields `F`. An absent optional field has no property in the
+ * object.
+ */
 export type Output<F extends Fields> = Flatten<
   { -readonly [K in Keys<F, 'required' | 'default'>]: OutputOf<F[K]> } & {
     -readonly [K in Keys<F, 'optional'>]?: OutputOf<F[K]>
   }
 >
 
-/** The object that a writer of these fields takes. */
+/** The type of the object that the encoder accepts for the fields `F`. */
 export type Input<F extends Fields> = Flatten<
   { readonly [K in Keys<F, 'required'>]: InputOf<F[K]> } & {
     readonly [K in Keys<F, 'optional' | 'default'>]?: InputOf<F[K]> | undefined
   }
 >
 
-/** The field may be absent: missing at the end of its array, or nil. */
+/** Makes a field optional. On the wire, an absent field is nil, or is missing at the end of its array. */
 export function optional<T, I>(schema: Schema<T, 'required', I>, doc?: string): Schema<T, 'optional', I> {
   return { ...schema, presence: 'optional', doc: doc ?? schema.doc }
 }
 
-/** The default applies when the field is absent. Defaults are part of the protocol: they never change. */
+/**
+ * Gives a field a default, which applies when the field is absent. Defaults are part of the protocol, so they must
+ * never change.
+ */
 export function byDefault<T, I>(
   schema: Schema<T, 'required', I>,
   fallback: NoInfer<T>,
@@ -113,22 +132,23 @@ export function byDefault<T, I>(
 }
 
 /**
- * A field that came to a command after a release. Members of the version before do not see it in the log, so it is
- * refused (`levelTooLow`) until all members have this feature level.
+ * Marks a field that was added to a command after a release. Members of the previous version would not see the field in
+ * the log, so a request that uses it is refused (`levelTooLow`) until all members support the feature level `level`.
  */
 export function since<S extends Schema<unknown, 'optional' | 'default'>>(level: number, schema: S): S {
   return { ...schema, level }
 }
 
 /**
- * As {@link since}, for a field without which the command is still right. It is never refused, so clients need no second
- * attempt. The ledger must ignore it below this feature level.
+ * Marks a field that was added to a command after a release, and without which the command is still correct. Unlike
+ * with {@link since}, a request with the field is never refused, so clients need no retry. The ledger must ignore the
+ * field below the feature level `level`.
  */
 export function hintSince<S extends Schema<unknown, 'optional'>>(level: number, schema: S): S {
   return { ...schema, level, isHint: true }
 }
 
-/** The same schema with its own sentence in the documentation. */
+/** Returns a copy of a schema with `doc` as its description in the generated documentation. */
 export function told<S extends Schema<unknown, Presence>>(schema: S, doc: string): S {
   return { ...schema, doc }
 }

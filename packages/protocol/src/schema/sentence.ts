@@ -4,7 +4,10 @@ import { dictionary, free } from './free.ts'
 import { text, word } from './scalars.ts'
 import { told } from './schema.ts'
 
-/** Something that a node says to people, as data. */
+/**
+ * The fields of a message that a node sends for people to read: a stable code, the values that the message names, and
+ * the English text.
+ */
 export const sentenceFields = {
   code: told(word, 'Never changes its meaning. Newer nodes have more codes.'),
   values: told(

@@ -1,8 +1,11 @@
 /**
- * A hash of what a request asks for: its operation, and its fields as they stand on the wire. All members compute
- * it from the same bytes, so it must never change. FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/) with the
- * last mixing of MurmurHash3; 31 bits, which engines keep without an allocation. It tells a request that is sent
- * again from a mistake; whoever looks for two bodies with one hash deceives only the own session.
+ * Returns a hash of a request's operation code and encoded fields. The hash distinguishes the retry of a request from
+ * another request that reuses its id by mistake. A client that deliberately produces a collision harms only its own
+ * session.
+ *
+ * All members compute the hash from the same bytes, so the algorithm must never change. It is FNV-1a
+ * (http://www.isthe.com/chongo/tech/comp/fnv/) with the finalizer of MurmurHash3. The result has 31 bits, which
+ * JavaScript engines store without an allocation.
  */
 export function bodyHash(code: number, buffer: Uint8Array, from: number, to: number): number {
   let hash = Math.imul(0x811c9dc5 ^ code, 0x01000193)

@@ -2,8 +2,9 @@ import { ProtocolError } from '../errors.ts'
 import { limits } from '../limits.ts'
 
 /**
- * Cuts a stream of chunks into frames. A frame that lies within one chunk is a view of it, not a copy; one that
- * does not is collected in a buffer that grows with the bytes that came, not with the length that was claimed.
+ * Splits a stream of byte chunks into length-prefixed frames. A frame within one chunk is returned as a view of that
+ * chunk, without a copy. A frame that spans chunks is collected in a buffer, which grows with the bytes that have
+ * arrived and not with the announced length.
  *
  * ```ts
  * frames.feed(chunk)
@@ -14,7 +15,7 @@ export class FrameReader {
   #sizeMax: number
   #chunk: Buffer = empty
   #pos = 0
-  /** A frame that began in an earlier chunk, header included. */
+  /** The buffer for an incomplete frame that began in an earlier chunk, including the frame's length prefix. */
   #partial: Buffer = empty
   #partialSize = 0
   #dead = false
@@ -23,17 +24,20 @@ export class FrameReader {
     this.#sizeMax = options.frameSizeMax ?? limits.frameSizeMax
   }
 
-  /** For the frames that begin from now on. */
+  /** Changes the maximum frame size, in bytes. The new limit applies to the frames that follow. */
   set frameSizeMax(sizeMax: number) {
     this.#sizeMax = sizeMax
   }
 
-  /** Bytes held for a frame that is not complete. */
+  /** The number of received bytes that have not been returned as a complete frame yet. */
   get pendingSize(): number {
     return this.#partialSize + (this.#chunk.length - this.#pos)
   }
 
-  /** The chunk must not be written again while its frames are in use. Call next() until it has no more before feeding on. */
+  /**
+   * Adds a chunk of received bytes. The caller must not modify the chunk while its frames are in use. Call `next()`
+   * until it returns undefined before you feed the next chunk.
+   */
   feed(chunk: Buffer): void {
     const isRead = this.#pos === this.#chunk.length
     this.#chunk = isRead ? chunk : Buffer.concat([this.#chunk.subarray(this.#pos), chunk])
@@ -41,9 +45,10 @@ export class FrameReader {
   }
 
   /**
-   * The body of the next complete frame, if there is one.
+   * Returns the body of the next complete frame, or undefined if more bytes are needed.
    *
-   * @throws ProtocolError `FRAME_TOO_LARGE` as soon as the length has come; then the stream cannot be read on.
+   * @throws ProtocolError `FRAME_TOO_LARGE` as soon as a length prefix exceeds the limit; the rest of the stream cannot
+   *   be read then
    */
   next(): Buffer | undefined {
     if (this.#dead) throw new ProtocolError('FRAME_READER_DEAD', 'the stream had an oversize frame before')

@@ -1,8 +1,9 @@
 import { limits } from '../limits.ts'
 
 /**
- * The codec throws this and turns it into a refusal at its border. It is not an Error, so that hostile bytes
- * cannot make the node collect stack traces.
+ * The exception that the encoder and decoder throw internally for an invalid value. Their public functions convert it
+ * into a refusal or a `ProtocolError`. It does not extend `Error`, so that hostile input cannot make the node spend
+ * time on stack traces.
  */
 export class Malformed {
   field: string
@@ -15,7 +16,10 @@ export class Malformed {
     this.expected = expected
   }
 
-  /** Puts the name of the enclosing field in front: `mode` becomes `locks[0].mode`. */
+  /**
+   * Prepends the name of the enclosing field to the path of the invalid field. For example, `mode` becomes
+   * `locks[0].mode`.
+   */
   within(parent: string): this {
     if (this.field === '') this.field = parent
     else this.field = this.field.startsWith('[') ? parent + this.field : `${parent}.${this.field}`
@@ -23,14 +27,14 @@ export class Malformed {
   }
 }
 
-/** At most so many characters of a text: a pair of surrogates is never parted. */
+/** Truncates a text to at most `lengthMax` characters, without splitting a surrogate pair. */
 function shorten(text: string, lengthMax: number): string {
   if (text.length <= lengthMax) return text
   const characters = [...text.slice(0, 2 * lengthMax)]
   return characters.length <= lengthMax ? text : characters.slice(0, lengthMax).join('')
 }
 
-/** A value as a refusal quotes it: short, on one line. */
+/** Formats a value for the message of a refusal: shortened, and on one line. */
 export function quote(value: unknown): string {
   if (value === undefined) return 'nothing'
   if (value === null) return 'nil'

@@ -7,28 +7,35 @@ const cacheSlots = 4_096
 const cacheTextMax = 40
 
 /**
- * Short texts met lately, by a hash of their bytes. Owners and names come again and again: a hit costs no
- * allocation, and all that hold the same name share one string. Slots are fixed, so it cannot grow.
+ * A cache of recently decoded short strings, indexed by a hash of their bytes. The same owners and names occur in many
+ * requests: a cache hit needs no allocation, and all users of a name share one string. The number of slots is fixed, so
+ * the cache cannot grow.
  */
 const textCache: (string | undefined)[] = new Array(cacheSlots).fill(undefined)
 
 /**
- * Reads MessagePack from one frame. It trusts no length: each is compared with the bytes that are there
- * before anything is allocated, and nothing recurses as deep as the bytes say.
+ * Decodes MessagePack from one frame. Every length in the input is compared with the remaining bytes before anything is
+ * allocated, and deeply nested input causes no deep recursion.
  *
- * All methods throw {@link Malformed}.
+ * All methods throw {@link Malformed} for invalid input.
  */
 export class Reader {
   buffer: Buffer
   pos = 0
   end = 0
-  /** Fields not yet read of the array whose fields are being read. */
+  /** The number of items not yet read in the array whose fields are being decoded. */
   left = 0
-  /** How many fields of it were asked for: names the field in a refusal. */
+  /**
+   * How many fields of the current array the decoder has started to read. After an error, this count identifies the
+   * invalid field.
+   */
   asked = 0
-  /** Smallest byte of the text read last: below 0x20 it has control characters. */
+  /**
+   * The smallest byte in the string that was decoded last. A value below 0x20 means that the string has control
+   * characters.
+   */
   lowest = 0xff
-  /** Its bytes. */
+  /** The size in bytes of the string that was decoded last. */
   textSize = 0
 
   constructor(view: Uint8Array) {
@@ -56,7 +63,10 @@ export class Reader {
     return this.buffer[this.pos++]!
   }
 
-  /** True, and the nil is consumed, if a nil comes next. */
+  /**
+   * Consumes the next value and returns true if it is a MessagePack nil. For any other value, consumes nothing and
+   * returns false.
+   */
   maybeNil(): boolean {
     if (this.pos < this.end && this.buffer[this.pos] === 0xc0) {
       this.pos++
@@ -73,7 +83,10 @@ export class Reader {
     throw this.unexpected(at, 'true or false')
   }
 
-  /** Any form that holds a whole number: also a float64 without a fraction, as some packers write it. */
+  /**
+   * Decodes an integer from any MessagePack number type. A float64 without a fraction is accepted too, because some
+   * libraries write integers in that form.
+   */
   integer(expected = 'an integer'): number {
     const at = this.pos
     if (at < this.end && this.buffer[at]! < 0x80) return this.buffer[this.pos++]!
@@ -89,7 +102,10 @@ export class Reader {
     return value
   }
 
-  /** Integers beyond 2^53 come out rounded: callers check. `undefined` = not a number. */
+  /**
+   * Decodes the MessagePack number whose type byte is `head`, or returns undefined if that type is not a number.
+   * Integers beyond 2^53 are rounded, so callers must check the result.
+   */
   #number(head: number): number | undefined {
     const buffer = this.buffer
     if (head < 0x80) return head
@@ -177,7 +193,7 @@ export class Reader {
     return bytes.toString('utf8')
   }
 
-  /** A copy: the frame it came from may go. */
+  /** Decodes a binary value. Returns a copy, so the result stays valid after the frame's buffer is released. */
   bytes(expected = 'bytes'): Uint8Array {
     const at = this.pos
     const head = this.#head()
@@ -213,15 +229,18 @@ export class Reader {
     throw this.unexpected(at, expected)
   }
 
-  /** Each item takes a byte at least: a count that cannot be true is refused before anything is made for it. */
+  /**
+   * Checks the announced item count of an array or map against the remaining bytes, and returns the count. Each item
+   * needs at least one byte, so an impossible count is rejected before anything is allocated.
+   */
   #count(count: number, bytesEach: number): number {
     if (count * bytesEach > this.end - this.pos) throw truncated(this.end)
     return count
   }
 
   /**
-   * Passes over one value of any type except extensions, in a loop: nesting costs no stack. Unknown fields of
-   * newer clients go this way.
+   * Skips one MessagePack value of any type except extensions, such as an unknown field from a newer client. It uses a
+   * loop instead of recursion, so deep nesting needs no stack.
    */
   skip(): void {
     let left = 1
@@ -277,7 +296,10 @@ export class Reader {
     }
   }
 
-  /** The refusal for the value that stands at a place, quoted as far as it can be read. */
+  /**
+   * Creates the error for an unexpected value at the byte offset `at`. The error quotes the value as far as it can be
+   * decoded.
+   */
   unexpected(at: number, expected: string): Malformed {
     this.pos = at
     return new Malformed('', this.#describe(at), expected)
@@ -306,7 +328,7 @@ export class Reader {
     }
   }
 
-  /** Nothing may follow. */
+  /** Checks that the whole frame has been read, and throws if bytes remain. */
   finish(): void {
     if (this.pos !== this.end) {
       throw new Malformed('frame', `${this.end - this.pos} bytes more`, 'one MessagePack value')

@@ -3,13 +3,13 @@ import { Malformed, quote } from './malformed.ts'
 import type { Reader } from './reader.ts'
 import type { Writer } from './writer.ts'
 
-/** The possible content of a free-form value: details of refusals. */
+/** A JSON-like value without a schema, which may also contain bytes. The details of refusals are such values. */
 export type Value = null | boolean | number | string | Uint8Array | readonly Value[] | ValueMap
 export interface ValueMap {
   readonly [key: string]: Value | undefined
 }
 
-/** Properties that are `undefined` are left out. */
+/** Encodes a value without a schema as MessagePack. Object properties that are `undefined` are omitted. */
 export function writeValue(writer: Writer, value: unknown, depth = 0): void {
   if (depth > limits.depthMax) throw tooDeep()
   if (value === null || value === undefined) writer.nil()
@@ -40,7 +40,7 @@ export function readValue(reader: Reader): Value {
   return readNested(reader, 0, budget)
 }
 
-/** A free-form value that must be a map with text keys. */
+/** Decodes a value without a schema, and throws unless it is a map with string keys. */
 export function readValueMap(reader: Reader): ValueMap {
   const at = reader.pos
   const value = readValue(reader)

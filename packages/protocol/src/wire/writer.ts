@@ -8,10 +8,11 @@ const shortTextMax = 64
 const two32 = 4_294_967_296
 
 /**
- * Appends frames to a buffer that grows, so that all frames of one turn of the event loop leave in one write.
+ * Encodes frames into a growing buffer, so that all frames of one turn of the event loop can be sent in one socket
+ * write.
  *
- * Bytes that {@link take} handed out are never written again: a socket may keep them for as long as it likes.
- * Memory that is not yet used up is kept for the next frames; the first byte allocates, not the constructor.
+ * Bytes that {@link take} has returned are never overwritten, so a socket may keep them for any time. The unused rest
+ * of the buffer is kept for the next frames. The buffer is allocated at the first write, not in the constructor.
  */
 export class Writer {
   buffer: Buffer = emptyBuffer
@@ -20,12 +21,12 @@ export class Writer {
   #frame = -1
   #chunkSize = chunkSizeMin
 
-  /** Bytes that wait for {@link take}. */
+  /** The number of bytes that were written and that {@link take} has not returned yet. */
   get size(): number {
     return this.pos - this.#start
   }
 
-  /** The frames written since the last take, as one buffer. */
+  /** Returns all frames that were written since the previous call, as one buffer. */
   take(): Buffer {
     const bytes = this.buffer.subarray(this.#start, this.pos)
     this.#start = this.pos
@@ -35,7 +36,7 @@ export class Writer {
     return bytes
   }
 
-  /** Forgets what was written since the last take. */
+  /** Discards the bytes that were written since the last call of `take()`. */
   clear(): void {
     this.pos = this.#start
     this.#frame = -1
@@ -48,9 +49,10 @@ export class Writer {
   }
 
   /**
-   * Closes the frame that was begun last.
+   * Completes the current frame by filling in its length prefix.
    *
-   * @throws ProtocolError `FRAME_TOO_LARGE`; the frame is taken back, those before it stay.
+   * @throws ProtocolError `FRAME_TOO_LARGE` if the frame exceeds the size limit; that frame is discarded, and earlier
+   *   frames are kept
    */
   endFrame(): void {
     const size = this.pos - this.#frame - limits.frameHeaderSize
@@ -70,7 +72,7 @@ export class Writer {
     this.#frame = -1
   }
 
-  /** Takes back the frame that was begun last, after an error in the middle of it. */
+  /** Discards the current, incomplete frame. Call it after an error in the middle of a frame. */
   abortFrame(): void {
     if (this.#frame >= 0) this.pos = this.#frame
     this.#frame = -1
@@ -102,7 +104,7 @@ export class Writer {
     this.buffer[this.pos++] = value ? 0xc3 : 0xc2
   }
 
-  /** An integer in its shortest form; beyond 32 bits as uint64 or int64. */
+  /** Writes an integer in its shortest MessagePack form. An integer beyond 32 bits is written as uint64 or int64. */
   integer(value: number): void {
     this.ensure(9)
     if ((value & 127) === value) {
@@ -153,7 +155,7 @@ export class Writer {
     this.pos = pos
   }
 
-  /** A number that need not be whole: float64. */
+  /** Writes a number as a MessagePack float64. */
   float(value: number): void {
     this.ensure(9)
     this.buffer[this.pos++] = 0xcb
@@ -244,7 +246,7 @@ export class Writer {
     }
   }
 
-  /** Bytes that are MessagePack already, as they are. */
+  /** Appends bytes that are already encoded as MessagePack, unchanged. */
   raw(value: Uint8Array): void {
     this.ensure(value.length)
     this.buffer.set(value, this.pos)
@@ -254,7 +256,9 @@ export class Writer {
 
 const emptyBuffer = Buffer.alloc(0)
 
-/** Bytes of UTF-8 that a text needs, or -1 if it has a lone surrogate: that has no UTF-8. */
+/**
+ * Returns the size of a string in bytes of UTF-8, or -1 if the string has a lone surrogate, which UTF-8 cannot encode.
+ */
 function utf8Size(value: string): number {
   let size = value.length
   for (let i = 0; i < value.length; i++) {
