@@ -4,8 +4,8 @@ import { word } from '../schema/scalars.ts'
 import { optional, since, told } from '../schema/schema.ts'
 
 /**
- * The Raft log command that records the identity of a session's client (credential, client name and address). It is
- * written before the session sends a command that the ledger records together with its author.
+ * The Raft log command that records the identity of a session's client (credential, client name and address). The
+ * leader writes it ahead of the session's first command for which the ledger stores an author.
  */
 export const sessionNamed = duty({
   code: 235,
