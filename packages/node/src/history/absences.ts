@@ -2,12 +2,18 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 
-/** A connection that is back sooner was only opened again. A restart has its own line. */
+/**
+ * The time for which a member must be unreachable before the history (audit trail) records an absence. A shorter break
+ * is only a reconnection, and a restart gets a separate line in the history.
+ */
 const AWAY_MS = 3_000
 const LOOK_MS = 500
 const KIND = 'absence.ended'
 
-/** Records when the leader did not reach a member. All members watch, because any of them may lead next. */
+/**
+ * Records in the history (audit trail) the periods in which the leader could not reach a member. Every member tracks
+ * its connections, because any member may become the next leader.
+ */
 export class Absences implements Part {
   readonly #context: NodeContext
   readonly #peers: Pick<PeerHub, 'isConnected'>
@@ -38,7 +44,8 @@ export class Absences implements Part {
     if (nowMs - this.#lookedMs < LOOK_MS) return
     this.#lookedMs = nowMs
     const { isServing, leadership } = replica()!
-    // Another leader has recorded what is older, unless only this member was cut off.
+    // While another member leads, count only the last `AWAY_MS` of the time for which a member has been unreachable.
+    // That leader has already recorded any older absence, unless only this member lost the connection.
     const oldestMs = [0, config.id].includes(leadership.leader) ? Number.NEGATIVE_INFINITY : nowMs - AWAY_MS
     for (const { id, starts } of members.all()) {
       if (id === config.id || starts === 0 || this.#peers.isConnected(id)) this.#awaySinceMs.delete(id)

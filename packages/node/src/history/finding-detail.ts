@@ -4,7 +4,11 @@ import type { RoundFinding } from '../environment/evaluator.ts'
 
 const VALUE_SIZE_MAX = 300
 
-/** What a reader needs to put the finding into words, as JSON. */
+/**
+ * Returns, as JSON, the data from which a reader of the history (audit trail) builds the text of a finding (a problem
+ * that the health checks report). Long strings are shortened, and an oversized result keeps only the topic and the
+ * members.
+ */
 export function formatDetail({ topic, members, values, problem }: RoundFinding): string {
   const whole = JSON.stringify({ topic, members, values, problem }, (_, value: unknown) =>
     typeof value === 'string' ? fitted(value, VALUE_SIZE_MAX) : value,
@@ -12,7 +16,10 @@ export function formatDetail({ topic, members, values, problem }: RoundFinding):
   return Buffer.byteLength(whole) <= DETAIL_SIZE_MAX ? whole : JSON.stringify({ topic, members })
 }
 
-/** Findings of other topics may compare a tenant with others. */
+/**
+ * Returns true if a tenant may see the details of this finding (a problem that the health checks report). Only findings
+ * about locks and numbers qualify, because other findings may compare the tenant with other tenants.
+ */
 export function isDetailForTenant({ topic }: RoundFinding): boolean {
   return topic === 'locks' || topic === 'numbers'
 }

@@ -11,16 +11,29 @@ type Detail = Pick<RoundFinding, 'topic' | 'members'> & Partial<Pick<RoundFindin
 type Context = Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
 
 const KIND = 'finding.ended'
-/** Findings that are followed at a time. Warnings leave room for what is bad. */
+/**
+ * The limit on findings (problems that the health checks report) that the history tracks at the same time, by the
+ * severity of the new finding. The limit for warnings is lower, so that capacity remains for `bad` findings.
+ */
 const FOLLOWED_MAX = { warn: 50, bad: 80 }
-/** Some findings rest on what a leader has watched, so a new one needs time to find them again. */
+/**
+ * The time for which a new leader does not record the end of any finding (a problem that the health checks report).
+ * Some findings depend on what a leader has observed over time, so a new leader needs time to detect them again.
+ */
 const NEW_LEADER_MS = 90_000
 
-/** Records when findings begin and end. A warning and an end count when two rounds agree, with the time of the first. */
+/**
+ * Records in the history (audit trail) when findings (problems that the health checks report) begin and end. The start
+ * of a warning and the end of any finding are recorded only when two consecutive rounds of checks agree. They get the
+ * time of the first of these rounds.
+ */
 export class FindingHistory implements Part {
   readonly #context: Context
   readonly #isAway: (member: string) => boolean
-  /** Since when the rounds have differed from the ledger, by step and incident. */
+  /**
+   * The time at which the health checks first reported each start or end of a problem that the ledger has not recorded
+   * yet. The key is the step (`began` or `ended`) and the id of the incident.
+   */
   #differences = new Map<string, number>()
   #servingMs = 0
 
@@ -72,7 +85,10 @@ export class FindingHistory implements Part {
     }
   }
 
-  /** The absence of a member has its own lines, with exact times. */
+  /**
+   * Returns true if a finding (a problem that the health checks report) only says that a member is unreachable. The
+   * history records such an absence separately, with exact times.
+   */
   #isAbsence({ key, partOf, members: own }: RoundFinding, { findings }: FindingRound): boolean {
     return findings.some(
       (one) =>
@@ -102,7 +118,10 @@ function detailOf({ detail }: { readonly detail?: string }): Detail {
   return JSON.parse(detail!) as Detail
 }
 
-/** The history keeps a finding as it was at its worst. */
+/**
+ * Returns true if a finding (a problem that the health checks report) is worse than its recorded version: the severity
+ * has risen to `bad`, or the count has grown. The history keeps the worst version of each finding.
+ */
 function isWorse(
   { severity, values }: RoundFinding,
   known: { readonly reason: string; readonly detail?: string },

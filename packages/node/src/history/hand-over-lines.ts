@@ -8,10 +8,16 @@ import type { Leadership } from '../replica/replica.ts'
 
 type Line = RequestOf<'history.written'>
 
-/** In election time-outs. A later election is not the result of that hand-over. */
+/**
+ * The time, in election timeouts, for which the successor keeps the audit trail line about a transfer of leadership. If
+ * the successor wins an election later, that win is not the result of the transfer.
+ */
 const VALID_ELECTIONS = 4
 
-/** The successor writes the line of a hand-over into its first entry. So an attempt that fails leaves no line. */
+/**
+ * Passes the audit trail line about a transfer of leadership from the old leader to its successor. The successor writes
+ * the line in the first Raft entry of its term, so a failed transfer leaves no line.
+ */
 export class HandOverLines implements Part {
   readonly messages = new Map([[FrameKind.handOver, (_: number, bytes: Buffer) => this.#hear(bytes)]])
   readonly #context: NodeContext
@@ -23,7 +29,10 @@ export class HandOverLines implements Part {
     this.#peers = peers
   }
 
-  /** False: the successor may be of a release that does not write it. */
+  /**
+   * True if the feature level guarantees that the next leader can write the audit trail line about a transfer of
+   * leadership. If false, the next leader may run an older release that does not write the line.
+   */
   get isKnown(): boolean {
     return this.#context.ledger().level >= duties['incident.changed'].level
   }
@@ -42,7 +51,11 @@ export class HandOverLines implements Part {
     return offered && this.#context.environment.clock.nowMs() < offered.untilMs ? [offered.line] : []
   }
 
-  /** @throws on what is no such line */
+  /**
+   * Stores the audit trail line that the leader has sent before it transfers leadership to this member.
+   *
+   * @throws if the bytes are not a line about a transfer of leadership
+   */
   #hear(bytes: Buffer): void {
     const { operation: line } = decodeOperation(bytes)
     if (line.op !== 'history.written' || line.kind !== 'leader.handedOver')

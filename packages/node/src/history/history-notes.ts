@@ -29,25 +29,32 @@ import type { Forbidden } from '../security/forbidden.ts'
 import { type Arrival, GATEWAY } from '../security/refused-clients.ts'
 import { RefusalThrottle } from './refusal-throttle.ts'
 
-/** The connection that brings a note. */
+/** The identity of the client connection that reports an event for the history (audit trail). */
 export interface Reporter {
   readonly who: string
-  /** As in `Vouched`. */
+  /**
+   * The name and address of the administrator whose credentials the reporting HTTP gateway uses. Undefined if no
+   * administrator vouches for the client, for example when the gateway uses a member's certificate.
+   */
   readonly via: string | undefined
 }
 
 type Batch = RequestOf<'history.noted'>
 
 const LEVEL = duties['history.noted'].level
-/** Below it, some members would not count `request.refused` among the refusals, whose room is limited. */
+/**
+ * The feature level from which forbidden requests are recorded in the history (audit trail). Below this level, some
+ * members would not count `request.refused` lines against the limited space for refusals.
+ */
 const FORBIDDEN_LEVEL = 6
 const NOTES_MAX = 64
 const AGAIN_MS = 2_000
 const WAITING_MAX = 1_000
 
 /**
- * Brings what this member has seen into the history. It offers one batch to whoever leads, until it finds that batch in
- * its own log.
+ * Gets notes (events that this member has observed, such as refused connections) into the history (audit trail). The
+ * member sends one batch of notes to the current leader, and repeats it until the member has applied that batch from
+ * its own Raft log.
  */
 export class HistoryNotes implements Part {
   readonly messages = new Map([[FrameKind.notes, (_: number, bytes: Buffer) => this.#forwarded(bytes)]])
@@ -57,7 +64,10 @@ export class HistoryNotes implements Part {
   readonly #throttle = new RefusalThrottle((note) => this.#queue.add(note))
   #batch: Batch | undefined
   #offeredMs = Number.NEGATIVE_INFINITY
-  /** Those who wait for the batch, and those who wait for the queue. */
+  /**
+   * The callbacks of the requests that wait until the batch in flight has been written to the history (audit trail).
+   * Requests whose events are still queued wait in `#waiting` instead.
+   */
   #waitingForBatch: ((result: Result) => void)[] = []
   #waiting: ((result: Result) => void)[] = []
 
@@ -66,7 +76,10 @@ export class HistoryNotes implements Part {
     this.#peers = peers
   }
 
-  /** `history.note` */
+  /**
+   * Handles a `history.note` request, by which a client such as the HTTP gateway reports an event for the history
+   * (audit trail). The response waits until the event is stored, unless the event is a refusal.
+   */
   async take(request: RequestOf<'history.note'>, reporter: Reporter): Promise<Result> {
     const { kind, name, value, reason, who, from, count, ageMs } = request
     const { level } = this.#context.ledger()
@@ -84,9 +97,13 @@ export class HistoryNotes implements Part {
     })
   }
 
-  /** A hello without good credentials. */
+  /**
+   * Records in the history (audit trail) that a client's `hello` (handshake) was refused for missing or invalid
+   * credentials.
+   */
   refused({ certified = '', client, remote }: Arrival, reason: string): void {
-    // A browser that has not signed in yet, or a member's own check: they have tried no secret.
+    // Do not record a browser that has not signed in yet, or a member's own health probe that showed no wrong token.
+    // Neither has tried to log in with a secret.
     if (
       (client === GATEWAY && reason === 'noCredentials') ||
       (client === PROBE_NAME && reason !== 'badToken')
@@ -96,11 +113,15 @@ export class HistoryNotes implements Part {
     this.#add({ kind: 'connection.refused', name: fitted(certified, 160), by, reason })
   }
 
-  /** A request that the role or the rights of its client do not allow. */
+  /**
+   * Records in the history (audit trail) that a request was refused because the client's role or rights do not allow
+   * it.
+   */
   forbade(who: string, op: string, forbidden: Forbidden): void {
     if (this.#context.ledger().level < FORBIDDEN_LEVEL) return
     const { from, via, ...actor } = parseActor(who)
-    // A gateway names its caller's address without a port.
+    // Remove the ports from the client's addresses. An HTTP gateway reports its caller's address without a port, so a
+    // plain IP address stays unchanged.
     const by = formatActor({
       ...actor,
       from: isIP(from) === 0 ? withoutPort(from) : from,
@@ -114,7 +135,11 @@ export class HistoryNotes implements Part {
     this.#offer()
   }
 
-  /** Runs an administrator's request, and notes those whose duties know of no administrator. */
+  /**
+   * Runs an administrator's request, and records it in the history (audit trail) if it has added license units on loan
+   * to this site (a branch's cluster), or has asked the vendor for a license. The ledger cannot record these requests
+   * itself, because its commands do not name the administrator.
+   */
   async around(request: AdminRequest, by: string, run: () => Promise<Result>): Promise<Result> {
     const { op } = request
     const unitsBefore = op === 'site.lend' ? this.#lentUnits() : 0
@@ -159,7 +184,11 @@ export class HistoryNotes implements Part {
     return this.#context.environment.clock.nowMs()
   }
 
-  /** Units are lent again and again before they end: that is no news. */
+  /**
+   * Counts the license units that the central cluster has lent to this site (a branch's cluster), without the returned
+   * ones. A loan is renewed many times before it ends, so only a rise of this count is worth a line in the history
+   * (audit trail).
+   */
   #lentUnits(): number {
     const found = this.#context.ledger().query({ op: 'site.units' })
     return found.ok ? found.value.units.filter(({ returned }) => !returned).length : 0
@@ -199,7 +228,11 @@ export class HistoryNotes implements Part {
     return replica?.isServing === true && !replica.isFull && replica.proposeDuty(batch)
   }
 
-  /** @throws on what is no batch */
+  /**
+   * Proposes a batch of events for the history (audit trail) that another member has forwarded to this leader.
+   *
+   * @throws if the bytes are not such a batch
+   */
   #forwarded(bytes: Buffer): void {
     const { operation } = decodeOperation(bytes)
     if (operation.op !== 'history.noted')
@@ -208,7 +241,10 @@ export class HistoryNotes implements Part {
   }
 }
 
-/** Each attempt has another port, and would get a line of its own. */
+/**
+ * Removes the port from a client's address. Each connection attempt comes from another port, and would otherwise get a
+ * separate line in the history (audit trail).
+ */
 function withoutPort(remote: string): string {
   return remote.replace(/:\d+$/, '').replace(/^::ffff:/, '')
 }

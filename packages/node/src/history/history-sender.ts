@@ -6,16 +6,25 @@ import type { Security } from '../security/security.ts'
 import { type Lines, sendLines, type Target } from './send-lines.ts'
 
 const LINES_MAX = 250
-/** After a failure: a slow target gets on, and one that hangs gets few lines twice. */
+/**
+ * The number of audit trail lines that are sent to the log server in one attempt after a failure. With a small batch, a
+ * slow server still makes progress, and a server that hangs receives only a few lines twice.
+ */
 const LINES_MIN = 20
 const FIRST_PAUSE_MS = 500
 const PAUSE_MAX_MS = 10_000
 
-/** At the leader: sends the history to its target, and writes into the log how far it got. Nothing waits for it. */
+/**
+ * On the leader, sends the history (audit trail) to the configured log server, and records the progress in the Raft
+ * log. No other work waits for the delivery.
+ */
 export class HistorySender implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'ownKeys'>
-  /** The target in use. Its `sent` may be ahead of the ledger. */
+  /**
+   * The log server to which this leader sends the audit trail. The field `sent` (the id of the last delivered line) may
+   * be ahead of the value in the ledger.
+   */
   #target: Target | undefined
   #cancel: Cancel | undefined
   #cancelLast: Cancel | undefined
@@ -58,7 +67,10 @@ export class HistorySender implements Part {
     return historyDelivery === undefined ? {} : { historyDelivery }
   }
 
-  /** The target before gets one attempt, so that it hears who has turned the trail away from it. */
+  /**
+   * Switches to another log server for the audit trail. The previous server gets one last delivery attempt, so that it
+   * receives the line that says who redirected the audit trail.
+   */
   #changeTarget(next: Target | undefined): void {
     const before = this.#target
     this.#cancel?.()

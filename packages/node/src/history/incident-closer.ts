@@ -4,18 +4,27 @@ import { LATE_REPORT_MS } from './outages.ts'
 
 const LOOK_MS = 1_000
 const HOUR_MS = 3_600_000
-/** What follows within this time belongs to the same incident. */
+/**
+ * The time for which an incident stays open after its fault has ended, by kind of fault. A repetition within this time
+ * belongs to the same incident.
+ */
 const TOGETHER_MS: Readonly<Record<string, number>> = {
   'sessions.lost': 60_000,
   'sessions.silent': 60_000,
   'users.unserved': 600_000,
   'service.interrupted': LATE_REPORT_MS,
 }
-/** A fault that has ended so often within this time is flapping. Its next incident takes all repetitions, until an hour is calm. */
+/**
+ * A fault is considered flapping if it has had `count` incidents within `withinMs`. The next incident of that fault
+ * then stays open and collects all repetitions, until an hour passes without the fault.
+ */
 const FLAPPING = { count: 5, withinMs: 6 * HOUR_MS }
 const LINES_MAX = 1_000
 
-/** At the leader: decides when a shortage has ended, and when an incident that has ended gets its last line. */
+/**
+ * On the leader, decides when a shortage of licenses has ended, and when an incident whose fault has ended is closed.
+ * Closing writes the incident's last line to the history (audit trail).
+ */
 export class IncidentCloser implements Part {
   readonly #context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
   #lookedMs = Number.NEGATIVE_INFINITY
@@ -64,7 +73,8 @@ export class IncidentCloser implements Part {
     const short = ledger().shortNamespaces(wallMs)
     for (const { about, sinceMs } of lasting) {
       const isShort = about.namespace === undefined ? short.size > 0 : short.has(about.namespace)
-      // A shortage may never end, and its users still get a line each hour.
+      // End the incident when the shortage of licenses is over, or after one hour. A shortage may never end, and the
+      // history (audit trail) should still get a line about the affected users every hour.
       if (!isShort || wallMs - sinceMs >= HOUR_MS)
         replica()!.proposeDuty({ op: 'incident.changed', step: 'ended', incident: about.incident })
     }

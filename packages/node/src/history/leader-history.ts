@@ -7,22 +7,38 @@ import type { Leadership } from '../replica/replica.ts'
 import { ticksOf } from '../replica/ticks.ts'
 import { type Outage, type Outages, outageDuty } from './outages.ts'
 
-/** In election time-outs. A follower that keeps its leader for so long has heard it meanwhile. */
+/**
+ * The time, in election timeouts, that proves that a leader is alive. If a follower has kept the same leader for this
+ * long, the follower must have received a message from that leader meanwhile.
+ */
 const HEARD_ELECTIONS = 2
-/** In election time-outs. After such a gap between two pre-votes, the count begins again: this process may have stood still. */
+/**
+ * The longest gap, in election timeouts, between two pre-vote requests that still counts as one continuous attempt of a
+ * candidate to be elected. After a longer gap, the duration of the attempt is measured from zero again, because this
+ * process may have been paused.
+ */
 const GAP_ELECTIONS = 10
 
-/** Writes into the history of the cluster that this member leads, why, and how long nobody did. */
+/**
+ * Writes a line to the cluster's history (audit trail) when this member becomes the leader. The line gives the reason,
+ * and the time for which the cluster had no leader.
+ */
 export class LeaderHistory implements Part {
   readonly messages = new Map([[FrameKind.leaderHeard, () => this.#leaderHeard()]])
   readonly #outages: Pick<Outages, 'beforeElection'>
   readonly #context: NodeContext
   readonly #sendLeaderHeard: (member: number) => void
-  /** When each member has asked for pre-votes under the present leader. */
+  /** The times of the first and the last pre-vote request of each member under the current leader, by member id. */
   readonly #candidates = new Map<number, { readonly firstMs: number; readonly lastMs: number }>()
-  /** Since when nobody leads, by this node's clock; undefined: it never heard of a leader. */
+  /**
+   * The time since which the cluster has had no leader, by this member's clock. Undefined if this member has not lost a
+   * leader, for example because it has seen none since its start.
+   */
   #lostMs: number | undefined
-  /** The leader before asked this member to take over: then it stands without asking first whether it could win. */
+  /**
+   * True if the previous leader asked this member to take over. That is detected by the member becoming a candidate
+   * without a pre-vote.
+   */
   #isHandedOver = false
   #isWritten = false
 
@@ -36,7 +52,11 @@ export class LeaderHistory implements Part {
     this.#sendLeaderHeard = sendLeaderHeard
   }
 
-  /** A member that keeps standing while this one has a leader is cut off from that leader. It must not count that time as an outage. */
+  /**
+   * Handles a pre-vote request. A candidate that keeps asking while this member has a leader is only cut off from that
+   * leader. The candidate is then notified that a leader exists, so that it does not count this time as an outage of
+   * the cluster.
+   */
   preVoted(candidate: number): void {
     const { config, environment, replica } = this.#context
     if (!replica()?.raft.leader) return
@@ -58,18 +78,26 @@ export class LeaderHistory implements Part {
     this.#isHandedOver = before.role === 'follower' && now.role === 'candidate'
   }
 
-  /** In the first entry of the term: the first requests would have to wait for an entry of its own. */
+  /**
+   * Returns the commands that record the change of leader, and any outage before it, in the first Raft entry of the
+   * term. A separate entry would delay the first client requests.
+   */
   firstDuties(): readonly DutyRequest[] {
     const { level } = this.#context.ledger()
     const found = this.#outages.beforeElection()
-    // A hand-over has no pre-votes, and so no reports.
+    // After a transfer of leadership, do not record an outage with the reason `stopped`. That reason is only inferred
+    // from the lack of reports by other members. Members send these reports in response to pre-votes, and a transfer
+    // has no pre-vote.
     const outage = this.#isHandedOver && found?.reason === 'stopped' ? undefined : found
     const duty = this.#duty(outage)
     this.#isWritten = levelOf(duty) <= level
     return [...(outage ? [outageDuty(outage)] : []), duty].filter((one) => levelOf(one) <= level)
   }
 
-  /** The first entry may have raised the feature level. */
+  /**
+   * Records the change of leader in the history (audit trail) if the feature level was too low for that in the first
+   * entry of the term. That entry may have raised the feature level.
+   */
   serving(): void {
     if (!this.#isWritten) this.#context.replica()!.proposeDuty(this.#duty())
     this.#lostMs = undefined
@@ -82,7 +110,11 @@ export class LeaderHistory implements Part {
     this.#isHandedOver = false
   }
 
-  /** The silence of a leader whose machine was found gone. A shorter one is only the time since a heartbeat. */
+  /**
+   * Returns the time for which the leader had been silent, if that was long enough for this member to probe the
+   * leader's machine and find it down. Returns 0 for a shorter silence, which is only the normal time since the last
+   * heartbeat.
+   */
   #probedMs(): number {
     const { config, replica } = this.#context
     const silentMs = (replica()?.raft.silentTicks ?? 0) * ticksOf(config.timing).tickMs

@@ -6,19 +6,25 @@ import { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import { ticksOf } from '../replica/ticks.ts'
 
-/** A shorter time without a leader is an ordinary election. */
+/** The minimum time without a leader that counts as an outage. A shorter time is an ordinary election. */
 const OUTAGE_MS = 3_000
-/** In election time-outs. After this time, a member has noticed that it has no leader or no majority. */
+/**
+ * The time, in election timeouts, after which a member has certainly detected that it has no leader or cannot reach a
+ * majority.
+ */
 const NOTICE_ELECTIONS = 4
-/** The others may elect a leader before a survivor has reached them again. Its report counts for so long. */
+/**
+ * The time for which a late report about an outage is still accepted. The other members may elect a leader before a
+ * member that ran throughout the outage has reconnected to them.
+ */
 export const LATE_REPORT_MS = 15_000
 
-/** What a member that kept running knows of the time without a leader. */
+/** The observations of one member that kept running while the cluster had no leader. */
 interface Report {
   readonly member: number
-  /** When it last had a leader, by the clock of this process. */
+  /** The time at which the reporting member last had a leader, converted to the clock of this process. */
   readonly ledMs: number
-  /** The voters that it did not reach while it had no majority. */
+  /** The ids of the voters that the reporting member could not reach while it had no majority. */
   readonly away: readonly number[]
 }
 
@@ -26,7 +32,7 @@ export interface Outage {
   readonly reason: 'noMajority' | 'noLeader' | 'stopped' | 'paused'
   readonly name: string
   readonly value: string
-  /** Absent: no member has seen it begin. */
+  /** The time since the start of the outage. Absent if no member has observed the start. */
   readonly ageMs?: number
 }
 
@@ -41,8 +47,9 @@ export function outageDuty(outage: Outage): RequestOf<'incident.changed'> {
 }
 
 /**
- * Finds out for how long nobody led, and why. Nothing can be written in that time, and the next leader may just have
- * started. So each voter sends what it has seen to the candidate, ahead of its vote.
+ * Determines for how long the cluster had no leader, and why. Nothing can be written to the Raft log during that time,
+ * and the next leader may have only just started. So each voter sends its observations to the candidate before it
+ * votes.
  */
 export class Outages implements Part {
   readonly messages = new Map([[FrameKind.outage, (from: number, bytes: Buffer) => this.#hear(from, bytes)]])
@@ -51,12 +58,21 @@ export class Outages implements Part {
   readonly #noticeMs: number
   readonly #reports = new Map<number, Report>()
   readonly #away = new Set<number>()
-  /** Undefined: it has had no leader since its start, or since its last pause. */
+  /**
+   * The time at which this member last had a leader. Undefined if the member has had no leader since its start, or
+   * since its process was last paused.
+   */
   #ledMs: number | undefined
-  /** A report that may have missed the election: this member's own, or at the leader that of another. */
+  /**
+   * A report about an outage that may have been too late for the election, and still has to be sent or recorded. It is
+   * this member's own report or, on the leader, the report of another member.
+   */
   #late: (Report & { readonly untilMs: number }) | undefined
   #tickMs: number | undefined
-  /** This process stood still, so its idea of the leader may be outdated. */
+  /**
+   * The latest period in which this process was paused, and the Raft term at that time. While it is set, this member's
+   * information about the leader may be outdated.
+   */
   #pause: { readonly fromMs: number; readonly untilMs: number; readonly term: number } | undefined
 
   constructor(context: NodeContext, peers: Pick<PeerHub, 'isConnected' | 'send'>) {
@@ -91,7 +107,11 @@ export class Outages implements Part {
     if (own) this.#send(candidate, own, nowMs)
   }
 
-  /** For a member that has just been elected. The member that had a leader last knows best: the others were cut off. */
+  /**
+   * Returns the outage that preceded the election of this member, or undefined if it was an ordinary election. The
+   * report of the member that had a leader most recently is used, because the other members had only been cut off
+   * earlier.
+   */
   beforeElection(): Outage | undefined {
     const { environment, name } = this.#context
     const nowMs = environment.clock.nowMs()
@@ -122,7 +142,10 @@ export class Outages implements Part {
       : { member: this.#context.config.id, ledMs: this.#ledMs, away: [...this.#away] }
   }
 
-  /** report = milliseconds without a leader(8) id(8)* */
+  /**
+   * Sends a report about an outage to another member. The body is a list of 8-byte floats: the milliseconds without a
+   * leader, and then the id of each unreachable voter.
+   */
   #send(to: number, { ledMs, away }: Report, nowMs: number): boolean {
     const body = Buffer.alloc(8 + 8 * away.length)
     for (const [at, number] of [nowMs - ledMs, ...away].entries()) body.writeDoubleBE(number, 8 * at)
@@ -140,7 +163,11 @@ export class Outages implements Part {
       this.#late = undefined
   }
 
-  /** A member that lost its leader before the outage began was only cut off, and explains nothing. */
+  /**
+   * Corrects a recorded outage of unknown cause with a member's late report, and returns true if the correction was
+   * proposed. The report is not used if the member lost its leader before the outage began: that member was only cut
+   * off, which does not explain the outage.
+   */
   #revise(report: Report, nowMs: number): boolean {
     const { environment, ledger, replica } = this.#context
     const lostMs = environment.clock.wallMs() - (nowMs - report.ledMs)
@@ -188,7 +215,11 @@ export class Outages implements Part {
     replica.proposeDuty({ ...duty, step: 'ended', ageMs: Math.round(nowMs - pause.untilMs) })
   }
 
-  /** @throws on what is no report */
+  /**
+   * Stores another member's report about the time without a leader.
+   *
+   * @throws if the bytes are not a valid report
+   */
   #hear(member: number, bytes: Buffer): void {
     const [ageMs = -1, ...away] = Array.from({ length: Math.min(bytes.length / 8, 64) }, (_, at) =>
       bytes.readDoubleBE(8 * at),

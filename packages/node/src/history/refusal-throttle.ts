@@ -1,10 +1,16 @@
 import { type Note, noteKey, summed, withoutDetails } from '@tranca/messages'
 
-/** Different refusals that are told apart at a time. The others are counted by their kind. */
+/**
+ * The limit on distinct refusals (of connections, sign-ins or requests) that are tracked separately at the same time.
+ * Further refusals lose their details, and are counted only by kind.
+ */
 const KINDS_MAX = 30
 const FIRST_WAIT_MS = 10_000
 const WAIT_MAX_MS = 3_600_000
-/** After three waits without a repetition a refusal is forgotten: so a place is taken for more than a minute. */
+/**
+ * The quiet time after which the rate limiter for refused requests forgets a refusal. The limiter's waiting period
+ * doubles each time and reaches this value in the third period, so each refusal stays tracked for more than a minute.
+ */
 const FORGET_WAIT_MS = 4 * FIRST_WAIT_MS
 
 interface Entry {
@@ -13,7 +19,10 @@ interface Entry {
   dueMs: number
 }
 
-/** Lets a new refusal pass at once, and its repetitions as sums, ever more rarely. */
+/**
+ * Limits the rate of audit trail lines about refused clients and requests. A new refusal is passed on at once. Its
+ * repetitions are counted, and the totals are passed on at growing intervals.
+ */
 export class RefusalThrottle {
   readonly #entries = new Map<string, Entry>()
   readonly #pass: (note: Note) => void

@@ -8,7 +8,11 @@ import type { Security } from '../security/security.ts'
 export type Target = NonNullable<Ledger['history']['target']>
 export type Lines = ReturnType<Ledger['history']['after']>
 
-/** Sends lines of the history over one new connection. Returns undefined if it has failed at once. */
+/**
+ * Sends lines of the history (audit trail) to a log server over one new connection, and calls `done` with the error
+ * code, or with '' on success. Returns a function that cancels the delivery, or undefined if the delivery failed at
+ * once.
+ */
 export function sendLines(
   { config, environment }: NodeContext,
   security: Pick<Security, 'ownKeys'>,
@@ -18,7 +22,8 @@ export function sendLines(
 ): Cancel | undefined {
   const endpoint = endpointOf(url)
   if (endpoint === undefined || environment.deliver === undefined) return void done('UNSUPPORTED')
-  // RFC 5425 counts octets, and the line is ASCII. Over plain TCP, most receivers expect the line feed.
+  // By default, syslog over TLS prefixes each message with its length in octets (RFC 5425). The message is ASCII, so
+  // the string length is that number. Over plain TCP, most receivers expect a line feed after each message instead.
   const { framing = format === 'syslog' && endpoint.isTls ? 'octets' : 'lines' } = endpoint
   const framed = (line: Lines[number]) => {
     const message = (format === 'json' ? jsonLine : syslogLine)(config.cluster, line)

@@ -10,7 +10,10 @@ type Report = Pick<ResultOf<'node.examine'>['examination'], 'historyUnreachable'
 const INTERVAL_MS = 60_000
 const AFTER_FAILURE_MS = 10_000
 
-/** At a member that does not lead: connects to the target of the history and sends nothing, to find a fault before a failover does. */
+/**
+ * On a member that is not the leader, periodically connects to the log server that receives the audit trail, and sends
+ * nothing. This detects a connection problem before a failover makes this member the sender.
+ */
 export class TargetProbe implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'ownKeys'>
@@ -53,7 +56,10 @@ export class TargetProbe implements Part {
     return this.#report
   }
 
-  /** A declared witness leads only for a moment, and is often outside the company's network. */
+  /**
+   * Returns true if this member is declared as a witness (a member that only completes the majority). A witness need
+   * not reach the log server: it leads only for a moment, and is often outside the company's network.
+   */
   #isWitness(): boolean {
     const { config, ledger } = this.#context
     return ledger()

@@ -3,16 +3,20 @@ import { readPem } from '@tranca/tool/saved-file'
 import { refuseFile } from '../config/refuse-file.ts'
 import type { Config } from '../config/schema.ts'
 
-/** The key of the installation. It signs the tokens of borrowed units. */
+/**
+ * The private key of the customer's installation. It signs the tokens for license units that are borrowed for offline
+ * use.
+ */
 export interface BorrowKey {
   readonly privateKeyPem: string
   readonly keyId: string
 }
 
 /**
- * Reads the private key that the configuration names; undefined if it names none.
+ * Reads the private key that signs the tokens for borrowed license units. Returns undefined if the configuration names
+ * no such key.
  *
- * @throws {NodeError} CONFIG_INVALID, also if others than its owner may read the file
+ * @throws {NodeError} CONFIG_INVALID if the file is unusable, or if users other than its owner may read it
  */
 export function readBorrowKey(license: Config['license']): BorrowKey | undefined {
   const file = license?.borrowKey
@@ -21,7 +25,7 @@ export function readBorrowKey(license: Config['license']): BorrowKey | undefined
     const privateKeyPem = readPem(file, { ownerOnly: true })
     return { privateKeyPem, keyId: keyIdOf(publicKeyOf(privateKeyPem)) }
   } catch (cause) {
-    // The message never quotes the file.
+    // The error message never quotes the content of the file, which is a private key.
     throw refuseFile('license.borrowKey', file, cause)
   }
 }

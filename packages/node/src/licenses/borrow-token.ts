@@ -3,7 +3,10 @@ import { FieldError, signBorrowToken } from '@tranca/license-key'
 import type { ResultOf } from '@tranca/protocol'
 import type { BorrowKey } from './borrow-key.ts'
 
-/** Signs what the ledger remembers and nothing else, so that every leader gives the same token. `borrow` is the ticket. */
+/**
+ * Returns the signed token for a loan of license units for offline use. Only data from the ledger is signed, so that
+ * every leader returns the same token. `borrow` is the ticket (id) of the loan.
+ */
 export function borrowToken(ledger: Ledger, borrow: string, { privateKeyPem }: BorrowKey): Result {
   const found = ledger.query({ op: 'license.borrowed', borrow, limit: 1 })
   if (!found.ok) return found
@@ -29,7 +32,8 @@ export function borrowToken(ledger: Ledger, borrow: string, { privateKeyPem }: B
     )
     return { ok: true, value: { token } }
   } catch (error) {
-    // A name that the ledger takes may be more than a signed text does.
+    // The ledger accepts some names that a signed token does not allow. Report such a field as an invalid request, and
+    // rethrow all other errors.
     if (!(error instanceof FieldError)) throw error
     const { field, value, expected } = error
     return { ok: false, cause: 'invalid', detail: { field, value, expected } }

@@ -5,7 +5,10 @@ import { displacesEarly } from '@tranca/license-key/internal'
 import { type Refusal, refuse } from '../parts/refusal.ts'
 import type { KeyInstallCommand } from './key-desk.ts'
 
-/** While older members take part, no key can wait. The leader then refuses one that would replace the installed key early. */
+/**
+ * Returns a refusal if a license key with a future start date would replace the installed key too early, and otherwise
+ * undefined. This happens only at a low feature level, where older members cannot store a key until its start date.
+ */
 export function earlyKeyRefusal(
   ledger: Pick<Ledger, 'level' | 'licenseKey'>,
   command: KeyInstallCommand,

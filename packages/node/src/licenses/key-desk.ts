@@ -18,11 +18,11 @@ const causeOf: Readonly<Record<KeyCause, Cause>> = {
 }
 
 /**
- * The check of a key file without the ledger: the vendor signed exactly this file, for this installation.
- * Only the ledger can decide whether the key fits the installed one.
+ * Checks that the vendor signed exactly this license key file, and for this installation. The check does not use the
+ * ledger. Only the ledger can decide whether the new key is compatible with the installed key.
  *
- * @param pause ends this turn of the event loop. With thousands of products the check takes long, and the others must not
- *   miss a leader meanwhile.
+ * @param pause yields to the event loop. With thousands of products the check takes long, and the other members must
+ *   still get the leader's heartbeats meanwhile.
  * @param level the feature level of the cluster
  */
 export async function checkKeyFile(
@@ -53,7 +53,9 @@ export async function checkKeyFile(
   const successions = newSuccessions(vendor.successions ?? [], verified.key.successions)
   if (successions.length === 0) return { ok: true, command }
   if (level >= SUCCESSION_LEVEL) return { ok: true, command: { ...command, successions } }
-  // Older members would not know the new key when they lead, unless their configuration has it.
+  // At this feature level, the ledger cannot store a change of the vendor's signing key. Accept the license key only if
+  // its signer is already trusted, because an older member that becomes the leader knows only the signing keys in its
+  // configuration.
   if (currentKeyIds(vendor).includes(keyId)) return { ok: true, command }
   return { ok: false, cause: 'levelTooLow', detail: { needs: SUCCESSION_LEVEL, level } }
 }

@@ -3,9 +3,15 @@ import type { Cause, RequestOf } from '@tranca/protocol'
 
 type LentUnit = RequestOf<'site.lent'>['units'][number]
 
-/** A site gives its units up so long before the center gives them to others. */
+/**
+ * The safety margin for license units that the central cluster lends to a site (a branch's cluster). The site stops
+ * using a unit this long before the central cluster may give the unit to others.
+ */
 const MARGIN_MS = 5 * 60_000
-/** The clocks of the two clusters may differ by so much. An old token says nothing after that. */
+/**
+ * The tolerated difference between the clocks of the central cluster and of a site that borrows license units from it.
+ * A borrow token that expired longer ago than this is refused.
+ */
 const SKEW_MS = 60 * 60_000
 
 const causes: Readonly<Record<string, Cause>> = { expired: 'keyExpired', otherInstallation: 'otherCenter' }
@@ -15,8 +21,10 @@ export type ReadLentUnit =
   | { readonly ok: false; readonly cause: Cause; readonly detail: object }
 
 /**
- * Reads a borrow token of the center as a unit for this site. Its duration counts and not its instants, because the clocks of two
- * clusters differ. It counts from the moment when the center was asked, so it ends here before it ends there.
+ * Verifies a borrow token from the central cluster, and returns the license unit that it lends to this site (a branch's
+ * cluster). The remaining time comes from the token's duration and not from its timestamps, because the clocks of two
+ * clusters differ. The duration starts when the central cluster was asked, so the loan ends at the site before it ends
+ * at the central cluster.
  */
 export function lentUnit(
   token: string,
@@ -30,7 +38,8 @@ export function lentUnit(
   const read = verifyBorrowToken(token, pemOfPublicKey(delegation.publicKey), nowMs - SKEW_MS)
   if (!read.ok) return { ok: false, cause: causes[read.cause] ?? 'keyInvalid', detail: read.detail }
   const { issuedAt, product, until, user } = read.token.body
-  // The number of a unit comes last. Another cluster with the same name has units of its own.
+  // The token's user has the form `site:<site name>/<cluster id>/<unit number>`. The cluster id is included because
+  // another cluster with the same site name has separate license units.
   const [, who, unit] = /^(.+)\/(\d{1,6})$/.exec(user) ?? []
   const own = `site:${delegation.site}/${cluster}`
   if (who?.toLowerCase() !== own.toLowerCase()) {

@@ -5,7 +5,7 @@ import { type ValidationFailure, validationFailures } from './validation-desk.ts
 
 const states = ['unlicensed', 'valid', 'contingency', 'expired', 'restricted', 'emergency']
 
-/** Licenses as metrics. */
+/** The Prometheus metrics about licenses: units, denials, online validations and the validity of the license key. */
 export class LicenseMetrics {
   readonly #denials
   readonly #validations

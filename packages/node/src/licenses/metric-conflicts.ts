@@ -1,11 +1,18 @@
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 
-/** Programs report at least with each monthly close. An older report is of a namespace that was renamed or given up. */
+/**
+ * The age after which a reported license metric (such as a company's number of employees) is ignored in the search for
+ * conflicting reports. Programs report at least at each monthly accounting close, so an older value comes from a
+ * namespace that was renamed or abandoned.
+ */
 const AGE_MAX_MS = 35 * 86_400_000
 const SHOWN_MAX = 10
 
-/** Finds the companies for which two namespaces report different values of a metric. */
+/**
+ * Finds the companies for which two namespaces report different values of the same license metric, such as the number
+ * of employees. The leader lists these conflicts in its diagnostic report.
+ */
 export class MetricConflicts implements Part {
   readonly #context: NodeContext
 

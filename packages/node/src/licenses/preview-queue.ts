@@ -2,14 +2,26 @@ import type { PreviewRun } from '@tranca/ledger/internal'
 import type { ResultOf } from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
 
-/** Previews that run or wait. Only one runs, because its scratch ledger is as large as the licenses in use. */
+/**
+ * The limit on previews (simulations of a license change) that are running or waiting. Only one runs at a time, because
+ * each needs a temporary ledger with a copy of all licenses in use.
+ */
 const OPEN_MAX = 4
-/** After this time the member serves its peers and clients again. */
+/**
+ * The time slice for a preview (simulation of a license change). After each slice, the member yields to the event loop
+ * to serve other members and clients.
+ */
 const SLICE_MS = 2
-/** With the wait for other previews. What was found by then arrives before a client's default time-out. */
+/**
+ * The time limit for a preview (simulation of a license change), including the wait for other previews. The partial
+ * result then still arrives before a client's default timeout.
+ */
 const PREVIEW_MS_MAX = 8_000
 
-/** Runs previews one after the other, in short slices. */
+/**
+ * Runs previews (simulations of a license change) one after the other, in short time slices that do not block the event
+ * loop.
+ */
 export class PreviewQueue {
   readonly #clock: Pick<Clock, 'nowMs' | 'endOfTurn'>
   readonly #isServing: () => boolean

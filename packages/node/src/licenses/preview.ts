@@ -12,7 +12,10 @@ export interface PreviewSources {
   readonly wallMs: number
 }
 
-/** The answer that the installation of a key would get now, and whom it would shut out. */
+/**
+ * Simulates the installation of a license key. Returns the response that a real installation would get now, and the
+ * users who would be refused a license as a result.
+ */
 export async function previewKey(
   { ledger, queue, wallMs }: PreviewSources,
   command: KeyInstallCommand,
@@ -20,12 +23,16 @@ export async function previewKey(
   const run = ledger.preview(command, { wallMs })
   if (!run.ok) return run
   const value = { ...run.answer, reducedBelowUse: belowUse(ledger, JSON.parse(command.body) as KeyBody) }
-  // The previews of others must not keep an administrator from installing a key.
+  // If the queue of previews (simulations of a license change) is full, do not run this preview, and report it as
+  // incomplete. The previews of other users must not prevent an administrator from installing a license key.
   const preview = queue.isFull ? run.result() : await queue.finish(run)
   return { ok: true, value: { ...value, preview } }
 }
 
-/** Whom new rules, or another share of a site, would shut out. */
+/**
+ * Simulates new license rules, or a new share of license units for a site (a branch's cluster). Returns the users who
+ * would be refused a license as a result.
+ */
 export async function previewChange(
   { ledger, queue, wallMs }: PreviewSources,
   { rules, share }: RequestOf<'license.preview'>,

@@ -13,21 +13,22 @@ const DAY_MS = 86_400_000
 
 export interface UsageReport {
   readonly rows: readonly UsageDay[]
-  /** First day (since 1970, UTC) that is not in it. */
+  /** The first day that this usage report does not include, in days since 1970 (UTC). */
   readonly nextDay: number
 }
 
 type UsageRows = ResultOf<'license.usage'>['rows']
 
 interface ReportOptions {
-  /** With refused users by cause, and with the hours of each day. */
+  /** True if the usage report also includes the refused users by cause, and the use in each hour of a day. */
   readonly isDetailed: boolean
 }
 
 /**
- * The data that goes to the vendor with a validation, if the configuration or the terms say so. It has sums by product
- * for whole days (UTC), from the first one that the vendor does not have to yesterday. If there are too many, the next
- * validation has the rest. Homologation stands apart, among the features. Users and companies are never sent.
+ * Builds the report of license use that is sent to the vendor with an online validation, if the configuration or the
+ * vendor's terms ask for it. The report has totals by product for whole days (UTC), from the first unsent day until
+ * yesterday. Days that do not fit are sent with the next validation. The use by homologation (test) installations is
+ * listed separately, as if it were a feature. Users and companies are never sent.
  */
 export function usageReport(
   ledger: Pick<Ledger, 'usageOf' | 'hourlyUse'>,
@@ -38,7 +39,8 @@ export function usageReport(
   const unsent = since.sentDay ?? Math.floor(since.validatedMs / DAY_MS)
   const rows: UsageDay[] = []
   let day = Math.max(unsent, today - USAGE_DAYS_SENT_MAX)
-  // A service that has said nothing about its terms is older, and refuses features.
+  // Send the use by feature only if the vendor's service has stated its terms for usage reports. A service that has
+  // stated none is an older release, which refuses reports with features.
   const hasFeatures = options.isDetailed && since.usageTerms !== undefined
   for (; day < today; day += 1) {
     const plain = dayOf(ledger, day * DAY_MS, options)
@@ -50,12 +52,18 @@ export function usageReport(
   return { rows, nextDay: day }
 }
 
-/** A feature counts as a row, so that the request stays within its size. */
+/**
+ * Returns the size of a usage report in rows. Each feature of a product counts as one more row, so that the request
+ * stays within its size limit.
+ */
 function sizeOf(rows: readonly UsageDay[]): number {
   return rows.reduce((size, { features = {} }) => size + 1 + Object.keys(features).length, 0)
 }
 
-/** The rows of a day with their most used features. A day with too many goes without. */
+/**
+ * Adds the most used features of each product to one day's rows of a usage report. Returns the rows without features if
+ * the result would be too large.
+ */
 function withFeatures(rows: UsageDay[], ledger: Pick<Ledger, 'usageOf'>, fromMs: number): UsageDay[] {
   const apart = usedOn(ledger, fromMs, 'product', 'homologation')
   const most = [
@@ -105,7 +113,7 @@ function dayOf(
 
 const textOf = (dayMs: number): string => new Date(dayMs).toISOString().slice(0, 10)
 
-/** The use of one day: all pages. */
+/** Returns the license use of one day, by product or by feature. Reads all pages of the ledger's result. */
 function usedOn(
   ledger: Pick<Ledger, 'usageOf'>,
   fromMs: number,
@@ -121,6 +129,6 @@ function usedOn(
     rows.push(...more)
     after = next
   } while (after !== undefined)
-  // A refused feature that no product stands for has the number 0.
+  // Drop the row for product number 0, which collects the refused requests for features that belong to no product.
   return rows.filter(({ key }) => key !== '0')
 }

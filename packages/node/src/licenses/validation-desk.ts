@@ -3,12 +3,12 @@ import { newSuccessions, type Succession } from '@tranca/license-key/internal'
 import type { FetchAnswer } from '../environment/fetch.ts'
 
 /**
- * Why a key was not validated:
- * - `unreachable`, `timeout`: the vendor did not answer;
- * - `refused`: the vendor says no, and why in `reason`;
- * - `badAnswer`: an answer that is none;
- * - `badSignature`: not signed by the vendor whose public key is configured;
- * - `otherRequest`: signed, but for another installation, key or nonce.
+ * The reasons why the online validation of a license key can fail:
+ * - `unreachable`, `timeout`: the vendor did not respond;
+ * - `refused`: the vendor refused the validation, and `reason` says why;
+ * - `badAnswer`: the response is malformed, or has an unexpected HTTP status;
+ * - `badSignature`: the response is not signed by the vendor whose public key is configured;
+ * - `otherRequest`: the response is signed, but for another installation, license key or nonce.
  */
 export const validationFailures = [
   'unreachable',
@@ -21,11 +21,17 @@ export const validationFailures = [
 export type ValidationFailure = (typeof validationFailures)[number]
 
 export type ReadAnswer =
-  /** With the time that the vendor signed, and the changes of its key that are new to the cluster. */
+  /**
+   * A successful online validation of the license key. `signedMs` is the time that the vendor signed in its response.
+   * `successions` are the changes of the vendor's signing key that are new to the cluster.
+   */
   | { readonly ok: true; readonly signedMs: number; readonly successions?: readonly Succession[] }
   | { readonly ok: false; readonly cause: ValidationFailure; readonly reason: string }
 
-/** Whether an answer says that the vendor validates what was asked. */
+/**
+ * Parses the vendor's response to an online validation of the license key. Checks that the vendor signed the response,
+ * and that it confirms exactly this request.
+ */
 export function readAnswer(
   answer: FetchAnswer,
   request: ValidationRequest,
@@ -61,12 +67,18 @@ export function readAnswer(
   }
 }
 
-/** The configuration can add a key that is unknown. Only the vendor can stop using one that it has retired. */
+/**
+ * Returns whether an untrusted signing key of the vendor is retired or unknown. The remedies differ: an administrator
+ * can add an unknown key to the configuration, but only the vendor can stop signing with a retired key.
+ */
 export function otherKeyReason({ succession }: KeyDetail): 'retiredVendorKey' | 'unknownVendorKey' {
   return succession === 'retired' ? 'retiredVendorKey' : 'unknownVendorKey'
 }
 
-/** The vendor's code for why not; what does not look like one is not repeated in a log. */
+/**
+ * Returns the error code in the vendor's refusal. Returns undefined if the value does not look like a code, so that
+ * arbitrary text never reaches the log.
+ */
 function refusalOf(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null || !('error' in value)) return undefined
   const { error } = value

@@ -9,26 +9,35 @@ import type { Config } from '../config/schema.ts'
 import type { HttpProxy } from '../environment/fetch.ts'
 import { NodeError } from '../errors.ts'
 
-/** From this level on, the ledger keeps the changes of the vendor's key. */
+/** The feature level from which the ledger stores successions (changes of the vendor's signing key). */
 export const SUCCESSION_LEVEL = 5
 
-/** The vendor whose license keys this node accepts, and the installation. */
+/**
+ * The public key of the vendor whose license keys this member accepts, and the id of the installation that those
+ * license keys must name.
+ */
 export interface Vendor {
   readonly publicKeyPem: string
-  /** First digits of the public key's hash, as key files name their signer. */
+  /**
+   * The id of the vendor's public key: the first digits of its hash. License key files name their signer by this id.
+   */
   readonly keyId: string
-  /** Undefined: the first key that is installed decides. */
+  /**
+   * The id of the installation that license keys must name. If undefined, the first license key that is installed sets
+   * the id.
+   */
   readonly installationId: string | undefined
-  /** How this node gets out to the vendor; undefined: directly. */
+  /** The HTTP proxy through which this member reaches the vendor. Undefined for a direct connection. */
   readonly proxy?: HttpProxy | undefined
-  /** The changes of its key that the cluster has followed. */
+  /** The changes of the vendor's signing key that the cluster has accepted. */
   readonly successions?: readonly Succession[]
 }
 
 /**
- * Reads the vendor's public key that the configuration names; undefined if it names none.
+ * Reads the vendor's public key from the file that the configuration names. Returns undefined if the configuration has
+ * no `license` section.
  *
- * @throws {NodeError} CONFIG_INVALID
+ * @throws {NodeError} CONFIG_INVALID if a configured file is unusable
  */
 export function readVendor(license: Config['license']): Vendor | undefined {
   if (license === undefined) return undefined
@@ -43,12 +52,15 @@ export function readVendor(license: Config['license']): Vendor | undefined {
     }
   } catch (cause) {
     if (cause instanceof NodeError) throw cause
-    // The message never quotes the file: somebody may have put the private key there.
+    // The error message never quotes the content of the file, because the file may contain the private key by mistake.
     throw refuseFile('license.vendorPublicKey', file, cause)
   }
 }
 
-/** The vendor that the configuration names; without one, the vendor that the cluster has kept from its activation. */
+/**
+ * Returns the vendor whose signatures this member trusts. That is the vendor in the configuration or, if there is none,
+ * the vendor whose public keys the cluster stored at its online activation.
+ */
 export function vendorInForce(
   configured: Vendor | undefined,
   { identity, successions }: Pick<Ledger, 'identity' | 'successions'>,
@@ -58,19 +70,24 @@ export function vendorInForce(
   return vendor && { ...vendor, successions }
 }
 
-/** Ids of the keys that may sign now. */
+/** Returns the ids of the vendor's signing keys that are trusted and not retired. */
 export function currentKeyIds({ publicKeyPem, successions }: Vendor): string[] {
   return trustedKeysOf(publicKeyPem, successions).current.map(keyIdOfLine)
 }
 
-/** A random nonce, as a cluster of this feature level sends it. */
+/**
+ * Returns the nonce for a request to the vendor. From `SUCCESSION_LEVEL` on, the random nonce gets a fixed prefix,
+ * which signals that the cluster can accept a change of the vendor's signing key.
+ */
 export function nonceAt(level: number, nonce: string): string {
   return level >= SUCCESSION_LEVEL ? followerNonce(nonce) : nonce
 }
 
 /**
- * @param publicKeys each the line inside of a PEM file
- * @throws {KeyMaterialError}
+ * Builds a `Vendor` that trusts the given public keys, and requires no particular installation.
+ *
+ * @param publicKeys each key as the base64 line of its PEM file
+ * @throws {KeyMaterialError} if a public key is invalid
  */
 export function vendorWith(publicKeys: readonly string[]): Vendor {
   const publicKeyPem = publicKeys.map(pemOfPublicKey).join('')
@@ -84,7 +101,7 @@ function readProxy(validation: NonNullable<Config['license']>['validation']): Ht
     url,
     ca: readNamed('proxyCa', proxyCa, (file) => {
       const ca = readPem(file)
-      // Throws on what is no certificate.
+      // Parse the certificate only to validate it: the constructor throws if the text is not a certificate.
       new X509Certificate(ca)
       return ca
     }),
@@ -96,7 +113,10 @@ function readProxy(validation: NonNullable<Config['license']>['validation']): Ht
   }
 }
 
-/** The messages of `read` never quote the file. */
+/**
+ * Reads the file that a `license.validation` setting names, and reports a failure as a configuration error. Returns
+ * undefined if the setting is absent. The error messages of `read` must never quote the content of the file.
+ */
 function readNamed(
   field: string,
   file: string | undefined,

@@ -1,13 +1,16 @@
 import type { Cancel, Clock } from '../environment/clock.ts'
 import type { Fetch, FetchAnswer, HttpProxy } from '../environment/fetch.ts'
 
-/** No answer came: `reason` has a short code or the time. */
+/**
+ * The result of a request to the vendor that got no response. `reason` is a short error code, or the duration of the
+ * timeout.
+ */
 export interface NoAnswer {
   readonly cause: 'unreachable' | 'timeout'
   readonly reason: string
 }
 
-/** How a member asks the vendor: outbound only, with a time limit. */
+/** Sends a member's HTTP requests to the vendor's service, each with a timeout. All connections are outbound. */
 export class VendorLine {
   readonly #clock: Clock
   readonly #fetch: Fetch
@@ -27,12 +30,16 @@ export class VendorLine {
     this.#timeoutMs = options.timeoutMs
   }
 
-  /** Never rejects. Undefined: this member stopped asking. */
+  /**
+   * Sends one request to the vendor, and resolves with the response or with the reason why none came. Resolves with
+   * undefined if `stop` cancels the request. Never rejects.
+   */
   ask(url: string, body: string, sizeMax: number): Promise<FetchAnswer | NoAnswer | undefined> {
     const abort = new AbortController()
     const { signal } = abort
     return new Promise((resolve) => {
-      // The first of answer, time-out and stop counts; a fetch that ends later is not heard.
+      // Settles the request to the vendor with whichever comes first: the response, the timeout or a cancellation.
+      // Later calls are ignored.
       const end = (result: FetchAnswer | NoAnswer | undefined): void => {
         if (!this.#asking.delete(stop)) return
         cancelTimer()
@@ -50,13 +57,13 @@ export class VendorLine {
     })
   }
 
-  /** Nothing is asked or answered any more. */
+  /** Cancels all pending requests to the vendor. Their promises resolve with undefined. */
   stop(): void {
     for (const stop of this.#asking) stop()
   }
 }
 
-/** A short code: messages may quote the address. */
+/** Returns a short code for a network error. The error's message is not used, because it may quote the address. */
 export function codeOf(error: unknown): string {
   const { cause } = error as { cause?: unknown }
   for (const each of [cause, error]) {

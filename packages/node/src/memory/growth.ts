@@ -1,22 +1,32 @@
 import { type Kind, kinds, type Sizes } from '@tranca/ledger/internal'
 
-/** One kind in one namespace, or in all of them. */
+/**
+ * A part of the ledger's data whose memory use is tracked: one kind of data (such as locks) in one namespace, or in all
+ * namespaces if `namespace` is undefined.
+ */
 export interface Subject {
   readonly namespace?: string | undefined
   readonly kind: Kind
 }
 
-/** So recent growth is the last fifth of the budget. */
+/**
+ * The number of steps of memory growth that count as recent. One step is 2% of the memory budget, so recent growth is
+ * the last fifth of the budget.
+ */
 const RECENT_STEPS = 10
 
 /**
- * Remembers who has filled the memory lately. It counts in steps of memory and not in time, so it finds a leak of months as well as a
- * burst. Every member keeps one, so a new leader knows what the last one knew.
+ * Tracks which namespaces and kinds of data have recently grown in memory. "Recently" is measured in bytes of growth
+ * and not in time, so a leak over months is detected as well as a burst. Every member tracks the growth, so a new
+ * leader has the same information as the previous one.
  */
 export class Growth {
   now: Sizes
   #before: Sizes
-  /** The sizes at which the data passed each step on its way up. */
+  /**
+   * Samples of the ledger's memory use, oldest first. A sample is added each time that the data has grown by another
+   * step (2% of the memory budget).
+   */
   #marks: Sizes[]
 
   constructor(sizes: Sizes) {
@@ -38,17 +48,20 @@ export class Growth {
     return bytesIn(this.now, subject)
   }
 
-  /** Over all steps that are remembered. */
+  /** Returns the bytes by which one kind of data has grown since the oldest sample of memory use that is still kept. */
   recent(subject: Subject): number {
     return this.bytesOf(subject) - bytesIn(this.#marks[0]!, subject)
   }
 
-  /** Over the last whole step, and since. */
+  /**
+   * Returns the bytes by which one kind of data has grown in the last complete step of memory growth (2% of the memory
+   * budget) and after it.
+   */
   latest(subject: Subject): number {
     return this.bytesOf(subject) - bytesIn(this.#stepBegin, subject)
   }
 
-  /** Since the last look. */
+  /** Returns true if one kind of data uses more memory than at the previous measurement. */
   isRising(subject: Subject): boolean {
     return this.bytesOf(subject) > bytesIn(this.#before, subject)
   }
@@ -57,7 +70,10 @@ export class Growth {
     return this.now.namespaceCount - this.#stepBegin.namespaceCount
   }
 
-  /** Those with a good part of the latest growth, the fastest first. */
+  /**
+   * Returns the namespaces and kinds of data that have lately grown by at least a fifth of `stepBytes`. The largest
+   * growth comes first.
+   */
   growing(stepBytes: number): { readonly namespace: string; readonly kind: Kind }[] {
     return [...this.now.byNamespace.keys()]
       .flatMap((namespace) => kinds.map((kind) => ({ namespace, kind })))

@@ -4,13 +4,19 @@ import { FrameKind } from '../peers/frames.ts'
 import { type Heap, OwnHeap, roomOf } from './heap.ts'
 
 const SEND_MS = 1_000
-/** A member that is down comes back with another overhead. */
+/**
+ * The age after which another member's report about its heap is ignored. A member that is down will have a different
+ * memory overhead after its restart.
+ */
 const VALID_MS = 60_000
-/** Below this share of the heap, an outdated measurement harms nobody. */
+/**
+ * The fraction of the heap from which a member forces a garbage collection to renew an outdated measurement of its
+ * memory. While the expected peak use is lower, an outdated measurement does no harm.
+ */
 const MEASURE_SHARE = 0.6
 const FIELDS = ['heapBytes', 'overheadBytes', 'lastingBytes'] as const
 
-/** Measures this member's heap, and exchanges the result with all other members. */
+/** Measures this member's heap, and exchanges the measurements with all other members. */
 export class HeapReports implements Part {
   readonly messages = new Map([[FrameKind.heap, (from: number, bytes: Buffer) => this.#hear(from, bytes)]])
   readonly own: OwnHeap | undefined
@@ -58,7 +64,10 @@ export class HeapReports implements Part {
     this.#heard.delete(id)
   }
 
-  /** Every member has reported, or has had the time for it. */
+  /**
+   * True when every other member has reported the use of its heap, or when this member has run long enough for all
+   * reports to arrive.
+   */
   get isComplete(): boolean {
     const { config, environment, members } = this.#context
     return (
@@ -67,7 +76,10 @@ export class HeapReports implements Part {
     )
   }
 
-  /** The heap with the least room. Without a name, it is the smallest one, whose member may be down. */
+  /**
+   * Returns the heap that allows the least ledger data, and the name of its member. A result without a name is an
+   * estimate for the smallest heap that the ledger has recorded, whose member has not reported and may be down.
+   */
   fullest(): { readonly heap: Heap; readonly name?: string } | undefined {
     const { config, environment, ledger, members } = this.#context
     const { heapBytes } = ledger()
@@ -88,7 +100,10 @@ export class HeapReports implements Part {
     )[0]
   }
 
-  /** An idle process collects no garbage, so a warning or a limit would outlast its cause. */
+  /**
+   * Forces a garbage collection to measure the heap again, if much of the heap is in use. An idle process collects no
+   * garbage, so a memory warning or limit would otherwise outlast its cause.
+   */
   #maybeCollect({ heapBytes, overheadBytes }: Heap): void {
     const { environment, ledger, logger } = this.#context
     if (this.#isCollecting || overheadBytes + 2 * ledger().dataBytes < MEASURE_SHARE * heapBytes) return
@@ -102,7 +117,11 @@ export class HeapReports implements Part {
     )
   }
 
-  /** @throws RangeError if the message is too short, or has no sizes */
+  /**
+   * Stores another member's report about its heap.
+   *
+   * @throws RangeError if the message is too short, or its values are not valid sizes
+   */
   #hear(from: number, bytes: Buffer): void {
     const sizes = FIELDS.map((_, at) => bytes.readDoubleBE(8 * at))
     const [heapBytes = 0, overheadBytes = 0, lastingBytes = 0] = sizes

@@ -1,38 +1,65 @@
 /**
- * A member's heap. Its overhead is what a full collection has left beyond the ledger's estimate: code, caches, a monitor, and all
- * that the estimate misses. The leader adds today's estimate to it, and so sees a burst before the next collection does.
+ * The size and the overhead of a member's heap. The overhead is the memory in use after a full garbage collection,
+ * minus the ledger's estimate of its own data. It includes code, caches, the web monitor, and all data that the
+ * estimate misses. The leader adds the ledger's current estimate to the overhead, and so detects a burst of growth
+ * before the next collection.
  */
 export interface Heap {
   readonly heapBytes: number
-  /** After the last collection. */
+  /** The heap memory in use beyond the ledger's estimated data, measured after the last full garbage collection. */
   readonly overheadBytes: number
-  /** The part of it that has stayed over several collections. A snapshot or a long list does not stay. */
+  /**
+   * The part of the heap's overhead (memory beyond the ledger's data) that has persisted over several garbage
+   * collections. Temporary memory, such as a snapshot or a long list, is not included.
+   */
   readonly lastingBytes: number
 }
 
-/** How much data a heap can take. */
+/** The thresholds for the amount of ledger data that a member's heap can hold. */
 export interface Room {
-  /** New names end here. */
+  /**
+   * The memory budget for the ledger's data. Above this size, requests that create new named objects, such as sequences
+   * and counters, are refused if that kind of data keeps growing.
+   */
   readonly budgetBytes: number
-  /** The next periods of counters end here. */
+  /**
+   * The size of the ledger's data above which even an existing counter may be refused its next period (such as a new
+   * month). It is normally a little above the memory budget.
+   */
   readonly reserveBytes: number
-  /** Beyond this, the process is in danger even while it holds the data only once. */
+  /** The data size above which the process may run out of memory, even while it holds only one copy of the ledger. */
   readonly safeBytes: number
-  /** The unit in which growth is judged: 2% of the budget. */
+  /** The unit in which memory growth is measured: normally 2% of the memory budget. */
   readonly stepBytes: number
 }
 
-/** A member that gets a snapshot holds its old ledger and the new one at once. */
+/**
+ * The fraction of the usable heap that the ledger's data may take. It is less than half, because a member that receives
+ * a snapshot holds its old ledger and the new ledger at the same time.
+ */
 const BUDGET_SHARE = 0.4
 const RESERVE_SHARE = 0.42
-/** The collector needs room to work, also during a snapshot. */
+/**
+ * The heap memory that is kept free, because the garbage collector needs space to work, also while a snapshot is
+ * received.
+ */
 const MARGIN_BYTES = 16 * 2 ** 20
-/** Above this share, V8 gives up if collections take most of the time. */
+/**
+ * The fraction of the heap that is safe to fill. Above it, V8 aborts the process if garbage collections take most of
+ * the time.
+ */
 const SAFE_SHARE = 0.8
-/** The time for a snapshot grows with the data, and so does the cost of a collection. This is two minutes for 4 GiB. */
+/**
+ * The time for which memory overhead must persist to count as permanent, per byte of heap: two minutes for 4 GiB. The
+ * time scales with the heap, because the duration of a snapshot and the cost of a garbage collection both grow with the
+ * data.
+ */
 const LASTING_MS_PER_BYTE = 30 / 2 ** 20
 
-/** Overhead that does not last may use the place that is kept for a snapshot. */
+/**
+ * Computes the thresholds for the ledger's data in a heap. Temporary overhead may use the space that is reserved for
+ * receiving a snapshot, so it lowers the budget only when the heap is nearly full.
+ */
 export function roomOf({ heapBytes, overheadBytes, lastingBytes }: Heap): Room {
   const usableBytes = heapBytes - lastingBytes - Math.min(MARGIN_BYTES, heapBytes / 10)
   const safeBytes = SAFE_SHARE * heapBytes - overheadBytes
@@ -45,17 +72,24 @@ export function roomOf({ heapBytes, overheadBytes, lastingBytes }: Heap): Room {
   }
 }
 
-/** The heap of this process, from its last collections. */
+/** The memory use of this process's heap, computed from the measurements after its latest garbage collections. */
 export class OwnHeap implements Heap {
   readonly heapBytes: number
   overheadBytes = 0
   lastingBytes = 0
   readonly #baseBytes: number
   readonly #lastingMs: number
-  /** The oldest comes first. Only that one is `lastingMs` older than the newest. */
+  /**
+   * The recent measurements of the heap's overhead, oldest first. Only the first one may be older than the newest by
+   * `#lastingMs` or more.
+   */
   readonly #readings: { readonly atMs: number; readonly bytes: number }[] = []
 
-  /** @param baseBytes the least overhead. Rows that share their texts take less than their estimate, but only until a restart. */
+  /**
+   * @param baseBytes the lower bound for the heap's overhead (memory beyond the ledger's estimated data). A measurement
+   *   can be lower, because ledger rows that share strings take less than their estimate, but that saving ends with a
+   *   restart.
+   */
   constructor(heapBytes: number, baseBytes: number) {
     this.#baseBytes = baseBytes
     this.heapBytes = heapBytes

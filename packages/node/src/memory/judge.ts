@@ -1,9 +1,13 @@
-// Which growth is refused. Only the leader judges, and the log has only the result, so any release may change these rules.
+// The rules that decide which memory growth is refused. Only the leader evaluates them, and the Raft log contains only
+// the resulting limits. So any release may change these rules.
 import { type Kind, kinds, type MemoryLimit } from '@tranca/ledger/internal'
 import type { Growth, Subject } from './growth.ts'
 import type { Room } from './heap.ts'
 
-/** These rise and fall on every working day, so only a larger rise counts as growth. */
+/**
+ * The kinds of data that come from ongoing work. Their memory use rises and falls on every working day, so only a
+ * larger rise counts as growth.
+ */
 const workKinds: ReadonlySet<Kind> = new Set([
   'sessions',
   'requests',
@@ -14,21 +18,38 @@ const workKinds: ReadonlySet<Kind> = new Set([
   'numbers',
 ])
 const WORK_STEPS = 3
-/** So work that runs away ends at 90% of the budget, and names at 80%. */
+/**
+ * The weight of the recent growth of work data (such as sessions and locks) when it is compared with the free memory.
+ * With this weight, runaway work data is stopped at 90% of the memory budget, while new names (such as sequences) are
+ * stopped at 80%.
+ */
 const WORK_WEIGHT = 0.5
-/** The work of all namespaces together may take the data to this many times the budget. */
+/**
+ * The limit for work data (such as sessions and locks), as a multiple of the memory budget. When the ledger's data
+ * reaches this size, work data that still grows is refused in all namespaces.
+ */
 const WORK_BUDGET = 1.25
-/** So many new namespaces within one step come from a program. They leave the last steps to the namespaces that exist. */
+/**
+ * The number of new namespaces within one step of memory growth (2% of the budget) that indicates a runaway program.
+ * New namespaces are then refused when memory is nearly full, so that the last `FLOOD_STEPS` steps remain for the
+ * existing namespaces.
+ */
 const FLOOD_COUNT = 25
 const FLOOD_STEPS = 3
-/** A limit ends when this much more is free than at its beginning. Less could be the noise of the measurement. */
+/**
+ * A memory limit is lifted when the free memory is larger by this many steps (2% of the budget each) than when the
+ * limit began. A smaller gain could be noise in the measurement.
+ */
 const RELIEF_STEPS = 5
-/** The duty has room for these, and for the limits of all namespaces together. */
+/**
+ * The maximum number of memory limits that apply to single namespaces. The `memory.limited` command has space for this
+ * many, plus the limits that apply to all namespaces together.
+ */
 const NAMED_MAX = 200
 
 /**
- * The limits to add. A namespace that has lately taken more than is still free gets no more of what it grows in. When nothing is
- * free, the same holds for all other namespaces together.
+ * Returns the memory limits to add. If a namespace has recently taken more memory than is still free, it gets a limit
+ * on the kind of data that is growing. When no memory is free, all other namespaces together get such a limit.
  */
 export function newLimits(growth: Growth, room: Room, limits: readonly MemoryLimit[]): MemoryLimit[] {
   const { budgetBytes, reserveBytes, safeBytes, stepBytes } = room
@@ -65,7 +86,10 @@ export function newLimits(growth: Growth, room: Room, limits: readonly MemoryLim
   return all.slice(limits.length)
 }
 
-/** Whether the namespace has given memory back, or the members have got more. */
+/**
+ * Returns true if a memory limit can be lifted, because the limited data has shrunk or the members have more free
+ * memory.
+ */
 export function isOver(limit: MemoryLimit, growth: Growth, room: Room): boolean {
   return (
     growth.bytesOf(subjectOf(limit)) < Math.max(limit.bytes - room.stepBytes, limit.bytes / 2) ||

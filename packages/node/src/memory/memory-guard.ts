@@ -8,16 +8,24 @@ import type { HeapReports } from './heap-reports.ts'
 import { isOver, newLimits, subjectOf } from './judge.ts'
 
 const LOOK_MS = 1_000
-/** In one entry. */
+/**
+ * The limit on the expired responses that one `answers.expire` command deletes. The ledger stores responses so that a
+ * retried request is not executed twice.
+ */
 const EXPIRED_MAX = 10_000
 
-/** Follows the growth of the data at every member. At the leader, it proposes the limits and their end. */
+/**
+ * Tracks the growth of the ledger's data on every member. On the leader, it also proposes memory limits for data that
+ * grows too much, and lifts them again.
+ */
 export class MemoryGuard implements Part {
   readonly #context: NodeContext
   readonly #heaps: HeapReports
   #growth: Growth | undefined
   #lookedMs = Number.NEGATIVE_INFINITY
-  /** Data of this size is judged at once: a burst does not wait for the clock. */
+  /**
+   * The data size at which memory growth is checked at once, so that a burst does not wait for the next periodic check.
+   */
   #lookAtBytes = Number.POSITIVE_INFINITY
   #isProposed = false
 
@@ -37,7 +45,8 @@ export class MemoryGuard implements Part {
     if (nowMs - this.#lookedMs < LOOK_MS) return
     this.#lookedMs = nowMs
     this.#look()
-    // A session that has fallen silent would keep its answers, and with them the limit.
+    // While stored responses are under a memory limit, make the ledger delete the expired ones. A session that sends no
+    // more requests would otherwise keep its responses, and the limit would never be lifted.
     if (replica()?.isServing && ledger().memoryLimits.some(({ kind }) => kind === 'requests'))
       replica()?.proposeDuty({ op: 'answers.expire', max: EXPIRED_MAX })
   }
@@ -46,7 +55,10 @@ export class MemoryGuard implements Part {
     if (this.#context.ledger().dataBytes >= this.#lookAtBytes) this.#look()
   }
 
-  /** What a snapshot brings has not grown lately. */
+  /**
+   * Resets the record of memory growth after a snapshot has replaced the ledger. The data from a snapshot must not
+   * count as recent growth.
+   */
   installed(): void {
     this.#growth = undefined
   }
@@ -55,7 +67,10 @@ export class MemoryGuard implements Part {
     if (op === 'memory.limited') this.#isProposed = false
   }
 
-  /** For the report. Undefined while the ledger judges by itself. */
+  /**
+   * Returns the memory budget and the growing data, for the report of memory use. Returns undefined while the ledger
+   * enforces limits by its own estimate, as it does below the feature level of `memory.limited`.
+   */
   observed(): (Observed & { readonly member: string | undefined }) | undefined {
     const fullest = this.#fullest()
     if (fullest === undefined) return undefined
@@ -79,7 +94,8 @@ export class MemoryGuard implements Part {
     const fullest = this.#fullest()
     if (fullest === undefined) return
     const room = roomOf(fullest.heap)
-    // This leaves at most some hundred namespaces to remember.
+    // Get the memory use of the ledger, listing only the namespaces that take at least about 0.2% of the memory budget.
+    // That leaves at most a few hundred namespaces to track.
     const sizes = this.#context.ledger().sizes(room.stepBytes / 10)
     this.#growth ??= new Growth(sizes)
     this.#growth.note(sizes, room.stepBytes)
