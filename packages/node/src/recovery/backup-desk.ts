@@ -8,19 +8,25 @@ import type { OpenBackup } from './backup.ts'
 interface Reading {
   readonly id: string
   readonly backup: OpenBackup
-  /** The piece that was given last, for one who asks again. */
+  /**
+   * The number of the backup piece that was sent last. That piece is kept in `bytes`, in case the client requests it
+   * again.
+   */
   piece: number
   bytes: Buffer
   isLast: boolean
-  /** Nothing more comes from the backup. */
+  /** True when the backup's stream of bytes has been read to its end. */
   isOver: boolean
-  /** What has come from the backup and is not given yet. */
+  /** The bytes that were read from the backup, but not yet sent to the client. */
   rest: Buffer[]
   idle: Cancel | undefined
   isBusy: boolean
 }
 
-/** Gives backups to administrators, piece by piece; each piece once more if its answer was lost. */
+/**
+ * Handles the download of backups by administrators, piece by piece. The latest piece can be requested again if its
+ * response was lost.
+ */
 export class BackupDesk {
   readonly #open: () => Promise<OpenBackup>
   readonly #clock: Clock
@@ -35,7 +41,8 @@ export class BackupDesk {
   }
 
   async read({ backup, piece }: RequestOf<'backup.read'>): Promise<Result> {
-    // Nobody would learn its id, and it would stay open.
+    // A new download (empty backup id) must start at piece 0. Refuse any other piece before a backup is opened: the
+    // client would never get the backup's id, and the backup would stay open.
     if (backup === '' && piece !== 0) return refuse('unknownBackup')
     const reading = backup === '' ? await this.#begin() : this.#readings.get(backup)
     if (reading === undefined) return refuse('unknownBackup')
@@ -64,7 +71,8 @@ export class BackupDesk {
 
   async #begin(): Promise<Reading | Refusal> {
     const isFull = this.#readings.size + this.#opening >= limits.backupsMax
-    // One that was read to its end stays only in case its last answer was lost.
+    // At the limit of open downloads, find a completed download to close. A completed download is kept only in case its
+    // last response was lost.
     const finished = isFull
       ? [...this.#readings.values()].find(({ isLast, isBusy }) => isLast && !isBusy)
       : undefined
@@ -94,7 +102,10 @@ export class BackupDesk {
     }
   }
 
-  /** Small parts are put together: each piece costs a round trip. */
+  /**
+   * Prepares the next piece of a backup download. Small chunks are joined up to the maximum size of a piece, because
+   * each piece costs a round trip.
+   */
   async #advance(reading: Reading): Promise<void> {
     const { backup } = reading
     const sizeMax = wireLimits.backupPieceSizeMax

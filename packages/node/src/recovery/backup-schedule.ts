@@ -9,15 +9,18 @@ import type { OpenBackup } from './backup.ts'
 
 const hourMs = 3_600_000
 
-/** `<cluster>-<member>-20261201T040000Z-i84213.tranca`: the newest name is the newest backup. */
+/**
+ * Matches the time and the log index at the end of a backup's file name, such as
+ * `<cluster>-<member>-20261201T040000Z-i84213.tranca`. Sorting these names sorts the backups by time.
+ */
 const SUFFIX = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-i\d+\.tranca$/
 
-/** Behind the name of a backup while it is written. */
+/** The suffix that a backup's file name has while the file is being written. */
 const UNFINISHED = '.part'
 
 /**
- * Writes backups of this member into a directory, every few hours, and keeps the last ones. Each member that is
- * configured so writes its own: where they lie, and whether two do, is the administrator's choice.
+ * Writes a backup of this member to a directory every few hours, and keeps only the latest backups. Each member with
+ * this setting writes its own backups. The administrator chooses the directory, and how many members write backups.
  */
 export class BackupSchedule {
   readonly #directory: string
@@ -32,9 +35,12 @@ export class BackupSchedule {
   readonly #startedMs: number
   #lastMs: number | undefined
   #failures = 0
-  /** Why the last attempt failed; undefined: it did not. */
+  /** The error message of the last attempt to write a backup. Undefined if that attempt did not fail. */
   #failure: string | undefined
-  /** The files that were read whole, with their size at that time. A damaged one has no head. */
+  /**
+   * The backup files that were already verified in full, by name, with their size at that time. `head` (the backup's
+   * header) is absent for a damaged file.
+   */
   readonly #checked = new Map<string, { readonly size: number; readonly head?: BackupHead }>()
   #look: { readonly sinceMs: number; readonly done: Promise<void> } | undefined
   #written = 0
@@ -47,7 +53,9 @@ export class BackupSchedule {
     cluster: string
     name: string
     open: () => Promise<OpenBackup>
-    /** Empty while the member has no data. */
+    /**
+     * Returns the id of the cluster's incarnation (its life between two restores), or '' while the member has no data.
+     */
     incarnation: () => string
     disk: Disk
     clock: Clock
@@ -66,18 +74,24 @@ export class BackupSchedule {
     this.#startedMs = options.clock.wallMs()
   }
 
-  /** When the last good one was written, by the wall clock; undefined: there is none that can be read. */
+  /**
+   * The wall-clock time at which the last good backup was written. Undefined if no backup is readable, or if the check
+   * of the backup directory hangs.
+   */
   get lastMs(): number | undefined {
     const isHanging = this.#look && this.#clock.nowMs() - this.#look.sinceMs > limits.backupHangsMs
     return isHanging ? undefined : this.#lastMs
   }
 
-  /** Attempts that failed since the start. */
+  /** The number of attempts to write a backup that have failed since this member started. */
   get failures(): number {
     return this.#failures
   }
 
-  /** In words, when the last attempt failed, the last good one is too old, or there is none though there should be. */
+  /**
+   * The warning about scheduled backups, or undefined if all is well. There is a warning if the last attempt failed, if
+   * the last good backup is too old, or if the first backup is overdue.
+   */
   get warning(): Sentence | undefined {
     if (this.#failure !== undefined)
       return say('backupFailed', { directory: this.#directory, reason: this.#failure })
@@ -93,7 +107,7 @@ export class BackupSchedule {
     this.#running = this.#lookBack().then(() => this.#plan())
   }
 
-  /** Looks whether the last backup is still there and can be read. If it is not, the next one comes soon. */
+  /** Checks that the last backup still exists and is readable. If not, the next backup is scheduled sooner. */
   check(): Promise<void> {
     return this.#waitFor(this.#lookBack(), limits.backupLookMs)
   }
@@ -104,7 +118,7 @@ export class BackupSchedule {
     await this.#waitFor(this.#running, limits.backupStopMs)
   }
 
-  /** The directory may be on a drive that hangs. */
+  /** Waits for `work`, but at most for `ms`, because the backup directory may be on a drive that hangs. */
   async #waitFor(work: Promise<void>, ms: number): Promise<void> {
     let cancel: Cancel | undefined
     const late = new Promise<void>((resolve) => {
@@ -114,7 +128,10 @@ export class BackupSchedule {
     cancel?.()
   }
 
-  /** One look at a time, for all who ask meanwhile. */
+  /**
+   * Finds the last readable backup, and reschedules the next backup if the result has changed. Only one search runs at
+   * a time, and concurrent callers share it.
+   */
   #lookBack(): Promise<void> {
     const written = this.#written
     this.#look ??= {
@@ -123,7 +140,8 @@ export class BackupSchedule {
         this.#look = undefined
         if (written !== this.#written || lastMs === this.#lastMs) return
         this.#lastMs = lastMs
-        // Without a timer, a backup is being written or the schedule is starting. Both plan the next one.
+        // Reschedule the next backup only if a timer is set. Without a timer, a backup is being written or the schedule
+        // is starting, and both set the timer when they finish.
         if (this.#timer !== undefined) this.#plan()
       }),
     }
@@ -136,22 +154,27 @@ export class BackupSchedule {
       for (const name of this.#checked.keys()) if (!names.includes(name)) this.#checked.delete(name)
       for (const name of names.toReversed()) {
         const timeMs = this.#timeOf(name)!
-        // One of the future says nothing: nobody would be warned until then.
+        // Skip a backup that is dated in the future. It would suppress the warning about old backups until that date.
         if (timeMs > this.#clock.wallMs()) continue
         const head = await this.#headOf(name)
         if (head === undefined) continue
-        // A backup from before a restore does not count.
+        // A backup counts only if it belongs to the cluster's current incarnation, that is, if it was written after the
+        // last restore.
         const own = this.#incarnation()
         return own === '' || own === head.incarnation ? timeMs : undefined
       }
     } catch (error) {
-      // The member works without it: the next backup finds out whether the directory can be used.
+      // Only log the error, because the member works without the list of backups. The next backup will show whether the
+      // directory is usable.
       this.#logger.error({ err: error, directory: this.#directory }, 'the backups cannot be listed')
     }
     return undefined
   }
 
-  /** A file is read whole once. From then on it must keep its size, and its first byte must be readable. */
+  /**
+   * Returns the header of a backup file, or undefined if the file is damaged or unreadable. A file is verified in full
+   * only once. Later calls check only that its size is unchanged and that its first byte is readable.
+   */
   async #headOf(name: string): Promise<BackupHead | undefined> {
     const path = `${this.#directory}/${name}`
     let size = 0
@@ -175,7 +198,8 @@ export class BackupSchedule {
     this.#timer?.()
     if (this.#isStopped) return
     const due = this.#lastMs === undefined ? 0 : this.#lastMs + this.#everyMs - this.#clock.wallMs()
-    // Also where a wall clock has jumped: never at once, never later than one turn.
+    // Wait at least `backupPauseMs` and at most one backup interval for the next backup, even if the wall clock has
+    // jumped.
     const waitMs = Math.min(Math.max(afterMs ?? due, limits.backupPauseMs), this.#everyMs)
     this.#timer = this.#clock.after(waitMs, () => {
       this.#timer = undefined
@@ -206,16 +230,20 @@ export class BackupSchedule {
     } catch (error) {
       if (this.#isStopped) return this.#logger.info('a backup was given up, because the member stops')
       this.#failures += 1
-      // A member that has no data yet has nothing to lose.
+      // A backup that failed because the member has no data yet causes no warning, since there is nothing to lose.
       const isEmpty = error instanceof NodeError && error.code === 'NOTHING_APPLIED'
-      // Without the name of the file, so that one trouble has the same words at each attempt.
+      // Replace the time and the index in the backup's file name with `*`, so that the same problem gives the same
+      // message at each attempt.
       if (!isEmpty) this.#failure = (error as Error).message.replace(/\d{8}T\d{6}Z-i\d+/g, '*')
       this.#logger.error({ err: error, directory: this.#directory }, 'a backup could not be written')
       this.#plan(limits.backupRetryMs)
     }
   }
 
-  /** One of many gigabytes takes longer than a member has to stop. */
+  /**
+   * Passes the chunks of a backup through, and throws once the member is stopping. Writing a backup of many gigabytes
+   * takes longer than the time that a member has to stop.
+   */
   async *#untilStop(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const piece of pieces) {
       if (this.#isStopped) throw new Error('the member stops')
@@ -223,7 +251,10 @@ export class BackupSchedule {
     }
   }
 
-  /** A backup that nobody may remove is no reason to write the next one sooner. */
+  /**
+   * Deletes unfinished backup files, and all but the newest `keep` backups. Errors are only logged, because a file that
+   * cannot be deleted is no reason to write the next backup sooner.
+   */
   async #prune(): Promise<void> {
     try {
       const names = await this.#own()
@@ -238,8 +269,9 @@ export class BackupSchedule {
   }
 
   /**
-   * This member's backups, oldest first; or what is left of those that did not come to their end. A name of the future is of
-   * a clock that was ahead: each later one is newer.
+   * Lists the file names of this member's backups, oldest first. With `ending`, lists the leftover files of unfinished
+   * backups instead. Names dated in the future count as the oldest: they come from a clock that was ahead, and every
+   * backup written since is newer.
    */
   async #own(ending = ''): Promise<string[]> {
     if (!(await this.#disk.exists(this.#directory))) return []

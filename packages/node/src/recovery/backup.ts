@@ -18,17 +18,21 @@ export interface BackupSources {
 export interface OpenBackup {
   readonly head: BackupHead
   readonly bytes: AsyncGenerator<Buffer>
-  /** Must be called: an open backup keeps old rows on the disk. */
+  /** Closes the backup. The caller must call this, because an open backup keeps old ledger rows on the disk. */
   close(): Promise<void>
 }
 
-/** The log may be cut behind a checkpoint that is written while a backup begins. */
+/**
+ * The maximum number of attempts to open a backup. An attempt fails if a new checkpoint is written at that moment, and
+ * the log entries that the backup needs are deleted.
+ */
 const triesMax = 5
 
 /**
- * All that this member has applied: its last checkpoint, and the entries after it.
+ * Opens a backup of everything that this member has applied: its last checkpoint, and the log entries after that
+ * checkpoint.
  *
- * @throws NodeError NOTHING_APPLIED
+ * @throws NodeError NOTHING_APPLIED if the member has no data yet
  */
 export async function openBackup(sources: BackupSources): Promise<OpenBackup> {
   const { config, name, storage, clock } = sources
@@ -40,7 +44,8 @@ export async function openBackup(sources: BackupSources): Promise<OpenBackup> {
       await snapshot.close()
       throw new NodeError('NOTHING_APPLIED', `member '${name}' has no data to save yet`)
     }
-    // A leader applies what two others have before its own log does.
+    // End the backup at the last entry that is both applied and in this member's log. A leader may apply an entry that
+    // two other members have stored before its own log has that entry.
     const last = Math.max(meta.index, Math.min(replica.applied, storage.log.lastIndex()))
     const entries = entriesOf(storage, meta.index, last)
     if (entries === undefined) {
@@ -64,7 +69,10 @@ export async function openBackup(sources: BackupSources): Promise<OpenBackup> {
   }
 }
 
-/** Entries after `from`, up to `to`; undefined when some of them are gone. */
+/**
+ * Returns the log entries after index `from`, up to and including index `to`. Returns undefined if the log has already
+ * dropped some of them.
+ */
 function entriesOf({ log }: NodeStorage, from: number, to: number): readonly Entry[] | undefined {
   if (to === from) return []
   const entries = log.entries(from + 1, to + 1, Number.POSITIVE_INFINITY)

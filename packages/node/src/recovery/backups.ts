@@ -8,7 +8,10 @@ import { openBackup } from './backup.ts'
 import { BackupDesk } from './backup-desk.ts'
 import { BackupSchedule } from './backup-schedule.ts'
 
-/** Backups of this member: those that an administrator fetches, and with a schedule those that it writes itself. */
+/**
+ * Provides the backups of this member: those that an administrator downloads, and those that the member writes to a
+ * directory if a schedule is configured.
+ */
 export class Backups implements Part {
   readonly #everyHours: number | undefined
   readonly #desk: BackupDesk
@@ -48,7 +51,7 @@ export class Backups implements Part {
     )
   }
 
-  /** A piece of a backup. */
+  /** Handles a request for one piece of a backup download. */
   read(request: RequestOf<'backup.read'>): Promise<Result> {
     return this.#desk.read(request)
   }
@@ -57,7 +60,10 @@ export class Backups implements Part {
     this.#schedule?.start()
   }
 
-  /** A member that joins a restored cluster learns its incarnation after the start. */
+  /**
+   * Checks the last backup again when the cluster's incarnation (the id that changes with each restore) has changed. A
+   * member that joins a restored cluster gets the incarnation only after its start.
+   */
   tick(): void {
     if (this.#checkedIncarnation === this.#incarnation()) return
     this.#checkedIncarnation = this.#incarnation()

@@ -3,9 +3,11 @@ import { say } from '../texts/errors.ts'
 import type { Source } from './source.ts'
 
 /**
- * Which of several sources is furthest, by Raft's rule: the later term of the last entry, then the later index.
+ * Returns the most up-to-date of several restore sources (backups or data directories). Raft's rule decides: the higher
+ * term of the last entry, and then the higher index.
  *
- * @throws NodeError SOURCES_DIFFER where they cannot be of one history: then one of them has to be chosen by hand
+ * @throws NodeError SOURCES_DIFFER if the sources cannot come from the same log history. An administrator must then
+ *   choose one of them.
  */
 export function furthestOf(sources: readonly Source[]): Source {
   const [first, ...others] = sources
@@ -39,8 +41,9 @@ function isBehind(one: Source, other: Source): boolean {
 }
 
 /**
- * The first index at which two sources differ though both know it to be committed. Two histories often have equal terms:
- * only the running checksum of the log tells them apart then.
+ * Returns the first log index at which two restore sources differ, although both have the entry as committed. Returns
+ * undefined if there is none. Two diverged logs often have equal terms, so the running checksum of the log is compared
+ * too.
  */
 function forkOf(one: Source, other: Source): number | undefined {
   const committed = Math.min(one.committed, other.committed)

@@ -1,10 +1,16 @@
 import type { Clock } from '../environment/clock.ts'
 import type { Transport } from '../environment/transport.ts'
 
-/** An address at which nobody has answered by then is taken for dead. */
+/**
+ * The timeout for connecting to a member's address before a restore. If no connection is accepted in this time, the
+ * member is considered stopped.
+ */
 const dialTimeoutMs = 2_000
 
-/** Addresses at which any process accepts connections. During a restore, there must be none. */
+/**
+ * Returns the addresses, among the given ones, at which a process accepts connections. A restore is allowed only if
+ * there are none, because all members must be stopped.
+ */
 export async function livingAt(
   addresses: Iterable<string>,
   { transport, clock }: { transport: Transport; clock: Clock },

@@ -1,20 +1,28 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { OtherHistory, Position } from '@tranca/ledger'
 
-/** What a leader gives its clients, so that they can show later how far the cluster had come. */
+/**
+ * A mark: the record of how far the cluster has come, which the leader signs and gives to its clients. A client
+ * presents the mark again later, so that a cluster that has lost data can detect the loss.
+ */
 export interface Mark extends Position, OtherHistory {
-  /** The running checksum of the log at `index`, if the leader knew it. */
+  /** The running checksum of the Raft log at `index`. Undefined if the leader did not have that checksum. */
   readonly sum: number | undefined
 }
 
-// mark = incarnation epoch term index wallMs sum nonce [0 (stopMs startMs)...] signature
-// The six numbers are float64, and an unknown sum is NaN. Only members read a mark, so clients never depend on this form.
-// Release 0.3.0 reads the interruptions as a part of the nonce. So snapshots from before an upgrade still find that they are behind.
+// The binary format of a mark (the signed record of how far the cluster has come):
+// `incarnation epoch term index wallMs sum nonce [0 (stopMs startMs)...] signature`
+// The first six numbers are float64, and an unknown `sum` is NaN. The optional pairs are the cluster's interruptions.
+// Only members parse a mark, so clients never depend on this format. Release 0.3.0 reads the interruptions as a part of
+// the nonce. So members that are started from snapshots taken before an upgrade still detect that they are behind.
 
 const NUMBERS_SIZE = 6 * 8
 const SIGNATURE_SIZE = 12
 const TIME_SIZE = 6
-/** Clients take a mark of at most 256 bytes. */
+/**
+ * The maximum number of the cluster's interruptions (such as restarts) in a mark (the signed record of how far the
+ * cluster has come). Clients accept a mark of at most 256 bytes.
+ */
 const INTERRUPTIONS_MAX = 12
 
 export function signMark(mark: Mark, key: string): Buffer {
@@ -35,7 +43,10 @@ export function signMark(mark: Mark, key: string): Buffer {
   return bytes
 }
 
-/** Undefined for all bytes that were not signed with this key. */
+/**
+ * Verifies and decodes a mark (the signed record of how far the cluster has come). Returns undefined if the bytes were
+ * not signed with this key.
+ */
 export function readMark(given: Uint8Array, key: string): Mark | undefined {
   const size = given.length - SIGNATURE_SIZE
   if (size < NUMBERS_SIZE) return undefined

@@ -22,39 +22,62 @@ import { witnessesHere } from './witnesses.ts'
 
 export interface RestorePlan {
   readonly sources: readonly Source[]
-  /** What the cluster begins with. */
+  /** The backup or data directory whose state the restored cluster starts with. */
   readonly chosen: Source
-  /** Names of members of the chosen state that the restored cluster will not have. */
+  /** The names of the members that exist in the state to be restored, but that the restored cluster will not have. */
   readonly dropped?: readonly string[]
   readonly incarnation: string
-  /** The number of the incarnation, and the base of its fencing tokens. */
+  /**
+   * The time of the restore, in seconds since 2020. The restored cluster derives its incarnation number (which
+   * identifies this restore) and its first fencing token from this value.
+   */
   readonly second?: number
-  /** The clock of this machine is earlier than the last entry of the chosen state: one of the two is wrong. */
+  /**
+   * True if this machine's clock is earlier than the time of the last log entry of the state to be restored. One of the
+   * two times must be wrong.
+   */
   readonly isClockBehind?: boolean
-  /** The directory that this node has already, if it was not given and knows more than what was chosen. */
+  /**
+   * This member's existing data directory, if it was not given as a source of the restore and has newer data than the
+   * chosen source.
+   */
   readonly newer?: Source | undefined
-  /** By name: revocations that the chosen state lacks, and that another state on this machine knows. */
+  /**
+   * The revocations of client credentials that the state to be restored lacks, but that another backup or data
+   * directory on this machine has. The key is the client's name.
+   */
   readonly revocations?: ReturnType<typeof laterRevocations>
 }
 
 export interface RestoreOptions {
   readonly config: Config
-  /** Backups and directories of stopped nodes. */
+  /** The paths to restore from: backup files, and data directories of stopped members. */
   readonly from: readonly string[]
-  /** Name of a test system that is made from the state of another cluster: it must be the configuration's. */
+  /**
+   * The name of a test cluster that is created from the state of another cluster. It must equal the cluster name in the
+   * configuration.
+   */
   readonly asNewCluster?: string
-  /** Addresses that are somebody else's by now, and may answer. */
+  /**
+   * The addresses to skip in the check that all members are stopped. They now belong to other services, which may
+   * accept connections.
+   */
   readonly ignored?: readonly string[]
   readonly environment?: Pick<Environment, 'clock' | 'random'> & Partial<Pick<Environment, 'transport'>>
-  /** For simulators: how sources are read, and where the new directory is written. Default: the machine's disk. */
+  /**
+   * The function that reads a backup or data directory. Simulators replace it, and set `storage` to choose where the
+   * new directory is written. By default, both use the machine's disk.
+   */
   readonly read?: typeof readSource
   readonly storage?: Pick<OpenNodeStorageOptions, 'disk' | 'stores' | 'limits' | 'directoryId'>
 }
 
 /**
- * Looks at what there is to restore from, and whether it may be done; changes nothing.
+ * Reads the given backups and data directories, checks that a restore is allowed, and returns the plan for it. Changes
+ * nothing.
  *
- * @throws NodeError with what is in the way; the storage's errors for a source that is damaged
+ * @throws NodeError with the reason that prevents the restore, or an error of the storage package if a source is
+ *   damaged
  */
 export async function planRestore(options: RestoreOptions): Promise<RestorePlan> {
   const { config, from, environment = machine, read = readSource } = options
@@ -87,11 +110,13 @@ async function witnessesOf(
   { asNewCluster, config, from, read }: RestoreOptions,
   chosen: Source,
 ): Promise<Source[]> {
-  // Whoever reads sources in another way has another disk.
+  // Do not search this machine for other states of the cluster when a test cluster is created, or when the caller
+  // passes its own `read` function. Such a caller uses another disk, for example a simulated one.
   if (asNewCluster !== undefined || read !== undefined) return []
   const found: Source[] = []
   for (const path of await witnessesHere(config)) {
-    // A repair sets a directory aside because it is damaged.
+    // Ignore a backup or directory that cannot be read. That is expected, because a repair sets a data directory aside
+    // when it is damaged.
     const witness = from.includes(path) ? undefined : await readSource(path).catch(() => undefined)
     if (witness?.cluster === chosen.cluster) found.push(witness)
   }
@@ -99,8 +124,9 @@ async function witnessesOf(
 }
 
 /**
- * The members of the configuration. A member that was added later is not in its own list: then the restored state names
- * the members, and the configuration only corrects their addresses.
+ * Returns the members of the restored cluster, normally those in the configuration. A member that was added later is
+ * missing from the list in its own configuration. In that case the restored state supplies the members, and the
+ * configuration only corrects their addresses.
  */
 function membersAfter(config: Config, chosen: Source): readonly Omit<MemberConfig, 'paths'>[] {
   const { cluster, id, members } = config
@@ -110,11 +136,14 @@ function membersAfter(config: Config, chosen: Source): readonly Omit<MemberConfi
   throw new NodeError('CONFIG_INVALID', say('notMember', { id }))
 }
 
-/** The directory that the restore sets aside, unless it is one of the sources. */
+/**
+ * Reads this member's current data directory, which the restore will set aside. Returns undefined if the directory is
+ * itself a source of the restore, is unreadable or belongs to another cluster, or if a test cluster is being created.
+ */
 async function stateHere(options: RestoreOptions, chosen: Source): Promise<Source | undefined> {
   const { config, asNewCluster, from, read = readSource } = options
   if (asNewCluster !== undefined || from.includes(config.data)) return undefined
-  // Absent or damaged: the usual reason for a restore.
+  // Ignore a data directory that is missing or damaged, because that is the usual reason for a restore.
   const own = await read(config.data).catch(() => undefined)
   return own?.cluster === chosen.cluster ? own : undefined
 }
@@ -128,7 +157,11 @@ function secondOf(wallMs: number, states: readonly Source[]): number {
   return restoreSecond(wallMs, [...states, ...met])
 }
 
-/** Whoever takes a backup because one machine failed would lose what was acknowledged since then. */
+/**
+ * Returns true if this member's data directory (`own`) is newer than the source chosen for the restore. An
+ * administrator who restores a backup only because one machine failed would lose all writes that were acknowledged
+ * after that backup.
+ */
 function isNewer(own: Source, chosen: Source): boolean {
   const relation = compareIncarnations(chosen.incarnation, own.incarnation)
   return relation === 'newer' || (relation === 'same' && own.index > chosen.index)
@@ -136,18 +169,24 @@ function isNewer(own: Source, chosen: Source): boolean {
 
 export interface RestoreReport {
   readonly incarnation: string
-  /** Where the new log begins. */
+  /** The index at which the Raft log of the restored cluster begins. */
   readonly index: number
-  /** Where the directory that was there lies now. */
+  /** The path to which the restore moved the previous data directory. Absent if there was none. */
   readonly setAside?: string
-  /** Sessions that ended, and counters of sequences that are held. */
+  /**
+   * The number of sessions that the restore ended. The next field, `held`, is the number of counters that issue no
+   * numbers until an administrator releases them.
+   */
   readonly sessions: number
   readonly held: number
-  /** Members that begin with empty directories. */
+  /** The names of the other members of the restored cluster. They start with empty data directories. */
   readonly others: readonly string[]
 }
 
-/** Puts the planned state in the place of this node's directory: a cluster with this member's vote alone. */
+/**
+ * Carries out a restore: replaces this member's data directory with the planned state. In the restored cluster, this
+ * member is the only voter, and the other members are learners.
+ */
 export async function restoreNode(
   plan: RestorePlan,
   options: Pick<RestoreOptions, 'config' | 'environment' | 'storage'> & { readonly by: string },
@@ -161,7 +200,8 @@ export async function restoreNode(
     incarnation,
     second,
     index: chosen.index,
-    // Members of before can never join, so nothing needs a term that comes from no election.
+    // Cap the Raft term, because a larger value cannot come from real elections. Lowering the term is safe, since
+    // members from before the restore can never join.
     term: Math.min(chosen.term, limits.termMax / 2),
     wallMs: environment.clock.wallMs(),
     revocations: plan.revocations,
@@ -222,7 +262,11 @@ function addressesIn({ members }: Config): string[] {
   return members.flatMap(({ paths, client }) => [...paths, client])
 }
 
-/** Two lives of a cluster at a time would issue the same numbers. A rehearsal has no part in production's. */
+/**
+ * Throws if any process accepts connections at a member's address, because the old and the restored cluster would issue
+ * the same numbers. When a test cluster is created, the production members may keep running, so their addresses are not
+ * checked.
+ */
 async function refuseWhileAlive(options: RestoreOptions, chosen: Source): Promise<void> {
   const { config, asNewCluster, ignored = [], environment = machine } = options
   const recorded = asNewCluster === undefined ? chosen.members : []

@@ -9,26 +9,41 @@ import { type Mark, readMark, signMark } from './mark.ts'
 
 type Duty = RequestOf<'cluster.setBack'>
 
-/** What this node has heard from the other members. */
+/**
+ * The evidence of lost data that this member has from the other members: which members have less data than before, and
+ * which are ahead of this member.
+ */
 type Witnesses = Pick<Membership, 'withLess' | 'ahead'>
 
 /**
- * Finds out that the cluster was set back to old copies, and has the ledger treat that as a restore. The proof comes from the
- * members, or from the mark of a client (docs/internals/numbers.md).
+ * Detects that the cluster was started from old copies of its data, and makes the ledger treat that as a restore. The
+ * evidence comes from the members, or from a client's mark (the signed record of how far the cluster had come). See
+ * docs/internals/numbers.md.
  */
 export class SetBack implements Part {
   readonly #context: NodeContext
   readonly #witnesses: Witnesses
   readonly #dateMs: (voters: readonly number[]) => number
-  /** The processes whose proof this leader has put into its log. */
+  /**
+   * The process runs (one start of a member each) that have shown that the cluster has lost data, and for which this
+   * leader has already proposed `cluster.setBack`. The set prevents a second proposal for the same run.
+   */
   readonly #reported = new Set<string>()
-  /** What the members proved at the election, if the feature level did not allow the duty then. */
+  /**
+   * The command that records a loss of data, kept for a later attempt. It is set if the loss was detected at the
+   * election, when the feature level did not allow the command yet.
+   */
   #pending: Duty | undefined
-  /** The last term in which this node proposed a key. */
+  /**
+   * The last Raft term in which this member proposed a key for signing marks (records of how far the cluster has come).
+   */
   #keyTerm = 0
-  /** The last index after which this node proposed an empty entry. */
+  /** The ledger's index at which this leader last proposed an empty entry because the cluster was idle. */
   #idleIndex = 0
-  /** All answers of one entry have the same mark. */
+  /**
+   * The cached mark (the signed record of how far the cluster has come) for one log index. All responses of one entry
+   * carry the same mark.
+   */
   #signed: { readonly index: number; readonly bytes: Uint8Array } | undefined
 
   constructor(context: NodeContext, witnesses: Witnesses, dateMs: (voters: readonly number[]) => number) {
@@ -37,7 +52,10 @@ export class SetBack implements Part {
     this.#dateMs = dateMs
   }
 
-  /** The mark for an answer of the entry that is being applied. Undefined below feature level 6. */
+  /**
+   * Returns the mark (the signed record of how far the cluster has come) for the responses of the entry that is being
+   * applied. Returns undefined below feature level 6.
+   */
   mark(): Uint8Array | undefined {
     const ledger = this.#context.ledger()
     if (this.#signed?.index === ledger.index) return this.#signed.bytes
@@ -49,9 +67,11 @@ export class SetBack implements Part {
   }
 
   /**
-   * Judges the mark of a client. Only a leader that serves may be asked: no other member knows all that is committed.
+   * Checks a client's mark (the signed record of how far the cluster had come). If this cluster's log lacks that state,
+   * proposes a command that records either a loss of data or the client's use of a copy of the cluster. Call this only
+   * on a serving leader, because no other member has all committed entries.
    *
-   * @returns whether the client comes from a copy of this cluster
+   * @returns true if the client got its mark from a copy of this cluster
    */
   judge(bytes: Uint8Array, client: string): boolean {
     const { ledger, replica } = this.#context
@@ -81,7 +101,10 @@ export class SetBack implements Part {
     return isAllowed && duty !== undefined ? [duty] : []
   }
 
-  /** The first entry of the term may have raised the feature level. */
+  /**
+   * Proposes the command that records a loss of data, if the feature level did not allow it at the election. The first
+   * entry of the term may have raised the feature level.
+   */
   serving(): void {
     const { logger, replica } = this.#context
     const pending = this.#pending
@@ -135,14 +158,20 @@ export class SetBack implements Part {
     })
   }
 
-  /** The ledger takes a long time without entries for an interruption. With slow heartbeats, no other duty writes in time. */
+  /**
+   * Proposes an empty entry if the log has been idle for too long, because the ledger treats a long gap between entries
+   * as an interruption of the cluster. With a long heartbeat interval, no other periodic command is written in time.
+   */
   #writeIfIdle(replica: Replica): void {
     const { index, interruptions, timeMs } = replica.ledger
     const isDue = interruptions.length > 0 && replica.clusterClock.nowMs() - timeMs > ENTRY_GAP_MS_MAX / 2
     if (isDue && index !== this.#idleIndex && replica.proposeTime()) this.#idleIndex = index
   }
 
-  /** A majority that has less than before may have acknowledged entries that no other member got. */
+  /**
+   * Returns the command that records a loss of data if a majority of the voters has less data than before, and
+   * otherwise undefined. That majority may have acknowledged entries that no other member received.
+   */
   #majorityWithLess(): Duty | undefined {
     const { members, replica } = this.#context
     const { voters } = replica()!.confState
@@ -155,7 +184,8 @@ export class SetBack implements Part {
   #isLost(mark: Mark): boolean {
     const verdict = this.#context.ledger().verdictOn(mark)
     if (verdict !== 'reached') return verdict === 'lost'
-    // A machine that was set back with its memory goes on in the same term. Then only the log tells the two histories apart.
+    // Compare the running checksums of the log too. A machine that was reverted to a snapshot with its memory continues
+    // in the same Raft term, so only the checksum distinguishes the lost entries from the new ones.
     const sum = this.#sumAt(mark)
     return sum !== undefined && mark.sum !== undefined && sum !== mark.sum
   }
@@ -170,7 +200,7 @@ function wholeMs(wallMs: number): number {
   return Math.max(0, Math.floor(wallMs))
 }
 
-/** A character takes at most four bytes. */
+/** Truncates a text so that it fits into `witnessSizeMax` bytes. A character takes at most four bytes in UTF-8. */
 function shortened(text: string): string {
   return [...text].slice(0, limits.witnessSizeMax / 4).join('')
 }

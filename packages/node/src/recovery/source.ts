@@ -17,45 +17,67 @@ import { NodeError } from '../errors.ts'
 import { replay } from '../replica/entry-reader.ts'
 import { say } from '../texts/errors.ts'
 
-/** The content of a backup, or of the directory of a stopped node, with its log applied to the end. */
+/**
+ * A source for a restore: the state in a backup, or in the data directory of a stopped member, with all its log entries
+ * applied.
+ */
 export interface Source {
   readonly path: string
   readonly kind: 'backup' | 'directory'
   readonly cluster: string
   readonly node: string
-  /** Which life of the cluster; '' for one that was founded and never had a leader. */
+  /**
+   * The id of the cluster's incarnation (its life between two restores). It is '' for a cluster that was founded but
+   * never had a leader.
+   */
   readonly incarnation: string
-  /** A directory's: the later incarnation that its node has met. */
+  /**
+   * The id of a later incarnation (the cluster after a restore) that the member has been in contact with. Only a data
+   * directory can have it, not a backup.
+   */
   readonly supersededBy?: string
-  /** Last entry, and its term. */
+  /** The index of the last log entry in the backup or data directory. `term` is the term of that entry. */
   readonly index: number
   readonly term: number
-  /** Up to here it knows entries to be committed. Later ones may have been acknowledged by members that are gone. */
+  /**
+   * The highest log index that the backup or data directory records as committed. Later entries may also have been
+   * acknowledged, by members that are now lost.
+   */
   readonly committed: number
-  /** The wall clock of the leader at the last entry that has one; 0: none has. */
+  /** The leader's wall-clock time in the last log entry that carries one. It is 0 if no entry does. */
   readonly wallMs: number
-  /** Count of rows and their hash at the last checkpoint. */
+  /** The metadata of the last checkpoint, including the number of rows and their hash. */
   readonly checkpoint: LedgerMeta
   readonly members: readonly MemberRow[]
   readonly numbers: readonly LastNumber[]
   readonly sessions: number
-  /** Serial number of the license key; 0: there is none. */
+  /** The serial number of the installed license key, or 0 if none is installed. */
   readonly keySerial: number
-  /** Serials of the hardlocks that the license key lists. Absent: it asks for none. */
+  /**
+   * The serial numbers of the hardlocks (USB or TPM keys) that the license key lists. Absent if the license key
+   * requires no hardlock.
+   */
   readonly hardlocks?: readonly string[]
-  /** A backup's: when it was written, and by which version of the software. */
+  /**
+   * The time at which the backup was written. `software` is the version that wrote it. Both are absent for a data
+   * directory.
+   */
   readonly takenMs?: number
   readonly software?: string
-  /** The state itself. */
+  /** All rows of the ledger, after the log has been applied. */
   readonly rows: readonly RowEntry[]
-  /** The log from the checkpoint on, with its running checksum, to compare histories. */
+  /**
+   * The index, term and running checksum of each log entry from the checkpoint on. They are used to detect that the
+   * logs of two restore sources have diverged.
+   */
   readonly points: readonly LogPoint[]
 }
 
 /**
- * Reads one source without changing anything.
+ * Reads a backup file or a data directory as a source for a restore. Changes nothing on disk.
  *
- * @throws StorageError and StorageRefusal with what is wrong with it; NodeError NO_SOURCE
+ * @throws StorageError or StorageRefusal if the source is damaged or unusable; NodeError NO_SOURCE if the path is
+ *   missing or has no data
  */
 export async function readSource(path: string): Promise<Source> {
   const found = await stat(path).catch((cause: unknown) => {
@@ -64,7 +86,7 @@ export async function readSource(path: string): Promise<Source> {
   return found.isDirectory() ? readNodeDirectory(path) : readBackupSource(path)
 }
 
-/** The same for a directory, which may be on a simulated disk. */
+/** Reads the data directory of a stopped member as a source for a restore. The directory may be on a simulated disk. */
 export async function readNodeDirectory(path: string, disk = systemDisk(), stores?: Stores): Promise<Source> {
   const contents = await readDirectory(disk, path, stores)
   const { clusterId, nodeId, supersededBy, checkpoint, rows, commit } = contents

@@ -2,12 +2,13 @@ import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Config } from '../config/schema.ts'
 
-/** How a restore and a repair name the directory that they set aside. */
+/** Matches the name that a restore or a repair gives to the old data directory when it sets that directory aside. */
 const SET_ASIDE = /(?:^|\.)(?:before-restore|damaged)-\d+$/
 
 /**
- * Other states of the cluster on this machine, which may know of later revocations: the newest of its own backups, and the
- * directory that was set aside last. Each knows what the older ones of its kind know.
+ * Returns the paths of other states of the cluster on this machine, which may contain later revocations of credentials
+ * than the state being restored. These are the newest scheduled backup, and the data directory that was set aside last.
+ * Older backups and directories are skipped, because the newest of each kind includes their revocations.
  */
 export async function witnessesHere({ backup, cluster, data }: Config): Promise<string[]> {
   const isBackup = (name: string) => name.startsWith(`${cluster}-`) && name.endsWith('.tranca')
@@ -15,7 +16,7 @@ export async function witnessesHere({ backup, cluster, data }: Config): Promise<
   const found = await Promise.all([
     backup && newestIn(backup.directory, isBackup),
     newestIn(dirname(data), isBeside),
-    // Where the directory is a mount point.
+    // Search inside the data directory too. If that directory is a mount point, the old data is set aside inside it.
     newestIn(data, (name) => SET_ASIDE.test(name)),
   ])
   return found.filter((path) => path !== undefined)
@@ -27,7 +28,8 @@ async function newestIn(folder: string, isWanted: (name: string) => boolean): Pr
     const dated = await Promise.all(paths.map(async (path) => ({ path, ms: (await stat(path)).mtimeMs })))
     return dated.sort((one, other) => other.ms - one.ms)[0]?.path
   } catch {
-    // A new machine has no such folder. The restore says in any case that later revocations may be lost.
+    // Ignore a folder that cannot be read, because a new machine does not have it. The restore always warns that later
+    // revocations of credentials may be lost.
     return undefined
   }
 }

@@ -17,7 +17,10 @@ const credential = z.object({
 })
 
 const schema = z.object({
-  /** Who the client is, as the follower has verified it. Absent where members have no certificates: see `Relays`. */
+  /**
+   * The client's identity, as verified by the follower that relays the client to the leader. Absent if the members have
+   * no certificates, because the leader then authenticates the client itself (see `Relays`).
+   */
   principal: z
     .object({
       role: z.enum(roles),
@@ -31,12 +34,15 @@ const schema = z.object({
       via: z.string().max(1_024).nullish().transform(known),
     })
     .optional(),
-  /** Both ends of the client's connection. */
+  /**
+   * The client's address on its connection to the follower that relays it. The next field, `local`, is the follower's
+   * address on that connection.
+   */
   remote: address,
   local: address.optional(),
 })
 
-/** What a follower says to the leader about a client, before the client's own frames. */
+/** The description of a client that a follower sends to the leader before it relays (proxies) that client's frames. */
 export interface Introduction {
   readonly principal?: Pick<Principal, 'role' | 'name' | 'credential'> | undefined
   readonly vouched?: Vouched | undefined
@@ -48,7 +54,11 @@ export function encodeIntroduction(introduction: Introduction): Buffer {
   return packr.pack(introduction)
 }
 
-/** @throws on anything that is not such a message */
+/**
+ * Decodes the description of a client that a follower relays (proxies) to the leader.
+ *
+ * @throws if the bytes are not a valid `Introduction`
+ */
 export function decodeIntroduction(bytes: Uint8Array): Introduction {
   return schema.parse(unpack(bytes))
 }

@@ -5,19 +5,25 @@ import { FrameKind, peerFrames } from '../peers/frames.ts'
 
 export interface RelayPorts {
   readonly clock: Pick<Clock, 'after'>
-  /** The leader has not answered: this node answers the client itself. */
+  /**
+   * Called if the connection to the leader ends or times out before the leader has responded. This follower then
+   * responds to the client itself.
+   */
   failed(): void
-  /** The leader had answered, and its connection is gone: so is the client's. */
+  /**
+   * Called when a connection to the leader that was already in use has closed. The client's connection must then be
+   * closed too.
+   */
   ended(): void
-  /** A frame of the client has left. */
+  /** Called for each frame of the client that is forwarded to the leader. */
   carried(): void
-  /** The client may send more. */
+  /** Called when the send buffer to the leader has drained, so that the follower can read from the client again. */
   drained(): void
 }
 
 /**
- * One client's connection, carried to the leader and back by a follower. Frames of the client pass as they came. What the
- * leader answers is not read here.
+ * Relays (proxies) one client's connection through this follower to the leader. The client's frames are forwarded
+ * unchanged, and the leader's responses are passed back without being parsed.
  */
 export class Relay {
   readonly leader: number
@@ -28,7 +34,7 @@ export class Relay {
   #status: 'opening' | 'open' | 'closed' = 'opening'
   #hasCarried = false
 
-  /** @param dialMs the leader must have answered by then */
+  /** @param dialMs the timeout for the leader's first response to the relayed client */
   constructor(
     leader: number,
     {
@@ -56,12 +62,18 @@ export class Relay {
     upstream.onClose = () => this.close()
   }
 
-  /** The client has to wait until the leader has read more. */
+  /**
+   * True while the send buffer to the leader is full. The relayed client must then wait until the leader has read more.
+   */
   get isFull(): boolean {
     return this.#upstream.backlog > limits.clientSocketSizeMax
   }
 
-  /** @param body one frame of the client, without its length */
+  /**
+   * Forwards one frame of the client to the leader.
+   *
+   * @param body the frame without its length prefix
+   */
   carry(body: Uint8Array): void {
     const length = Buffer.allocUnsafe(4)
     length.writeUInt32BE(body.length)
@@ -70,14 +82,15 @@ export class Relay {
     this.#upstream.write(peerFrames(FrameKind.relayData, [[length, body]]))
   }
 
-  /** The client has read what was sent. */
+  /** Resumes reading the leader's responses once the client has read enough of its send buffer. */
   clientDrained(): void {
     if (this.#client.backlog <= limits.clientSocketSizeMax) this.#upstream.resume()
   }
 
   close(): void {
     if (this.#status === 'closed') return
-    // A client that spoke before it was answered would wait for what is lost.
+    // If the client has already sent a frame through this relay, close the client's connection even if the leader never
+    // responded. The client would otherwise wait for the response to a lost request.
     const isOpen = this.#status === 'open' || this.#hasCarried
     this.#status = 'closed'
     this.#cancelDeadline()

@@ -4,20 +4,26 @@ import type { Principal } from '../security/access.ts'
 import type { Vouched } from '../security/vouched.ts'
 import { decodeIntroduction, type Introduction } from './introduction.ts'
 
-/** A client's connection: its own, or one that a follower relays. */
+/** A client's connection to this member: either direct, or relayed (proxied) by a follower. */
 export type ClientStream = Stream | RelayedStream
 
-/** A client's connection as the leader sees it: its bytes come and go over a stream of the follower `via`. */
+/**
+ * The leader's end of a client connection that a follower relays (proxies). The bytes travel in both directions over a
+ * stream from that follower, whose member id is `via`.
+ */
 export class RelayedStream implements Stream {
   onData: ((chunk: Buffer) => void) | undefined
   onClose: ((code: string) => void) | undefined
   readonly remote: string
   readonly local: string | undefined
   readonly via: number
-  /** As the follower has verified it. */
+  /**
+   * The client's identity, as verified by the follower that relays the client. Undefined if the members have no
+   * certificates.
+   */
   readonly principal: Principal | undefined
   readonly vouched: Vouched | undefined
-  /** The client's certificate stays at the follower. */
+  /** A relayed client has no TLS identity on the leader, because the client's TLS connection ends at the follower. */
   readonly identity = undefined
   readonly refusal = undefined
   readonly distrust = undefined
@@ -71,11 +77,12 @@ export class RelayedStream implements Stream {
 }
 
 /**
- * Takes the stream of a member that relays a client: relayBegin, then relayData without an end. What is written to it are
- * the answers, as the client gets them.
+ * Accepts the stream over which a follower relays (proxies) one client. The stream carries one `relayBegin` frame, and
+ * then any number of `relayData` frames. The bytes that the leader writes to the stream reach the client unchanged.
  *
- * @param isMutual members have proved who they are: only then their word about a client counts
- * @returns what eats its frames; it throws on what no member sends
+ * @param isMutual true if members authenticate each other by certificates. Only then is the client identity that the
+ *   follower reports trusted.
+ * @returns the handler for the stream's frames, which throws on a frame that no correct member sends
  */
 export function receiveRelay(
   from: number,

@@ -9,35 +9,43 @@ import type { Vouched } from '../security/vouched.ts'
 import { encodeIntroduction } from './introduction.ts'
 import { Relay } from './relay.ts'
 
-/** A client that asks to be relayed: its hello, who it is, and what becomes of it. */
+/**
+ * A client that asks this follower to relay (proxy) it to the leader: its connection, its identity, its `hello`
+ * request, and the callbacks for the outcome.
+ */
 export interface Applicant {
   readonly stream: Stream
   readonly principal: Principal
   readonly vouched?: Vouched | undefined
   readonly id: number
   readonly hi: RequestOf<'hello'>['hi']
-  /** The leader did not answer: this node answers the client itself. */
+  /** Called if the leader did not respond. This follower then responds to the client itself. */
   failed(): void
-  /** The connection to the leader is gone: so is the client's. */
+  /** Called when the connection to the leader has closed. The client's connection must then be closed too. */
   ended(): void
-  /** The client may send more. */
+  /** Called when the send buffer to the leader has drained, so that the follower can read from the client again. */
   drained(): void
 }
 
 /**
- * The clients that this follower relays, because they reach it and not the leader.
+ * The clients that this follower relays (proxies) to the leader, because they can reach this follower but not the
+ * leader.
  *
- * This node verifies the client. The leader believes it because members prove themselves by certificates. Where they
- * have none, it believes nothing: the client's token travels with the hello, and the leader judges it again.
+ * The follower authenticates each client. The leader trusts that result if members authenticate each other by
+ * certificates. Without certificates, the client's token is forwarded with the `hello` request, and the leader checks
+ * the token again.
  */
 export class Relays {
   readonly #peers: Pick<PeerHub, 'openStream'>
   readonly #clock: Clock
   readonly #isMutual: boolean
   readonly #relays = new Set<Relay>()
-  /** Frames of clients that were relayed. */
+  /** The total number of client frames that this member has relayed to a leader. */
   requests = 0
-  /** Attempts in a row that this leader has not answered: the next one gets more time, for a handshake may take long. */
+  /**
+   * The number of consecutive attempts to relay a client that the current leader has not answered. Each failure doubles
+   * the timeout of the next attempt, because a handshake may be slow.
+   */
   #inVain = 0
 
   constructor(options: { peers: Pick<PeerHub, 'openStream'>; clock: Clock; isMutual: boolean }) {
@@ -50,7 +58,11 @@ export class Relays {
     return this.#relays.size
   }
 
-  /** @returns undefined if the leader cannot be asked */
+  /**
+   * Starts to relay (proxy) a client to the leader.
+   *
+   * @returns undefined if the limit on relayed clients is reached, or no stream to the leader can be opened
+   */
   begin(leader: number, client: Applicant): Relay | undefined {
     if (this.#relays.size >= limits.relaysMax) return undefined
     const upstream = this.#peers.openStream(leader, FrameKind.relayHello, (stream) =>
@@ -83,7 +95,10 @@ export class Relays {
     return relay
   }
 
-  /** Clients of another leader look for the new one. */
+  /**
+   * Handles a change of leader: closes all relayed connections to any other member, so that their clients search for
+   * the new leader.
+   */
   leaderIs(leader: number): void {
     this.#inVain = 0
     for (const relay of [...this.#relays]) if (relay.leader !== leader) relay.close()

@@ -11,25 +11,37 @@ import { Rights } from './rights.ts'
 
 type Installation = RequestOf<'session.open'>['installation']
 
-/** The client or member that asks, as far as its identity was proved. */
+/** The authenticated identity of the client or member that sends a request. */
 export interface Principal {
   readonly role: Role
-  /** Empty where nothing is asked for: then all are one. */
+  /**
+   * The authenticated name of the client. It is empty if the cluster requires no credentials, and all clients then
+   * share one identity.
+   */
   readonly name: string
-  /** The configuration says it. Absent: the client does. */
+  /**
+   * The installation type, such as production or homologation (test), that the configuration assigns to this client. If
+   * absent, the client declares its type itself.
+   */
   readonly installation?: Installation
-  /** Absent where nothing is asked for, and for people who have signed in at a gateway. */
+  /**
+   * The certificate or token that the client authenticated with. Absent if the cluster requires no credentials, and for
+   * people who have signed in at an HTTP gateway.
+   */
   readonly credential?: Credential | undefined
-  /** The gateway that speaks for it. */
+  /** The identity of the HTTP gateway that sends requests on behalf of this client. */
   readonly speaker?: Principal
 }
 
-/** What somebody shows to get in. */
+/** The credentials that a client presents when it connects. */
 export interface Shown {
   readonly identity: Identity | undefined
   readonly certificate?: ShownCertificate | undefined
   readonly token: string | undefined
-  /** For whom a gateway speaks, which has checked them: members and administrators are believed. */
+  /**
+   * The caller on whose behalf an HTTP gateway connects, and whom that gateway has authenticated. This is trusted only
+   * if the gateway has the credentials of a member or an administrator.
+   */
   readonly behalf?: Behalf | undefined
 }
 
@@ -37,16 +49,22 @@ const anybody: Principal = { role: 'admin', name: '' }
 const ownProcess: Principal = { role: 'admin', name: PROBE_NAME }
 
 /**
- * Decides who may connect, and with which role. With TLS or tokens in the configuration, everybody must prove
- * their identity. Without them (loopback, or `insecure: true`), everybody is an administrator.
+ * Decides which clients may connect, and with which role. If the configuration has TLS or tokens, every client must
+ * authenticate. Without them (on loopback, or with `insecure: true`), every client is an administrator.
  */
 export class Access {
-  /** Credentials are asked for. */
+  /** True if clients must authenticate with a certificate or a token. */
   isRequired = false
   rights = new Rights([])
-  /** The cluster's list, as far as this member has applied it. */
+  /**
+   * Returns the cluster's replicated list of client credentials and their revocations, as far as this member has
+   * applied the log.
+   */
   list: () => CredentialsView | undefined = () => undefined
-  /** The ids of the keys of the authorities that it accepts for clients, by their fingerprints. */
+  /**
+   * Returns the key ids of the certificate authorities that this member accepts for clients, by the fingerprint of each
+   * authority's certificate.
+   */
   authorityKeys: () => ReadonlyMap<string, string> = () => new Map()
   readonly #cluster: string
   #tokens: readonly { readonly principal: Principal; readonly digest: Buffer }[] = []
@@ -71,7 +89,10 @@ export class Access {
     }))
   }
 
-  /** Lets this process sign in to its own member. It is made when it is first needed, and is never stored. */
+  /**
+   * Returns the token with which this process signs in to its own member. The token is generated on first use, and
+   * exists only in memory.
+   */
   ownToken(): string {
     if (this.#ownToken === undefined) {
       const text = randomBytes(32).toString('hex')
@@ -80,15 +101,16 @@ export class Access {
     return this.#ownToken.text
   }
 
-  /** The tokens of the configuration. */
+  /** The identities (name, role and credential) of the access tokens in the configuration. */
   get tokens(): Principal[] {
     return this.#tokens.map(({ principal }) => principal)
   }
 
   /**
-   * Judges a client: a token that is shown must be right and decides; without one the certificate does.
+   * Authenticates a client. If the client presents a token, the token must be valid, and it determines the identity.
+   * Without a token, the client's certificate determines the identity.
    *
-   * @returns who it is, or why it is refused
+   * @returns the client's identity, or the reason why the client is refused
    */
   judge(shown: Shown): Principal | RefusalReason {
     const found = this.#prove(shown)
@@ -96,9 +118,10 @@ export class Access {
   }
 
   /**
-   * Why a client that has proved who it is may not come in, or may not stay.
+   * Returns the reason why an authenticated client must be refused or disconnected, such as a revoked certificate.
+   * Returns undefined if the client's credential is still valid.
    *
-   * @param isRelayed another member has checked its token, by its own configuration
+   * @param isRelayed true if another member has checked the client's token against its own configuration
    */
   whyWithdrawn(principal: Principal, isRelayed = false): RefusalReason | undefined {
     const { credential, name, role, speaker } = principal
@@ -111,12 +134,18 @@ export class Access {
     return isRelayed || this.#tokens.some(isIt) ? undefined : 'badToken'
   }
 
-  /** The name of a token, also of one that is revoked. */
+  /**
+   * Returns the client name of an access token, even if the token is revoked. Returns undefined for an unknown token.
+   */
   nameOfToken(token: string): string | undefined {
     return this.#byToken(token)?.name
   }
 
-  /** A client that was proved, here or by the member that relays it, and its installation type if the configuration says it. */
+  /**
+   * Adds the installation type (such as production or homologation) from the configuration to the identity of an
+   * authenticated client. The identity stays unchanged for an administrator, or if the configuration assigns no types.
+   * The client may have been authenticated by the member that relays it.
+   */
   withInstallation(proved: Principal): Principal {
     if (this.#installations.size === 0 || proved.role === 'admin') return proved
     return { ...proved, installation: this.#installations.get(proved.name) ?? 'production' }
@@ -152,7 +181,11 @@ export class Access {
     }
   }
 
-  /** @throws {NodeError} PEER_UNPROVED unless the certificate says that it belongs to this member */
+  /**
+   * Checks that a certificate identifies the member with the given id in this cluster, and is not revoked.
+   *
+   * @throws {NodeError} PEER_UNPROVED if the check fails
+   */
   proveMember(identity: Identity | undefined, id: number): void {
     const isMember = identity?.kind === 'member' && identity.id === id
     if (isMember && this.#isGood(identity)) return
@@ -166,7 +199,10 @@ export class Access {
     return identity.cluster === this.#cluster && !this.#revoked.has(identity.serial)
   }
 
-  /** All are compared, each in constant time: how long it takes tells nothing of the tokens. */
+  /**
+   * Returns the identity that an access token belongs to. Every known token is compared, each in constant time, so that
+   * the duration reveals nothing about the tokens.
+   */
   #byToken(token: string): Principal | undefined {
     const digest = createHash('sha256').update(token).digest()
     let found = this.#ownToken && timingSafeEqual(this.#ownToken.digest, digest) ? ownProcess : undefined

@@ -4,14 +4,19 @@ import type { Config } from '../config/schema.ts'
 import { NodeError } from '../errors.ts'
 import { Credentials } from './credentials.ts'
 
-/** Earlier versions keep a port's first certificate beside the one for a name if their kinds of key differ, and prefer it. */
+/**
+ * The first major version of Node.js that can serve certificates with different key types on one port. If the types
+ * differ, earlier versions keep the port's default certificate beside the certificate for the requested host name
+ * (SNI), and prefer the default one.
+ */
 const MIXED_KEYS_NODE = 24
 
 /**
- * The certificate of `tls.browsers`. Callers' own certificates are checked as for any other name.
+ * Loads the separate certificate for browsers from the setting `tls.browsers`. Returns undefined if the setting is
+ * absent. Client certificates are checked in the same way as for any other host name.
  *
- * @param shown what the HTTP port shows otherwise
- * @throws {NodeError} CONFIG_INVALID
+ * @param shown the certificate that the HTTP port presents for all other host names
+ * @throws {NodeError} CONFIG_INVALID if the files are unusable, or this version of Node.js cannot mix the two key types
  */
 export function browserCredentials(
   tls: NonNullable<Config['tls']>,
@@ -31,7 +36,11 @@ export function browserCredentials(
   )
 }
 
-/** A wildcard does not take a name from the member's certificate: programs that know only `ca.crt` ask for those. */
+/**
+ * Returns true if the certificate for browsers should be presented for the requested host name. A wildcard in that
+ * certificate does not match a name that the member's certificate lists, because programs that trust only the cluster's
+ * `ca.crt` request those names.
+ */
 export function isForBrowsers(name: string, browsers: Credentials, shown: Credentials): boolean {
   const has = ({ options }: Credentials, wildcards: boolean) =>
     new X509Certificate(String(options.cert)).checkHost(name, { subject: 'never', wildcards }) !== undefined

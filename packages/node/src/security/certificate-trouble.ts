@@ -2,11 +2,11 @@ import type { Sentence } from '@tranca/tool/sentences'
 import { say } from '../texts/reports.ts'
 
 /**
- * Why a certificate was refused, for people. One that is refused for its time may be right, and a clock wrong: then the
- * reason says what this machine's clock shows.
+ * Returns a readable explanation of why TLS refused a certificate. A certificate that is expired or not yet valid may
+ * be correct while a clock is wrong, so the explanation then includes this machine's time.
  *
- * @param code the system's word, such as CERT_NOT_YET_VALID
- * @param wallMs this machine's clock, epoch milliseconds
+ * @param code the TLS error code, such as CERT_NOT_YET_VALID
+ * @param wallMs this machine's time, in epoch milliseconds
  */
 export function certificateTrouble(code: string, wallMs: number): Sentence | string {
   if (ofNobody.has(code)) return say('otherAuthority', { code })
@@ -14,7 +14,10 @@ export function certificateTrouble(code: string, wallMs: number): Sentence | str
   return isAboutTime ? say(code, { code, now: new Date(wallMs).toISOString() }) : code
 }
 
-/** As after an `init` on each machine, which is the usual mistake. */
+/**
+ * The TLS error codes for a certificate from an unknown authority. The usual cause is that `tranca init` was run on
+ * each machine, which creates a separate authority on each.
+ */
 const ofNobody: ReadonlySet<string> = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
   'SELF_SIGNED_CERT_IN_CHAIN',

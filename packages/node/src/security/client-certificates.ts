@@ -15,8 +15,9 @@ interface Seen extends ClientCertificate {
 }
 
 /**
- * The certificates that clients use, so that people hear of one that ends or that comes from the old authority.
- * Clients that connect only now and then are remembered for a while.
+ * Tracks the certificates that clients use, so that administrators can be warned about a certificate that expires soon
+ * or comes from an old authority. Clients that connect only occasionally are remembered for a while after they
+ * disconnect.
  */
 export class ClientCertificates {
   readonly #clock: Pick<Clock, 'wallMs'>
@@ -33,7 +34,12 @@ export class ClientCertificates {
     this.used(certificate)
   }
 
-  /** @param agoMs for a client of a gateway, whose connections outlast the client's own */
+  /**
+   * Records that a client has used a certificate.
+   *
+   * @param agoMs the time since that use. It is given for a client of an HTTP gateway, because the gateway's connection
+   *   to the member outlasts the client's connection to the gateway.
+   */
   used(certificate: ClientCertificate, agoMs = 0): void {
     const client = clientOf(certificate)
     const seenMs = Math.max(0, this.#clock.wallMs() - agoMs)
@@ -47,17 +53,24 @@ export class ClientCertificates {
     const certificate = this.#open.get(connection)
     if (certificate === undefined) return
     this.#open.delete(connection)
-    // A client may connect with its new certificate before it closes the connection with its old one.
+    // Find the client's latest certificate, so that closing an old connection does not overwrite it. A client may
+    // connect with its new certificate before it closes the connection that uses its old certificate.
     const last = this.#last.get(clientOf(certificate))
     if (last === undefined || keyOf(last) === keyOf(certificate)) this.used(certificate)
   }
 
-  /** Nobody needs to renew a certificate that is revoked. */
+  /**
+   * Removes revoked certificates from the remembered client certificates, because a revoked certificate needs no
+   * renewal.
+   */
   forget(isRevoked: (certificate: ClientCertificate) => boolean): void {
     for (const [client, last] of this.#last) if (isRevoked(last)) this.#last.delete(client)
   }
 
-  /** The earliest end comes first. */
+  /**
+   * Returns the client certificates that are in use or were used recently. The certificate that expires first comes
+   * first.
+   */
   list(): Seen[] {
     const nowMs = this.#clock.wallMs()
     const all = new Map<string, Seen>()

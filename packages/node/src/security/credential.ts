@@ -1,19 +1,32 @@
 import { createHash, type X509Certificate } from 'node:crypto'
 
-/** A certificate or token, as the cluster's list knows it: see `credential.record` of the protocol. */
+/**
+ * A client's certificate or token, in the form in which the cluster's list of credentials identifies it. See the
+ * operation `credential.record` of the protocol.
+ */
 export interface Credential {
   readonly serial: string
-  /** Empty for a token, and from a gateway of an earlier version. */
+  /**
+   * The id (hash) of the certificate's public key. Empty for a token, and if an HTTP gateway of an earlier version
+   * reported the certificate.
+   */
   readonly keyId: string
-  /** 0 for a token. */
+  /** The expiry time of the certificate, in epoch milliseconds. It is 0 for a token. */
   readonly endMs: number
-  /** As in `ShownCertificate`. */
+  /**
+   * The fingerprint of the accepted certificate authority that signed the certificate. Absent for a token, or if an
+   * intermediate authority signed the certificate.
+   */
   readonly authority?: string | undefined
 }
 
 const TOKEN = 'token:'
 
-/** @param sha256 of the token, in hex */
+/**
+ * Returns the `Credential` that identifies an access token.
+ *
+ * @param sha256 the SHA-256 hash of the token, in hex
+ */
 export function tokenCredential(sha256: string): Credential {
   return { serial: `${TOKEN}${sha256.slice(0, 16).toLowerCase()}`, keyId: '', endMs: 0 }
 }

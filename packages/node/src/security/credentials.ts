@@ -17,14 +17,17 @@ import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import { keyIdOf } from './credential.ts'
 
-/** The bundle of all public authorities has a quarter of a megabyte. */
+/**
+ * The size limit for a file of certificates. For comparison, the bundle of all public certificate authorities has a
+ * quarter of a megabyte.
+ */
 const CERTIFICATES_SIZE_MAX = 16 * 1024 * 1024
 
-/** Files in PEM, by absolute path. Each of `ca` and `cert` may hold several certificates. */
+/** The absolute paths of the PEM files for one TLS endpoint. Each of `ca` and `cert` may hold several certificates. */
 export interface CredentialFiles {
-  /** Whom this end believes. */
+  /** The file with the certificate authorities that this endpoint trusts. */
   readonly ca: string
-  /** Its own certificate, with those between it and the authority. */
+  /** The file with this endpoint's own certificate, followed by any intermediate certificates. */
   readonly cert: string
   readonly key: string
 }
@@ -37,17 +40,20 @@ interface Loaded {
   readonly subject: string
   readonly authorities: readonly { readonly certificate: X509Certificate; readonly fingerprint: string }[]
   readonly authorityKeys: ReadonlyMap<string, string>
-  /** Fingerprint of the one of them that signed the own certificate. */
+  /**
+   * The fingerprint of the trusted authority that signed this endpoint's own certificate. Undefined if no trusted
+   * authority did.
+   */
   readonly issuer: string | undefined
 }
 
 /**
- * A certificate and its key, read again when the files change: connections made from then on use the new
- * ones. New files that cannot be used (half written, key of another certificate) are complained about in the
- * log, and the old ones stay in use.
+ * A TLS certificate and its private key, which are reloaded when their files change. New connections then use the new
+ * certificate. If the new files are unusable (half written, or with the key of another certificate), an error is logged
+ * and the old certificate stays in use.
  */
 export class Credentials {
-  /** Grows with each set of files that was taken into use. */
+  /** A counter that increases each time that changed certificate files are loaded successfully. */
   version = 1
   readonly #field: string
   readonly #files: CredentialFiles
@@ -58,8 +64,8 @@ export class Credentials {
   #warnedMs = performance.now()
 
   /**
-   * @param field the configuration's name for these files, for complaints
-   * @throws {NodeError} CONFIG_INVALID
+   * @param field the name of the setting for these certificate files, which error messages quote
+   * @throws {NodeError} CONFIG_INVALID if the files are unusable
    */
   constructor(field: string, files: CredentialFiles, logger: Logger) {
     this.#field = field
@@ -79,17 +85,20 @@ export class Credentials {
     return this.#loaded.context
   }
 
-  /** Whom the certificate names: the field is there only if it is one of Tranca's own. */
+  /** The member or client that the certificate identifies. Undefined if the certificate has no Tranca identity. */
   get identity(): Identity | undefined {
     return this.#loaded.identity
   }
 
-  /** End of the certificate's validity, epoch milliseconds. */
+  /** The expiry time of the certificate, in epoch milliseconds. */
   get notAfterMs(): number {
     return this.#loaded.notAfterMs
   }
 
-  /** The accepted authorities, and the one of them that signed the own certificate. */
+  /**
+   * The trusted certificate authorities, and the fingerprint of the authority that signed this endpoint's own
+   * certificate ('' if none did).
+   */
   get trust(): { authorities: { fingerprint: string; endMs: number }[]; issuer: string } {
     const { authorities, issuer = '' } = this.#loaded
     const listed = authorities.map(({ certificate, fingerprint }) => {
@@ -98,12 +107,19 @@ export class Credentials {
     return { authorities: listed, issuer }
   }
 
-  /** Ids of the accepted authorities' keys, by their fingerprints. An authority that is widened keeps only its key. */
+  /**
+   * The ids of the public keys of the trusted certificate authorities, by fingerprint. When an authority's certificate
+   * is reissued to permit more hosts, its fingerprint changes, but its key stays the same.
+   */
   get authorityKeys(): ReadonlyMap<string, string> {
     return this.#loaded.authorityKeys
   }
 
-  /** @param shown a certificate that TLS has verified */
+  /**
+   * Returns the expiry time, the signing authority and the key id of the other side's certificate.
+   *
+   * @param shown a certificate that TLS has verified
+   */
   describe(shown: X509Certificate): ShownCertificate {
     const issuer = this.#loaded.authorities.find(({ certificate }) => shown.checkIssued(certificate))
     return {
@@ -113,7 +129,10 @@ export class Credentials {
     }
   }
 
-  /** To export a key takes a good part of the time of a handshake, and after a failover all clients make one. */
+  /**
+   * Returns the id of a certificate's public key, from a cache if possible. Exporting the key takes a large part of the
+   * time of a TLS handshake, and after a failover all clients make a handshake.
+   */
   #keyIdOf(shown: X509Certificate): string {
     const { fingerprint256 } = shown
     const keyId = this.#keyIds.get(fingerprint256) ?? keyIdOf(shown)
@@ -122,7 +141,10 @@ export class Credentials {
     return keyId
   }
 
-  /** TLS names only the last of a certificate's faults, so the signature is checked here. */
+  /**
+   * Returns the reason why TLS refused a client's certificate. TLS reports only the last of a certificate's faults, so
+   * this method checks the signature itself.
+   */
   refusalOf(shown: X509Certificate): CertificateRefusal {
     const identity = identityOf(shown)
     const name = identity?.kind === 'client' ? identity.name : undefined
@@ -135,8 +157,8 @@ export class Credentials {
   }
 
   /**
-   * Looks whether the files have changed. Every port does so before each handshake: once a member reports that it accepts
-   * an authority, all of its ports must accept it.
+   * Reloads the certificate files if they have changed. Every port calls this before each TLS handshake: once a member
+   * reports that it accepts a certificate authority, all of its ports must accept that authority.
    */
   refresh(): this {
     if (performance.now() - this.#warnedMs > limits.certificateWarningPauseMs) this.#warnOfEnd()
@@ -172,14 +194,21 @@ export class Credentials {
   }
 }
 
-/** A member that was given another member's files would look well, and nobody would speak with it. */
+/**
+ * Throws if a reloaded certificate belongs to another holder than the previous certificate. A member that was given
+ * another member's files would look healthy, but all other members would refuse its connections.
+ */
 function refuseAnother(field: string, files: CredentialFiles, before: Loaded, now: Loaded): void {
   const [was, is] = [before, now].map(({ identity, subject }) => holderOf(identity) ?? subject)
   if (was === is) return
   throw new NodeError('CONFIG_INVALID', `${field}.cert: ${files.cert} is of ${is}, expected one of ${was}`)
 }
 
-/** Members accept the same authorities. A certificate that only clients see may come from another authority. */
+/**
+ * Returns true if a member's certificate is not signed by any authority that this member trusts. All members trust the
+ * same authorities, so the other members would refuse it too. A certificate that only clients see may come from another
+ * authority.
+ */
 function isUnaccepted({ identity, issuer }: Loaded): boolean {
   return identity?.kind === 'member' && issuer === undefined
 }
@@ -189,13 +218,19 @@ function unaccepted(field: string, { ca, cert }: CredentialFiles): NodeError {
   return new NodeError('CONFIG_INVALID', message)
 }
 
-/** The same in each of its certificates, which differ by their serial numbers. */
+/**
+ * Returns the cluster and the member id or client name of a certificate's holder. The result is the same for all
+ * certificates of one holder, because it leaves out the serial number.
+ */
 function holderOf(identity: Identity | undefined): string | undefined {
   if (identity === undefined) return undefined
   return `${identity.cluster}/${identity.kind === 'member' ? identity.id : identity.name}`
 }
 
-/** What tells one state of the files from another; one that cannot be looked at counts as one more, by its reason. */
+/**
+ * Returns a string that changes whenever one of the certificate files changes. If `stat` fails for a file, the error
+ * code takes the place of that file's metadata.
+ */
 function stampOf(files: CredentialFiles): string {
   const parts = [files.ca, files.cert, files.key].map((file) => {
     try {
@@ -219,7 +254,8 @@ function load(field: string, files: CredentialFiles): Loaded {
       cert,
       key,
       minVersion: 'TLSv1.3',
-      // A connection begins with a whole handshake, so that whoever was shut out stays out.
+      // Disable TLS session tickets, so that every connection makes a full handshake. A client that has lost its access
+      // cannot get back in by resuming a TLS session.
       secureOptions: constants.SSL_OP_NO_TICKET,
     }
     const authorities = certificatesIn(ca).map((certificate) => ({
@@ -249,10 +285,13 @@ function readCertificates(file: string): string {
   return text
 }
 
-/** Files that root has copied are the usual case. */
+/**
+ * Returns the message for a certificate or key file that cannot be read. For a permission error, the message advises
+ * `chown`, because the usual cause is that root has copied the file.
+ */
 function whyUnread(error: unknown, file: string): string {
   const { cause, message } = error as Error
-  // Windows says EPERM.
+  // A missing permission is EACCES, or EPERM on Windows. All other errors keep their own message.
   if (!['EACCES', 'EPERM'].includes((cause as NodeJS.ErrnoException | undefined)?.code ?? '')) return message
   const text = "{file}: user {user} runs the node, but may not read the file: 'chown {user} {file}'"
   return fill(forSystem(text), { file, user: userName() })

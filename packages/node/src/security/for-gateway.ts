@@ -10,7 +10,8 @@ import { browserCredentials, isForBrowsers } from './browser-credentials.ts'
 import { Credentials } from './credentials.ts'
 import type { Arrival, RefusalReason } from './refused-clients.ts'
 
-// What a gateway beside a node takes from the node's configuration. It is loaded in a thread without the node itself.
+// This module gives the HTTP gateway that runs beside a member its settings from that member's configuration. The
+// module is loaded in a separate thread, without the rest of the member's code.
 
 export { PROBE_NAME }
 
@@ -19,13 +20,19 @@ export interface GatewayRefusal {
   readonly reason: RefusalReason
 }
 
-/** The log of another part of a node's process; `fd`: where its lines go. */
+/**
+ * Creates the logger for another component of a member's process, such as the HTTP gateway. `fd` is the file descriptor
+ * to which the log lines are written.
+ */
 export function logFor(config: Pick<Config, 'id' | 'log' | 'members'>, part: string, fd = 1): Logger {
   const node = config.members.find(({ id }) => id === config.id)?.name ?? `n${config.id}`
   return pino({ level: config.log.level }, new LogDestination(fd)).child({ node, part })
 }
 
-/** Where the members serve clients: this node first, because it is on this machine. */
+/**
+ * Returns the addresses at which the members serve clients. This member's address comes first, because it is on the
+ * same machine.
+ */
 export function clientAddresses(
   config: Pick<Config, 'id' | 'members'> & Partial<Pick<Config, 'listen'>>,
 ): string[] {
@@ -35,7 +42,11 @@ export function clientAddresses(
   return own === undefined ? others : [own, ...others]
 }
 
-/** A member that was added later is not in its own list. The certificates of members name the loopback addresses. */
+/**
+ * Turns a listen address into an address to connect to, by replacing a wildcard host with loopback. Member certificates
+ * include the loopback addresses. This is needed for a member that was added later, which is missing from the member
+ * list in its own configuration.
+ */
 function reachable(listen: string | undefined): string | undefined {
   if (listen === undefined || !isWildcard(listen)) return listen
   const { host, port } = parseAddress(listen, { listen: true })
@@ -43,10 +54,10 @@ function reachable(listen: string | undefined): string | undefined {
 }
 
 /**
- * The certificates of a gateway: to its callers it shows what the node shows to clients, to the cluster it is this
- * member.
+ * Loads the certificates of the HTTP gateway that runs beside a member. To its callers, the gateway presents the
+ * certificate that the member presents to clients. To the cluster, it authenticates as that member.
  *
- * @throws {NodeError} CONFIG_INVALID
+ * @throws {NodeError} CONFIG_INVALID if the certificate files are unusable
  */
 export function gatewayCredentials(
   { cluster, tls }: Pick<Config, 'cluster' | 'tls'>,
@@ -72,27 +83,34 @@ export function gatewayCredentials(
       }),
       refused(certificate: X509Certificate, remote: string) {
         const { name, reason } = shown.refusalOf(certificate)
-        // A browser may offer any certificate that it has.
+        // Report the refusal only for the certificate of a Tranca client, because a browser may offer any unrelated
+        // certificate that it has.
         if (name !== undefined)
           onRefused?.({ arrival: { certified: name, client: 'gateway', remote }, reason })
       },
-      /** The client that a certificate names, whose authority was checked. */
+      /**
+       * Returns the name and role of the client that a certificate identifies, or undefined if the certificate is not
+       * for this cluster. The certificate's authority must already have been verified.
+       */
       identify(certificate: X509Certificate) {
         const identity = identityOf(certificate)
         if (identity?.cluster !== cluster) return undefined
-        // Another member's probe.
+        // A caller with a member's certificate is the health probe of another member, and gets only the role `monitor`.
         if (identity.kind === 'member')
           return { name: PROBE_NAME, role: 'monitor' as const, serial: identity.serial }
         const { name, role, serial } = identity
         return { name, role, serial, certificate: shown.describe(certificate) }
       },
     },
-    /** For a connection that is made now: files may have changed since the last one. */
+    /**
+     * The TLS certificates and key for a new connection from the gateway to the cluster. The files are checked on each
+     * access, because they may have changed since the last connection.
+     */
     get cluster() {
       const { ca, cert, key } = member.refresh().options as Record<'ca' | 'cert' | 'key', string>
       return { ca: shown === member ? ca : `${ca}\n${shown.options.ca}`, cert, key }
     },
-    /** Host names in the certificates. */
+    /** The DNS names in the certificates that the gateway presents to its callers. */
     hosts: [shown, browsers].flatMap((each) => (each ? dnsNames(String(each.options.cert)) : [])),
   }
 }

@@ -3,22 +3,23 @@ import { type DecodedRequest, operations, type Role } from '@tranca/protocol'
 import { namedKinds } from '../config/schema.ts'
 import { ALL, type Restriction } from './rights.ts'
 
-// The one rule for the requests of a client that `access.rights` limits. `visible.ts` has the rule for its answers.
+// This file has the single rule that decides which requests are forbidden for a client that the setting `access.rights`
+// restricts. `visible.ts` has the rule that filters the responses to such a client.
 
 const ALLOWED_SHOWN_MAX = 10
 
 type Request = DecodedRequest['operation']
 
 /**
- * What a refused request lacked: a role, or the right to a namespace or a name. `isHidden`: the request did not name that
- * namespace, so the client must not learn it.
+ * The permission that a refused request lacked: a role, or the right to a namespace or to a name. `isHidden` is set if
+ * the request did not name the namespace itself, so the refusal must not reveal that namespace to the client.
  */
 export type Forbidden =
   | { readonly needs: Role }
   | { readonly namespace: string; readonly isHidden?: true; readonly allowed?: readonly string[] }
   | { readonly name: string }
 
-/** The session in which a request comes. */
+/** The session that sends a request, and the namespace of that session. */
 interface Caller {
   readonly session: number
   readonly namespace: string
@@ -49,26 +50,31 @@ export function forbiddenIn(
   return found && { name: found.name }
 }
 
-/** The namespaces that a request reaches by its scope and its own fields. */
+/** Returns the namespaces that a request accesses, according to the scope of its operation and its own fields. */
 function namedNamespaces(request: Request, caller: Caller): readonly string[] {
   const { scope, kind } = operations[request.op]
-  // The use by user or company is kept without namespaces.
+  // A report of license use by user or by company needs the right to all namespaces, because that data is not stored
+  // per namespace.
   if (request.op === 'license.usage' && !['product', 'feature', 'hour'].includes(request.by)) return [ALL]
   if (scope === 'public') return []
   if (scope !== 'namespace') return [ALL]
   if ('namespace' in request && request.namespace !== undefined)
     return [request.namespace || caller.namespace]
-  // A list over all namespaces shows only the caller's, and the ledger knows the namespace of a named session.
+  // Two kinds of request need no namespace check at this point. A read over all namespaces is filtered to those that
+  // the caller may see. For a request that names a session, the session's namespace is looked up in the ledger and
+  // checked separately.
   if (kind !== 'command' || 'session' in request) return []
   const { ranges = [], counters = [] } = (request.op === 'site.report' && request.issued) || {}
   return [caller, ...ranges, ...counters].map(({ namespace }) => namespace)
 }
 
 function namesIn(request: Request, caller: Caller): readonly Reached[] {
-  // A client settles the doubts of its database without knowing their sequences. The answer has only those that it may use.
+  // Check no sequence name when a client lists the numbers in doubt (whose use is unknown) of its database, because the
+  // client does not know their sequences. The response contains only the sequences that the client may use.
   if (request.op === 'sequence.inDoubt' && request.database !== undefined) return []
   if (request.op !== 'session.get') return reached(request)
-  // A client may always ask what its own session holds, also after it has lost the right to a name.
+  // A client may always ask what its own session holds, even after it has lost the right to the name of a lock or
+  // another held resource.
   if (request.session === caller.session) return []
   return (request.held ?? [])
     .filter(({ name }) => name !== '')
@@ -78,11 +84,14 @@ function namesIn(request: Request, caller: Caller): readonly Reached[] {
 interface Reached {
   readonly kind: string
   readonly name: string
-  /** Everything that begins with it. */
+  /** True if `name` is a prefix, so that the request accesses all names that begin with it. */
   readonly isBeginning: boolean
 }
 
-/** The names that a request reaches. Each part of a bundle is as if it came alone. */
+/**
+ * Returns the names (of locks, sequences and so on) that a request accesses. Each command in a bundle is treated like a
+ * separate request.
+ */
 function reached(operation: { readonly op: string }): Reached[] {
   const { op, parts, locks, names, name, code, prefix } = operation as Partial<NamesIn> & {
     readonly op: string
@@ -98,7 +107,7 @@ function reached(operation: { readonly op: string }): Reached[] {
   ]
 }
 
-/** Where the operations have their names. */
+/** The request fields in which operations carry the names of locks, sequences and other resources. */
 interface NamesIn {
   readonly parts: readonly { readonly op: string }[]
   readonly locks: readonly { readonly name: string }[]

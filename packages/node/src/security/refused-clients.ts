@@ -13,13 +13,16 @@ export type RefusalReason =
   | 'badToken'
   | 'noCredentials'
 
-/** A client that spoke the protocol. Port scanners and health checks never get that far. */
+/**
+ * A client that has connected and sent a request in Tranca's protocol. Port scanners and health checks never get that
+ * far.
+ */
 export interface Arrival {
-  /** The name in its certificate. */
+  /** The client's name in its certificate. Undefined if the client presented no such name. */
   readonly certified: string | undefined
-  /** What it calls itself. */
+  /** The program name that the client reports for itself. It is not verified. */
   readonly client: string
-  /** `host:port`. */
+  /** The client's address, as `host:port`. */
   readonly remote: string
 }
 
@@ -37,12 +40,18 @@ const ENTRIES_MAX = 50
 const NAME_LENGTH_MAX = 64
 const LASTING_MS = 20_000
 const REPEATS_MIN = 3
-/** A program may give up after one refusal. A person or a stranger is forgotten soon. */
+/**
+ * The time for which a refused program is remembered. It is long, because a program may give up after one refusal. A
+ * person at the command line or an unknown HTTP caller is forgotten after `SHORT_MEMORY_MS`.
+ */
 const MEMORY_MS = 3_600_000
 const SHORT_MEMORY_MS = 120_000
 export const GATEWAY = 'gateway'
 const COMMAND_LINE = 'tranca@'
-/** Only the cluster's own authority or administrator can have made such a certificate or token. */
+/**
+ * The reasons for refusal that show a real client of this cluster. Only the cluster's own certificate authority or
+ * administrator can have created a certificate or token that is refused for one of them.
+ */
 const OWN_CERTIFICATE: ReadonlySet<RefusalReason> = new Set([
   'certificateEnded',
   'certificateNotYetValid',
@@ -50,10 +59,13 @@ const OWN_CERTIFICATE: ReadonlySet<RefusalReason> = new Set([
   'revoked',
 ])
 
-/** The clients that this member has refused, until they get in at any member. */
+/**
+ * Tracks the clients that this member has refused for their credentials, for diagnostic reports. A client is removed
+ * when any member accepts it, or after some time.
+ */
 export class RefusedClients {
   readonly #clock: Pick<Clock, 'nowMs'>
-  /** The one that was refused longest ago comes first. */
+  /** The refused clients, by name, host and reason. The client whose last refusal is oldest comes first. */
   readonly #entries = new Map<string, Entry>()
 
   constructor(clock: Pick<Clock, 'nowMs'>) {
@@ -61,7 +73,8 @@ export class RefusedClients {
   }
 
   refused(arrival: Arrival, reason: RefusalReason): void {
-    // A browser that has not signed in yet, or a member's own certificate: other findings cover that.
+    // Ignore a browser that has not signed in yet, and the health probe of a member. Other health checks report
+    // problems with a member's own certificate.
     if (arrival.client === GATEWAY && arrival.certified === undefined && reason !== 'badToken') return
     if (arrival.client === PROBE_NAME) return
     const who = whoIs(arrival)
@@ -72,12 +85,16 @@ export class RefusedClients {
     this.#entries.delete(key)
     this.#entries.set(key, { ...who, reason, count: count + 1, firstMs, lastMs })
     if (this.#entries.size <= ENTRIES_MAX) return
-    // Invented names must not push out a real client.
+    // The list of refused clients is full. Prefer to evict a client whose credential was not issued by this cluster, so
+    // that invented names cannot push out a real client.
     const all = [...this.#entries]
     this.#entries.delete((all.find(([, entry]) => !OWN_CERTIFICATE.has(entry.reason)) ?? all[0]!)[0])
   }
 
-  /** What a gateway notes for the history. A bad certificate comes by another way, with its reason. */
+  /**
+   * Records a client with a revoked credential or a wrong token, which an HTTP gateway has reported for the history
+   * (audit trail). Certificates that TLS refuses are reported separately, with their exact reason.
+   */
   refusedAtGateway({
     from,
     name,
@@ -141,12 +158,18 @@ function whoIs({ certified, client, remote }: Arrival): Pick<Entry, 'name' | 'cl
   }
 }
 
-/** The name goes into mails and terminals. */
+/**
+ * Replaces the unprintable characters in a client's name and truncates it, because the name is shown in e-mails and
+ * terminals.
+ */
 function cut(name: string): string {
   return [...name.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, '?')].slice(0, NAME_LENGTH_MAX).join('')
 }
 
-/** Not somebody at a command line, and not just anybody who has sent something to the HTTP port. */
+/**
+ * Returns true if a refused client is probably an application. It is false for a person at the command line, and for an
+ * HTTP caller without a credential from this cluster.
+ */
 function isProgram({ client, reason }: Entry): boolean {
   return client === GATEWAY ? OWN_CERTIFICATE.has(reason) : !client.startsWith(COMMAND_LINE)
 }

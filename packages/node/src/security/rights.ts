@@ -2,11 +2,16 @@ import type { Role } from '@tranca/protocol'
 import { fitsRight, type Ownership } from '@tranca/protocol/internal'
 import type { NamedKind } from '../config/schema.ts'
 
-/** Which namespaces a client may use, and which names in them. All are names, or beginnings of names that end with `*`. */
+/**
+ * One entry of the setting `access.rights`: the namespaces that a client may use, and the names that it may use in
+ * them. Each value is an exact name, or a prefix followed by `*`.
+ */
 export interface Right {
   readonly client: string
   readonly namespaces: readonly string[]
-  /** A kind that is not here is not limited. */
+  /**
+   * The allowed names for each kind of resource, such as locks or sequences. A kind that is not listed is unrestricted.
+   */
   readonly names?: Readonly<Partial<Record<NamedKind, readonly string[]>>> | undefined
 }
 
@@ -15,10 +20,10 @@ interface Who {
   readonly role: Role
 }
 
-/** Stands for all namespaces at once: only `*` allows it. */
+/** The value that means "all namespaces" in a check of rights. Only the pattern `*` grants access to it. */
 export const ALL = ''
 
-/** What a client may use and see, if `access.rights` does not allow it everything. */
+/** The namespaces and names that a client may use and see, if the setting `access.rights` restricts that client. */
 export class Restriction {
   readonly namespaces: readonly string[]
   readonly #names: Right['names']
@@ -36,13 +41,20 @@ export class Restriction {
 
   readonly mayUse = (namespace: string): boolean => this.namespaces.some((each) => fitsRight(each, namespace))
 
-  /** @param isBeginning it stands for all names that begin with it */
+  /**
+   * Returns true if the client may use this name for this kind of resource.
+   *
+   * @param isBeginning true if `name` is a prefix, so that the client needs the right to all names that begin with it
+   */
   mayName(kind: string, name: string, isBeginning = false): boolean {
     const patterns = this.#names?.[kind as NamedKind]
     return patterns?.some((each) => fitsRight(each, name) && (!isBeginning || each.endsWith('*'))) ?? true
   }
 
-  /** What belongs to an unknown session may be anybody's. */
+  /**
+   * Returns true if the client may see a part of a response, given the namespace, session, credential or name that the
+   * part belongs to. Data of an unknown session could belong to any namespace, so it needs the right to all namespaces.
+   */
   maySee(
     { namespace, session, credential, kind, name = '', hasAnyName }: Ownership,
     namespaceOf?: (session: number) => string | undefined,
@@ -57,12 +69,13 @@ export class Restriction {
   }
 }
 
-/** Of a caller without credentials. */
+/** The restriction for a caller without credentials, who may use no namespace. */
 export const ANONYMOUS = new Restriction({ namespaces: [] })
 
 /**
- * The rights by namespace and by name. The first entry that fits the client's name counts. A client without an entry, and
- * every administrator, may use everything. They are looked up with each request, so a change counts at once.
+ * The rights of clients to namespaces and names. The first entry that matches the client's name applies. A client
+ * without an entry, and every administrator, may use everything. The rights are looked up for each request, so a change
+ * takes effect at once.
  */
 export class Rights {
   readonly #entries: readonly Right[]
@@ -72,7 +85,7 @@ export class Rights {
     this.#entries = entries
   }
 
-  /** Undefined: the client may use and see everything. */
+  /** Returns the restriction that applies to a client, or undefined if the client may use and see everything. */
   restrictionOf(who: Who): Restriction | undefined {
     if (this.#entries.length === 0 || who.role === 'admin') return undefined
     if (!this.#found.has(who)) {

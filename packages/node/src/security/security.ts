@@ -15,35 +15,54 @@ import { Credentials } from './credentials.ts'
 import { tlsTransport } from './tls-transport.ts'
 
 /**
- * The security settings of one node, ready for use: how it connects to others, and which connections it
+ * The security settings of one member, ready for use: how the member connects to others, and which connections it
  * accepts.
  */
 export interface Security {
   readonly access: Access
   readonly peerTransport: Transport
   readonly clientTransport: Transport
-  /** Undefined without TLS. */
+  /** The TLS certificate and key of the admin port. Undefined without TLS. */
   readonly adminCredentials: Credentials | undefined
-  /** End of the certificates in use, epoch milliseconds by use. Undefined without TLS. */
+  /**
+   * Returns the expiry time of each certificate in use, in epoch milliseconds, by purpose (such as `peer` or `client`).
+   * Undefined without TLS.
+   */
   readonly certificateEnds: (() => Readonly<Record<string, number>>) | undefined
-  /** The fields of `node.certificates` that are about the node itself. */
+  /**
+   * Returns the fields of the `node.certificates` response that describe this member itself: its trusted authorities,
+   * the issuer of its certificate, and its renewal notice.
+   */
   ownCertificates(): object
-  /** How this member connects to a client port or a gateway. Undefined without TLS. */
+  /**
+   * Returns the TLS options with which this member connects as a client to a client port or an HTTP gateway.
+   * `isAccepted` is true if those ports trust the member's certificate. Undefined without TLS.
+   */
   readonly asClient: (() => { readonly tls: ConnectionOptions; readonly isAccepted: boolean }) | undefined
-  /** For a server outside the cluster that asks who connects. Absent without TLS. */
+  /**
+   * Returns this member's certificate and private key, for a server outside the cluster that requires a client
+   * certificate. Absent without TLS.
+   */
   readonly ownKeys?: () => Pick<ConnectionOptions, 'cert' | 'key'>
-  /** Whether the certificate that clients see names this host. Undefined without TLS. */
+  /**
+   * Returns true if the certificate that this member presents to clients is valid for the host. Undefined without TLS.
+   */
   readonly certifies: ((host: string) => boolean) | undefined
-  /** Members must prove by their certificates who they are. */
+  /** True if members must authenticate each other by certificates (mutual TLS). */
   readonly isMutual: boolean
-  /** Tokens and revoked certificates are those of this configuration; files of certificates are looked at now. */
+  /**
+   * Applies the tokens, rights and revoked certificates of a new configuration, and reloads the certificate files that
+   * have changed.
+   */
   reload(config: Config): void
 }
 
 /**
- * Without `tls` in the configuration both transports are the plain one.
+ * Builds a member's access control and transports from its configuration. Without the `tls` setting, members and
+ * clients both use the `plain` transport.
  *
- * @throws {NodeError} CONFIG_INVALID: files that cannot be used, or the certificate of another member
+ * @throws {NodeError} CONFIG_INVALID if the certificate files are unusable, or the certificate belongs to another
+ *   member
  */
 export function makeSecurity(config: Config, plain: Transport, logger: Logger): Security {
   const access = new Access(config)
@@ -80,7 +99,9 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
     certificateEnds: () => endsOf({ peer, client, admin, ...(browsers && { browsers }) }),
     ownCertificates: () => ({ ...peer.refresh().trust, renewal: noticeBeside(tls.cert) }),
     asClient: () => ({
-      // ERPs may expect any name of the certificate, and only they know the authority of a separate one.
+      // The TLS options for connecting to a client port. The host name is not checked, because ERPs may expect any of
+      // the names in the server's certificate. The authority is not checked if clients or browsers get a separate
+      // certificate, because only those clients have its authority.
       tls: {
         secureContext: peer.refresh().context,
         rejectUnauthorized: client === peer && browsers === undefined,
@@ -106,13 +127,17 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
   }
 }
 
-/** The renewal runs as root and listens nowhere, so the node shows its notice to the other members. */
+/**
+ * Reads the notice that the certificate renewal job writes beside the member's certificate. That job runs as root and
+ * listens on no port, so the member passes the notice on to the other members.
+ */
 function noticeBeside(cert: string): string | undefined {
   const file = memberFiles(dirname(cert)).notice
   try {
     return statSync(file).size > limits.renewalNoticeSizeMax ? undefined : readFileSync(file, 'utf8')
   } catch {
-    // Without a readable notice, the member counts as one that does not renew its own certificate.
+    // Without a readable notice from the renewal job, this member is treated as one that does not renew its own
+    // certificate.
     return undefined
   }
 }

@@ -11,12 +11,13 @@ type KeyedRequest = Extract<
 const HEADER_SIZE = 4
 
 /**
- * Connects a session with the principal that opened it. The ledger does not get the key of the client, but
- * another key that only this principal can make from it. If somebody else uses the key under another name,
- * they find another session, or none. The keys in logs and snapshots are useless for a client. Only the name
- * counts, not the role or the kind of credential: both may change while sessions are open.
+ * Binds a session to the principal (authenticated client) that opens it. The session key in the request is replaced
+ * with a hash of that key and the principal's name. So a client with another name that uses the same key finds another
+ * session, or none. The keys in logs and snapshots are useless to a client. Only the name is hashed, because the role
+ * and the kind of credential may change while sessions are open.
  *
- * The installation type is the one that the configuration says for this principal, if it says one.
+ * If the configuration assigns an installation type to the principal, that type replaces the one in a request that
+ * opens a session.
  */
 export function bindSessionKey<R extends KeyedRequest>(
   request: { readonly id: number; readonly acks: readonly number[]; readonly operation: R },
@@ -34,14 +35,20 @@ export function bindSessionKey<R extends KeyedRequest>(
   return { operation: bound, bytes: writer.take().subarray(HEADER_SIZE) }
 }
 
-/** The key that the ledger has for the key of a client. Where nobody has a name, both are the same. */
+/**
+ * Returns the session key that the ledger stores: a hash of the client's key and its authenticated name. If the cluster
+ * requires no credentials, the name is empty and the key is returned unchanged.
+ */
 export function boundKey(key: Uint8Array, { name }: Principal): Uint8Array {
   if (name === '') return key
   const hash = createHash('sha256').update(`tranca session\0${name}\0`).update(key).digest()
   return hash.subarray(0, limits.sessionKeySize)
 }
 
-/** The call as members store it: the leader has looked at the key, and nobody else needs it. */
+/**
+ * Encodes a `session.call` request for the Raft log, without its session key. The leader has already checked the key,
+ * and the other members do not need it.
+ */
 export function withoutKey(request: RequestOf<'session.call'>): Buffer {
   const writer = new Writer()
   encodeRequest(writer, 'session.call', 0, [], { ...request, key: new Uint8Array(0) })

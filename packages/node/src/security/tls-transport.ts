@@ -13,12 +13,13 @@ import { certificateTrouble } from './certificate-trouble.ts'
 import type { Credentials } from './credentials.ts'
 
 /**
- * TLS 1.3 over TCP. Both ends check that the other's certificate comes from an authority that they believe;
- * whether it names the right one is for whoever uses the stream (`Stream.identity`), because members are
- * known by number, and their addresses may change.
+ * Creates a transport that uses TLS 1.3 over TCP. Each side checks that the other side's certificate comes from a
+ * trusted authority. Host names are not checked, because members are identified by id, and their addresses may change.
+ * The user of the stream must check `Stream.identity` instead.
  *
- * @param options.mutual a client must bring a good certificate; else it may, and a bad one is told by `Stream.distrust`
- * @param options.allowTls12 also takes clients that speak no later version
+ * @param options.mutual true if a client must present a valid certificate. If false, the certificate is optional, and
+ *   `Stream.distrust` reports an invalid one.
+ * @param options.allowTls12 true to also accept clients that support only TLS 1.2
  */
 export function tlsTransport(
   credentials: Credentials,
@@ -42,7 +43,8 @@ export function tlsTransport(
       })
       server.maxConnections = connectionsMax()
       let version = credentials.version
-      // Before the handshake begins: it is the first that can use new files.
+      // Reload changed certificate files before the TLS handshake of each new connection begins, so that this handshake
+      // already uses them.
       server.prependListener('connection', (socket: Socket) => {
         open.add(socket)
         socket.on('close', () => open.delete(socket))
@@ -53,8 +55,9 @@ export function tlsTransport(
       server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
         const { authorizationError } = socket
         const reason = authorizationError ? why(authorizationError) : error.code
-        // Nobody refused anything: a short command is done, or has another connection that was faster.
-        // At the port for members, it is a probe of this machine.
+        // A connection reset during the TLS handshake is not a refusal, so it causes no warning. On the port for
+        // clients, a short command has finished, or has another connection that was faster. On the port for members,
+        // another member is probing whether this machine is up.
         if (reason !== 'ECONNRESET')
           rarely.warn('tls', { remote: remoteOf(socket), reason }, 'TLS connection refused')
         else if (!mutual) rarely.info('left', {}, 'a client left during the TLS handshake')
@@ -98,7 +101,7 @@ export function tlsTransport(
   }
 }
 
-/** Unknown where the socket is gone already. */
+/** Returns the remote `address:port` of a socket, or 'unknown' if the socket is already closed. */
 function remoteOf({ remoteAddress, remotePort }: Socket): string {
   return remoteAddress === undefined ? 'unknown' : `${remoteAddress}:${remotePort}`
 }

@@ -1,14 +1,18 @@
 import type { FieldNode, SchemaNode } from '@tranca/protocol'
 import { type Ownership, ownershipIn } from '@tranca/protocol/internal'
 
-/** Whether a caller may see something. */
+/**
+ * A function that returns true if the caller may see a part of a response. `ownership` says what the part belongs to,
+ * such as a namespace.
+ */
 export type MaySee = (ownership: Ownership) => boolean
 
 /**
- * The one rule for answers: each part that the caller may not see is left out. A list loses the item, an optional field
- * is absent, and a required one is empty. The value itself is not changed, because callers share it.
+ * Returns a copy of a response without the parts that the caller may not see. This is the single rule for filtering
+ * responses. A hidden list item is removed, a hidden optional field is left out, and a hidden required field is empty.
+ * The original value is not modified, because several callers share it.
  *
- * @param fields undefined: the value has no schema, as the detail of a refusal
+ * @param fields the schema of the value's fields, or undefined if the value has no schema, like the detail of a refusal
  */
 export function visible<T extends object>(
   value: T,

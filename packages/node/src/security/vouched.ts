@@ -3,14 +3,21 @@ import type { RequestOf } from '@tranca/protocol'
 import type { Stream } from '../environment/transport.ts'
 import type { Access } from './access.ts'
 
-/** What a gateway says about its caller, if it may say so. */
+/** The origin of a caller, as reported by an HTTP gateway that is allowed to act for other clients. */
 export interface Vouched {
   readonly from?: string | undefined
-  /** The administrator who says it, and from where. Absent: a member does. */
+  /**
+   * The name and address of the administrator whose credentials the HTTP gateway uses. Absent if the gateway uses a
+   * member's certificate.
+   */
   readonly via?: string | undefined
 }
 
-/** An administrator may speak for anybody, so the history also names the administrator. */
+/**
+ * Returns the caller's address that an HTTP gateway reports in its `hello` request, or undefined if there is no report
+ * to trust. An administrator may act on behalf of any client, so the result also names that administrator for the
+ * history (audit trail).
+ */
 export function vouchedBy(
   access: Access,
   { identity, certificate, remote }: Pick<Stream, 'identity' | 'certificate' | 'remote'>,
@@ -25,7 +32,10 @@ export function vouchedBy(
   return { from: address, via: viaOf(typeof speaker === 'string' ? '' : speaker.name, remote) }
 }
 
-/** By its certificate: that of a member or an administrator. */
+/**
+ * Returns true if a connection may act on behalf of other clients by its certificate alone. That requires the
+ * certificate of a member or of an administrator.
+ */
 export function maySpeakForOthers(
   access: Access,
   { identity, certificate }: Pick<Stream, 'identity' | 'certificate'>,

@@ -1,6 +1,6 @@
 import { catalog } from '@tranca/tool/sentences'
 
-/** Why a configuration or a restore is refused. */
+/** The English messages that explain why a configuration or a restore is refused. */
 const en = {
   usedTwice: "{file}: members: {field} {value} of '{name}' is also used by {other}",
   insecureWithTls: '{file}: insecure: true, but tls is also configured: expected only one of them',

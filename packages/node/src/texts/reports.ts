@@ -1,8 +1,9 @@
 import { catalog } from '@tranca/tool/sentences'
 
 /**
- * What a member reports about itself. Programs decide by codes and the names of values, so these never change. Tools of
- * release 93a27179 still parse the English.
+ * The English texts of the problems and warnings that a member reports about itself. Programs depend on the codes (the
+ * keys) and on the names of the placeholders, so these must never change. The tools of release 93a27179 still parse the
+ * English text too.
  */
 const en = {
   unsettled:
