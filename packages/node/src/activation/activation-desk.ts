@@ -34,28 +34,31 @@ import {
   type VendorChoice,
 } from './vendor-choice.ts'
 
-/** Below this feature level, the log cannot hold what the terms say about usage. */
+/** The lowest feature level at which the Raft log can store whether the vendor's terms of use require usage reports. */
 const USAGE_TERMS_LEVEL = 4
 
-/** Requests of administrators about the identity of the cluster. */
+/** An administrator's request about the activation of the cluster at the vendor's license service. */
 export type ActivationAdminRequest = Extract<AdminRequest, { op: `activation.${string}` }>
 
 export interface ActivationDeskOptions {
   readonly ledger: () => Ledger
   readonly configured: Configured
   readonly line: VendorLine
-  /** What the configuration says; undefined: the terms of use decide. */
+  /**
+   * The setting `license.validation.sendUsage`: whether usage reports are sent to the vendor. If it is undefined, the
+   * vendor's terms of use decide.
+   */
   readonly sendsUsage: boolean | undefined
   readonly sender: () => Sender
   readonly usage: () => UsageReport
   readonly wallMs: () => number
   readonly randomBytes: (count: number) => Uint8Array
-  /** Writes to the log, and waits until it is applied. */
+  /** Appends a command to the Raft log, and resolves when the ledger has applied the command. */
   readonly propose: (command: DutyRequest) => Promise<Result>
   readonly installKey: (request: { file: string; dryRun: boolean }, by: string) => Promise<Result>
 }
 
-/** One refresh. */
+/** The options of one refresh (the request to the vendor's service for a new license key). */
 export interface RefreshOptions {
   readonly by: string
   readonly dryRun?: boolean
@@ -63,21 +66,27 @@ export interface RefreshOptions {
   readonly urls?: readonly string[]
 }
 
-/** How an answer is taken. */
+/** The options for processing a response of the vendor's license service. */
 interface Taking {
   readonly by: string
   readonly dryRun?: boolean
   readonly sentDay?: number | undefined
-  /** Kept with an activation. */
+  /** The URL and public keys of the vendor's service, which the ledger stores if the activation succeeds. */
   readonly service?: VendorService | undefined
 }
 
-/** The result for an administrator, and why the service did not help, for the log. */
+/**
+ * The result of an activation request, for the administrator. If the vendor's service failed or refused, `failure` has
+ * the reason, for the log.
+ */
 export type Outcome = Result & { readonly failure?: Pick<ServiceFailure, 'cause' | 'reason'> }
 
 /**
- * Speaks for the cluster at the vendor's service. Only the leader does it. Each request is in the log before it leaves, so a
- * repeated one, by whatever leader, is the same, and the service gives the same answer.
+ * Sends the cluster's requests to the vendor's license service, and installs the license keys from the responses. Only
+ * the leader does this.
+ *
+ * Each activation or refresh request is recorded in the Raft log before it is sent. So a retry by any leader is the
+ * same request, and the service returns the same response.
  */
 export class ActivationDesk {
   readonly #options: ActivationDeskOptions
@@ -102,12 +111,15 @@ export class ActivationDesk {
     }
   }
 
-  /** Asks for the authorization of the next days, and installs it. */
+  /** Requests a license key for the coming days from the vendor's service, and installs that key. */
   refresh(options: RefreshOptions): Promise<Outcome> {
     return this.#inTurn(() => this.#refresh(options))
   }
 
-  /** Installs the answer to a request that people have carried. */
+  /**
+   * Installs the response file of an offline activation or refresh, in which a person carries the request file to the
+   * vendor and brings the response back.
+   */
   installAnswer(file: string, { dryRun, by }: { dryRun: boolean; by: string }): Promise<Result> {
     return this.#inTurn(async () => {
       const { configured, ledger } = this.#options
@@ -118,7 +130,8 @@ export class ActivationDesk {
       if (installationId === undefined) return refuse('notActivated')
       const kind = begun === undefined ? 'refresh' : 'activate'
       const nonce = begun?.nonce ?? asked?.nonce
-      // The answer has come before, or the leader has asked by itself since then.
+      // Without a nonce, no request to the vendor is pending: this response was already installed, or the leader has
+      // completed an online refresh since the request was made.
       if (nonce === undefined)
         return refuse('keyReplayed', { kind: 'answer', serial: this.#validity().serial })
       const read = readAnswerTo(
@@ -134,7 +147,10 @@ export class ActivationDesk {
     })
   }
 
-  /** Two requests at once would spend two counters. */
+  /**
+   * Runs `work` after all earlier requests to the vendor have finished. Two concurrent refresh requests would use up
+   * two values of the refresh counter.
+   */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work)
     this.#last = result.catch(() => {})
@@ -156,7 +172,10 @@ export class ActivationDesk {
     return made.ok ? this.#exchange(made.signed.body, choice, { by, service: choice.toKeep }) : made
   }
 
-  /** The request that binds an id to this cluster. It is in the log from then on. */
+  /**
+   * Builds the signed request that binds an installation id to this cluster, after recording that request in the Raft
+   * log.
+   */
   async #activateRequest({
     installationId: givenId,
     code: givenCode,
@@ -259,7 +278,10 @@ export class ActivationDesk {
     return knownVendor(this.#options.configured, this.#options.ledger())
   }
 
-  /** The pending request, or a new one, which is in the log from then on. */
+  /**
+   * Returns the signed request for a new license key. A pending request is reused; if none is pending, a new one is
+   * first recorded in the Raft log.
+   */
   async #refreshRequest(
     isUsageAsked = false,
   ): Promise<{ ok: true; signed: SignedRequest<RefreshRequest>; sentDay: number | undefined } | Refusal> {
@@ -289,7 +311,11 @@ export class ActivationDesk {
     return { ok: true, signed, sentDay: report?.nextDay }
   }
 
-  /** A request without a place in the chain of refreshes: asked twice, it is granted once. */
+  /**
+   * Builds a release, emergency or confirm request for the vendor's service. Unlike a refresh, such a request does not
+   * advance the refresh counter. If it is sent twice, the service grants it once. Returns undefined if the cluster has
+   * no active installation id.
+   */
   #plainRequest(
     about:
       | { readonly kind: 'release' }
@@ -313,7 +339,10 @@ export class ActivationDesk {
     }
   }
 
-  /** The cluster has an identity by now. */
+  /**
+   * Signs a request with the cluster's private key and sends it to the vendor's service. The caller must ensure that
+   * the ledger already has the cluster's identity, which contains that key.
+   */
   #ask(request: ActivationRequest, choice: VendorChoice): Promise<ServiceAnswer | undefined> {
     const { ledger, line } = this.#options
     const vendor = { ...choice.vendor, successions: ledger().successions }
@@ -321,7 +350,11 @@ export class ActivationDesk {
     return askService(request, { line, urls: choice.urls, vendor, privateKeyPem })
   }
 
-  /** Asks, installs the key of the answer, and confirms it: units that this cluster gave up are then free for others. */
+  /**
+   * Sends a request to the vendor's service, installs the license key from the response, and confirms the installation
+   * to the service. If the new key has fewer units, the confirmation lets the service give the freed units to other
+   * installations.
+   */
   async #exchange(request: ActivationRequest, choice: VendorChoice, taking: Taking): Promise<Outcome> {
     const read = await this.#ask(request, choice)
     if (!read?.ok || read.answer.refusal !== undefined) return refusalOf(read)
@@ -329,12 +362,16 @@ export class ActivationDesk {
     const key = read.answer.key?.body
     if (!outcome.ok || taking.dryRun === true || key?.kind !== 'license') return outcome
     const confirmation = this.#plainRequest({ kind: 'confirm', serial: key.serial })
-    // Its answer does not matter: an older service does not know it, and the next refresh names the key again.
+    // The response to the confirmation is ignored. An older vendor service does not support confirmations, and the next
+    // refresh request reports the installed license key again.
     if (confirmation !== undefined) await this.#ask(confirmation, { ...choice, urls: [read.url] })
     return outcome
   }
 
-  /** The key first: if this leader ends in between, the next one asks again and gets the same. */
+  /**
+   * Applies a response of the vendor's service. The license key is installed before a refresh is marked as answered: if
+   * this leader fails between the two steps, the next leader repeats the request and gets the same response.
+   */
   async #accept(
     answer: ActivationAnswer,
     { by, dryRun = false, sentDay, service }: Taking,
@@ -342,7 +379,8 @@ export class ActivationDesk {
     const { installKey, propose } = this.#options
     if (answer.refusal !== undefined) return refusalOf({ ok: true, answer, url: '' })
     const settles = answer.to === 'activate' || answer.to === 'refresh'
-    // The key of a new id is accepted only by the cluster that has the id.
+    // Bind the new installation id to the cluster first, because the ledger accepts a license key for that id only
+    // after the binding.
     if (answer.to === 'activate' && !dryRun) {
       const bound = await propose({
         op: 'activation.answered',
@@ -354,7 +392,7 @@ export class ActivationDesk {
     }
     const file = answer.key === undefined ? undefined : formatKeyFile(answer.key)
     const installed = file === undefined ? this.#unchanged() : await installKey({ file, dryRun }, by)
-    // A repeated answer brings the key that is there already.
+    // A repeated response from the vendor contains the license key that is already installed, which is not an error.
     const isKnown = !installed.ok && installed.cause === 'keyReplayed'
     if (!installed.ok && !isKnown) {
       return { ...installed, failure: { cause: 'badAnswer', reason: installed.cause } }
@@ -407,12 +445,18 @@ export class ActivationDesk {
   }
 }
 
-/** Whether this cluster speaks for an installation: not if it gave the id up, or is a copy for tests. */
+/**
+ * Returns true if the cluster has an installation id that it may use at the vendor's service. Returns false if the
+ * cluster was never activated, has released the id, or is a test copy of another cluster.
+ */
 export function isSpeaking({ identity }: Pick<Ledger, 'identity'>): boolean {
   return identity?.binding !== undefined && identity.binding.end === undefined
 }
 
-/** What sites have from this cluster now. */
+/**
+ * Returns the license units that this cluster currently lends to sites (other clusters of the customer), by site and
+ * product.
+ */
 function lentUnits(ledger: Ledger): readonly LentUnits[] {
   const answer = ledger.query({ op: 'site.list' })
   if (!answer.ok) return []

@@ -13,26 +13,33 @@ import { type ActivationAdminRequest, ActivationDesk, isSpeaking, type Outcome }
 import { dueMs, RefreshSchedule } from './refresh-schedule.ts'
 import { type Configured, urlsInForce } from './vendor-choice.ts'
 
-/** How often the leader looks whether it is time. */
+/** The interval at which the leader checks whether the daily refresh of the license key is due. */
 const LOOK_MS = 1_000
-/** As in the configuration, for a cluster that has none about the vendor. */
+/**
+ * The hour of the daily license key refresh if the configuration has no `license.validation`. It equals the default in
+ * the configuration schema.
+ */
 const DEFAULT_HOUR = 3
 const DAY_MS = 86_400_000
-/** So long without a refresh is worth a warning. */
+/** The number of days without a successful refresh of the license key after which the member reports a warning. */
 const LATE_DAYS = 3
 
 export interface ActivationPorts {
-  /** Writes to the log, and waits until it is applied. */
+  /** Appends a command to the Raft log, and resolves when the ledger has applied the command. */
   readonly propose: (command: DutyRequest) => Promise<Result>
   readonly installKey: (request: { file: string; dryRun: boolean }, by: string) => Promise<Result>
-  /** After an outage the ledger does not know what day it is until the leader has told it. */
+  /**
+   * Returns true once the leader has reported the current date to the ledger. After an outage, the ledger's date is
+   * stale until then.
+   */
   readonly isCalendarTold: () => boolean
   readonly ended: (result: 'validated' | ValidationFailure) => void
 }
 
 /**
- * The identity of the cluster at the vendor's service. The leader refreshes the license key once a day. In this way a contract
- * that ended, or a copy of the cluster, does not go on for long, and nobody carries key files.
+ * Manages the activation of the cluster at the vendor's license service. The leader fetches a new license key once a
+ * day. So a cluster whose contract has ended, or a copy of a cluster, cannot run for long, and nobody has to install
+ * key files by hand.
  */
 export class Activation implements Part {
   readonly #context: NodeContext
@@ -82,7 +89,10 @@ export class Activation implements Part {
     return outcome
   }
 
-  /** What another attempt will not mend stays visible for everybody, also if one person has asked. */
+  /**
+   * Records in the ledger that the vendor refused a manual refresh of the license key, or that the response had a bad
+   * signature. A retry cannot fix these failures, so all administrators must see them, not only the one who asked.
+   */
   async #keepRefusal({ failure }: Outcome): Promise<void> {
     if (failure?.cause !== 'refused' && failure?.cause !== 'badSignature') return
     const { calendarMs, failure: before } = this.#validity()
@@ -94,7 +104,10 @@ export class Activation implements Part {
     return this.#beforeRefresh(() => this.#desk.installAnswer(file, options))
   }
 
-  /** An activation takes several entries. Between them the daily refresh would seem due, and fetch a second key. */
+  /**
+   * Runs an administrator's request, and suspends the daily refresh of the license key meanwhile. An activation takes
+   * several Raft entries. Between them, the daily refresh would seem due and would fetch a second key.
+   */
   async #beforeRefresh<T>(request: () => T | Promise<T>): Promise<T> {
     this.#openRequests += 1
     try {
@@ -142,7 +155,8 @@ export class Activation implements Part {
       const { serial, installed, added, removed, changed, reducedBelowUse } =
         outcome.value as ResultOf<'activation.refresh'>
       logger.info({ serial, installed, added, removed, changed }, 'license refreshed')
-      // Nobody loses a unit, but no more are granted until the number fits.
+      // If the new license key has fewer units than are in use, no user loses a unit. But no more units are granted
+      // until the use is within the new limit.
       if (reducedBelowUse.length > 0) {
         logger.warn({ serial, reducedBelowUse }, 'the new license has fewer units than are in use')
       }
@@ -166,7 +180,8 @@ export class Activation implements Part {
 
   #times() {
     const { calendarMs, onlineMs = 0, endMs } = this.#validity()
-    // A key ends at midnight in its own time zone.
+    // A license key expires at midnight in the key's time zone, so the expiry time `endMs` serves below as a reference
+    // midnight.
     const { clusterUuid = '0' } = this.#context.ledger().identity ?? {}
     return { calendarMs, refreshedMs: onlineMs, midnightMs: endMs, clusterUuid, hour: this.#hour }
   }

@@ -10,7 +10,10 @@ import {
   signRequest,
 } from '@tranca/license-key/activation'
 
-/** How the cluster shows itself to people at the vendor's service. */
+/**
+ * The description of the cluster that is sent to the vendor's license service, where people use it to recognize the
+ * cluster.
+ */
 export interface Sender {
   readonly cluster: string
   readonly members: readonly ActivationMember[]
@@ -19,7 +22,7 @@ export interface Sender {
 
 type Identity = NonNullable<Ledger['identity']>
 
-/** A version 4 UUID from 16 random bytes. */
+/** Builds a version 4 UUID from 16 random bytes. */
 export function uuidOf(random: Uint8Array): string {
   const bytes = Buffer.from(random)
   bytes[6] = (bytes[6]! & 0x0f) | 0x40
@@ -31,7 +34,10 @@ export function keyPairOf({ seed }: Identity): KeyPair {
   return keyPairOfSeed(Buffer.from(seed, 'base64'))
 }
 
-/** The activation that the log has begun; the same identity always asks the same. */
+/**
+ * Builds and signs the activation request that the ledger records as begun. The nonce and the time come from the
+ * ledger, so a retry repeats the same request.
+ */
 export function activateRequestOf(
   identity: Identity & { readonly begun: NonNullable<Identity['begun']> },
   sender: Sender,
@@ -58,7 +64,7 @@ export function activateRequestOf(
   )
 }
 
-/** The refresh that the log has begun. */
+/** Builds and signs the request for a new license key, from the pending refresh that the ledger records. */
 export function refreshRequestOf(
   identity: Identity & {
     readonly binding: NonNullable<Identity['binding']>

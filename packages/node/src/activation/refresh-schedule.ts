@@ -2,37 +2,54 @@ const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
-/** Pauses after the first, the second and all further failures. */
+/**
+ * The delays before a failed refresh of the license key is retried: after the first failure, after the second, and
+ * after each later one.
+ */
 const RETRY_MS = [5 * MINUTE_MS, 15 * MINUTE_MS, HOUR_MS]
-/** After so many failures the alternative URL is asked, until the next day. */
+/**
+ * The number of failed refreshes of the license key after which the vendor's alternative URL is used, until the next
+ * day.
+ */
 const FAILURES_OF_FIRST_URL = 3
 
 export interface RefreshTimes {
-  /** What time it is for the cluster. */
+  /** The current date and time of the cluster's license calendar, in epoch milliseconds. */
   readonly calendarMs: number
-  /** The last refresh that was answered; 0: none. */
+  /** The time of the last refresh of the license key that the vendor answered, or 0 if there was none. */
   readonly refreshedMs: number
-  /** Any midnight in the time zone of the key. */
+  /** The time of any midnight in the time zone of the license key. It defines where the hours of a day begin. */
   readonly midnightMs: number
-  /** Of the cluster: it decides at which minute of the hour this one asks, so that not all customers ask at once. */
+  /**
+   * The UUID of the cluster. It determines the offset within the hour at which the license key is refreshed, so that
+   * the customers do not all call the vendor at once.
+   */
   readonly clusterUuid: string
   readonly hour: number
 }
 
-/** When the current day's refresh became due. */
+/** Returns the most recent time at which the daily refresh of the license key became due. */
 export function dueMs({ calendarMs, midnightMs, clusterUuid, hour }: RefreshTimes): number {
   const jitterMs = Number.parseInt(clusterUuid.slice(0, 8), 16) % HOUR_MS
   const phaseMs = (midnightMs + hour * HOUR_MS + jitterMs) % DAY_MS
   return calendarMs - ((calendarMs - phaseMs + DAY_MS) % DAY_MS)
 }
 
-/** The attempts of one leader: once a day until it succeeds. A new leader begins anew with the same request. */
+/**
+ * Schedules one leader's attempts to refresh the license key: once a day, with retries until an attempt succeeds. A new
+ * leader starts with no counted failures, and repeats the pending request.
+ */
 export class RefreshSchedule {
   #failures = 0
   #retryMs = Number.NEGATIVE_INFINITY
   #dueMs = 0
 
-  /** @param nowMs by the clock of this process */
+  /**
+   * Returns true if today's refresh of the license key has not succeeded yet, and the delay after the last failure has
+   * passed.
+   *
+   * @param nowMs the monotonic time of this process
+   */
   isDue(times: RefreshTimes, nowMs: number): boolean {
     const due = dueMs(times)
     if (due !== this.#dueMs) {
@@ -43,12 +60,16 @@ export class RefreshSchedule {
     return times.refreshedMs < due && nowMs >= this.#retryMs
   }
 
-  /** Which of the URLs is asked now. */
+  /** Returns the vendor URL for the next attempt: the first URL, or the alternative one after repeated failures. */
   urlOf(urls: readonly [string, ...string[]]): string {
     return this.#failures < FAILURES_OF_FIRST_URL ? urls[0] : (urls[1] ?? urls[0])
   }
 
-  /** @returns the pause until the next attempt */
+  /**
+   * Records a failed attempt to refresh the license key.
+   *
+   * @returns the delay until the next attempt, in milliseconds
+   */
   failed(nowMs: number): number {
     const pauseMs = RETRY_MS[Math.min(this.#failures, RETRY_MS.length - 1)]!
     this.#failures += 1

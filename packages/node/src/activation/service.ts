@@ -18,11 +18,17 @@ export interface ServiceFailure {
   readonly ok: false
   readonly cause: ValidationFailure
   readonly reason: string
-  /** For the reasons `unknownVendorKey` and `retiredVendorKey`: the key that has signed. */
+  /**
+   * The id of the vendor key that signed the response. It is set for the reasons `unknownVendorKey` and
+   * `retiredVendorKey`.
+   */
   readonly keyId?: string
 }
 
-/** A signed answer, which may be a refusal, and the address that gave it. */
+/**
+ * The result of a call to the vendor's service: either a signed response (which may be a refusal) with the URL that
+ * returned it, or a failure.
+ */
 export type ServiceAnswer =
   | { readonly ok: true; readonly answer: ActivationAnswer; readonly url: string }
   | ServiceFailure
@@ -31,13 +37,13 @@ export interface AskOptions {
   readonly line: VendorLine
   readonly urls: readonly string[]
   readonly vendor: Vendor
-  /** Of the cluster. */
+  /** The cluster's private key, which signs the request to the vendor. */
   readonly privateKeyPem: string
 }
 
 /**
- * Signs a request, sends it to the vendor's service, and reads its answer. Without an answer that counts, the next URL is
- * asked. Undefined: this member stopped asking.
+ * Signs a request, sends it to the vendor's service, and verifies the response. If one URL gives no valid response, the
+ * next URL is tried. Returns undefined if the request was cancelled because this member is stopping.
  */
 export async function askService(
   request: ActivationRequest,
@@ -53,7 +59,8 @@ export async function askService(
   let last: ServiceFailure = { ok: false, cause: 'unreachable', reason: 'no url' }
   for (const url of urls) {
     let answer = await send(url, { ...request, trustedKeys })
-    // An older service refuses a field that it does not know, before it does anything.
+    // An older vendor service rejects the unknown field `trustedKeys` with status 400 before it changes anything. So it
+    // is safe to send the request again without that field.
     if (answer !== undefined && 'status' in answer && answer.status === 400) answer = await send(url, request)
     if (answer === undefined) return undefined
     const read = 'cause' in answer ? { ok: false as const, ...answer } : readAnswer(answer, request, vendor)
@@ -82,12 +89,15 @@ function readAnswer(
     if (reason !== undefined) return { ok: false, cause: 'unreachable', reason }
     return { ok: false, cause: 'badAnswer', reason: `status ${status}, ${detail.field}` }
   } catch (error) {
-    // Whatever an answer does to those who read it, it is no good one.
+    // Any exception during the parsing of the vendor's response means that the response is invalid.
     return { ok: false, cause: 'badAnswer', reason: codeOf(error) }
   }
 }
 
-/** The successions of the service's keys, unverified. Empty also if it is older, or does not answer. */
+/**
+ * Fetches the successions (signed records that a new vendor key replaces an old one) from the vendor's service, without
+ * verifying them. Returns an empty list if the service does not respond, or is too old to provide them.
+ */
 export async function askSuccessions(
   line: VendorLine,
   urls: readonly string[],
@@ -104,7 +114,10 @@ export async function askSuccessions(
   return []
 }
 
-/** The service says, without a signature, why it cannot answer now. A proxy has other pages. */
+/**
+ * Returns the temporary problem that the vendor's service reports in an unsigned error response. Returns undefined for
+ * any other body, such as the error page of a proxy.
+ */
 function problemOf(status: number, body: string): 'serviceFault' | 'tooManyAttempts' | undefined {
   try {
     const { type } = JSON.parse(body) as { type?: unknown }
@@ -117,7 +130,10 @@ function problemOf(status: number, body: string): 'serviceFault' | 'tooManyAttem
   }
 }
 
-/** Whether a file that somebody installs is an answer to a request that was carried, and not a plain key file. */
+/**
+ * Returns true if a file that an administrator installs is the vendor's response to an offline request, and false if it
+ * is anything else, such as a plain license key file.
+ */
 export function isAnswerFile(file: string): boolean {
   try {
     const { body } = JSON.parse(file) as { body?: { kind?: unknown } }

@@ -15,25 +15,33 @@ import {
 } from '../licenses/vendor-key.ts'
 import { type Refusal, refuse } from '../parts/refusal.ts'
 
-/** From this level on, the ledger keeps the vendor's service. */
+/** The lowest feature level at which the ledger can store the URL and public keys of the vendor's service. */
 const SERVICE_LEVEL = 4
 
-/** What the configuration of this member says about the vendor. */
+/** The vendor's public keys and service URLs, as this member's configuration file gives them. */
 export interface Configured {
   readonly vendor: Vendor | undefined
   readonly urls: readonly string[]
 }
 
-/** Whom the cluster asks, and whose signature it believes. */
+/**
+ * The vendor for one request: the URLs that the cluster calls, and the public keys with which it verifies the response.
+ */
 export interface VendorChoice {
   readonly ok: true
   readonly vendor: Vendor
   readonly urls: readonly string[]
-  /** For the ledger, once the service has granted the activation. A failed attempt leaves nothing. */
+  /**
+   * The vendor's URL and public keys, to be stored in the ledger once the vendor has granted the activation. A failed
+   * attempt stores nothing.
+   */
   readonly toKeep?: VendorService
 }
 
-/** Addresses of the service: those of the configuration, or the one that the cluster has kept. */
+/**
+ * Returns the URLs of the vendor's service: those in the configuration or, if it has none, the URL that the ledger
+ * stored at the activation.
+ */
 export function urlsInForce({ urls }: Configured, { identity }: Pick<Ledger, 'identity'>): readonly string[] {
   return urls.length > 0 || identity?.service === undefined ? urls : [identity.service.url]
 }
@@ -46,11 +54,15 @@ export function knownVendor(configured: Configured, ledger: Ledger): VendorChoic
 }
 
 /**
- * The vendor for an activation in which an administrator names the service. Whoever chooses the public key can sign licenses.
- * So it is chosen once, for a cluster that has neither a vendor nor a license key. After that, only the configuration or a
- * succession changes it. The address decides nothing about licenses: a later activation may name another one.
+ * Chooses the vendor for an activation in which an administrator supplies the service's URL and public keys.
  *
- * @param successionsAt asks the service, if the text has only keys that may have come after those of the cluster
+ * A person who chooses the public key can sign licenses. So the supplied keys are adopted only once, by a cluster that
+ * has neither a vendor nor a license key. After that, only the configuration or a succession (a signed record that a
+ * new vendor key replaces an old one) changes the keys. The URL has no effect on which licenses are valid, so a later
+ * activation may supply another URL.
+ *
+ * @param successionsAt fetches the successions from the vendor's service. It is called only if the cluster trusts none
+ *   of the supplied keys, because these may be successors of the trusted keys.
  */
 export async function offeredVendor(
   configured: Configured,
@@ -59,7 +71,7 @@ export async function offeredVendor(
   successionsAt: (urls: readonly string[]) => Promise<readonly Succession[]>,
 ): Promise<VendorChoice | Refusal> {
   const { url, publicKeys } = offered
-  // The address is not quoted: it may hold a password.
+  // The refusal of an invalid URL does not quote the URL, because it may contain a password.
   if (complaintAboutUrl('url', url) !== undefined) {
     const expected = expect('vendorUrl')
     return refuse('invalid', { field: 'service.url', value: '...', ...expecting(expected) })
@@ -81,7 +93,8 @@ export async function offeredVendor(
     const successions = [...ledger.successions, ...newSuccessions(ledger.successions, chain)]
     return isNamed(currentKeyIds({ ...vendor, successions }))
   }
-  // Before the service is asked: it would spend the one-time code on an answer that nobody can use.
+  // Refuse untrusted vendor keys before the activation request is sent. The service would use up the one-time
+  // activation code for a response that this cluster cannot verify.
   if (!isNamed(trusted) && !(await isSuccessor())) {
     return refuse('keyOtherVendor', {
       field: 'service.publicKeys',

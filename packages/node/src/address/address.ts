@@ -13,28 +13,40 @@ import { say } from '../texts/reports.ts'
 import { decodeAddressMessage, encodeAddressMessage } from './messages.ts'
 import { unlessWitness } from './witness-machine.ts'
 
-/** States in which nobody can reach this leader by the address, until somebody does something. */
+/**
+ * The states of the virtual IP address in which clients cannot reach this leader at that address until an administrator
+ * intervenes.
+ */
 const troubles: ReadonlySet<AddressState> = new Set(['taken', 'noPermission', 'interfaceDown', 'failed'])
 
 const HELPER_DIED = 'the helper process for the virtual address died, and was started again'
 const NOT_ANNOUNCED =
   'the virtual address was not announced, so other machines may still send to its old place'
 
-/** The one address that ERP servers know: here while this member leads, as far as its machine can have it. */
+/**
+ * Manages the virtual IP address, the single address that ERP servers use for the cluster. This member's machine holds
+ * the address while the member is the leader, if the machine is able to.
+ */
 export class Address implements Part, Successors {
   readonly #context: NodeContext
   readonly #config: VirtualAddressConfig
   readonly #machine: AddressMachine
   readonly #peers: Pick<PeerHub, 'send'>
   readonly #handOver: () => Promise<void>
-  /** Members whose configuration names another address, in words. */
+  /** The error message for each member whose configuration has a different virtual IP address, by member id. */
   readonly #others = new Map<number, Sentence>()
   #address: VirtualAddress | undefined
   #waitTicks = 0
-  /** The failed announcement that is in the log already. */
+  /**
+   * The reason that was last logged for a failure to announce the virtual IP address to the network. It is kept so that
+   * the same failure is logged only once.
+   */
   #announceFailure: string | undefined
   #slowMove: string | undefined
-  /** Deaths of the helper process that were spoken of, and when the last of them was. */
+  /**
+   * The number of restarts of the helper process (which sets the virtual IP address) that have been logged.
+   * `#restartedMs` is the time at which the last one was logged.
+   */
   #restarts = 0
   #restartedMs = Number.NEGATIVE_INFINITY
 
@@ -44,7 +56,7 @@ export class Address implements Part, Successors {
       readonly config: VirtualAddressConfig
       readonly machine: AddressMachine
       readonly peers: Pick<PeerHub, 'send'>
-      /** Gives leadership to a member that suits better, if there is one. */
+      /** Transfers leadership to a member whose machine can hold the virtual IP address, if there is such a member. */
       readonly handOver: () => Promise<void>
     },
   ) {
@@ -106,8 +118,11 @@ export class Address implements Part, Successors {
   }
 
   /**
-   * The process of a member is gone, as its machine said. Its last question may reach another member a moment later. That
-   * one cannot be of its next process, which has to start and to win an election first.
+   * Handles the report that another member's process has ended.
+   *
+   * The last lease request of that process for the virtual IP address may arrive a moment after `sinceMs`. Such a
+   * request cannot come from the member's next process, which must first start and win an election. So the minimum
+   * start time is added to `sinceMs`.
    */
   gone(member: number, sinceMs: number): void {
     this.#address?.gone(member, sinceMs + limits.processStartMsMin)
@@ -121,7 +136,10 @@ export class Address implements Part, Successors {
     this.#makeRoom()
   }
 
-  /** One that dies costs nothing while another takes its place in time; an administrator should still know. */
+  /**
+   * Logs a warning when the helper process that sets the virtual IP address has been restarted. A timely restart does
+   * no harm, but an administrator should still know about it.
+   */
   #watchHelper(): void {
     const { restarts = 0 } = this.#machine
     if (restarts === this.#restarts) return
@@ -150,7 +168,9 @@ export class Address implements Part, Successors {
     )
   }
 
-  /** A leader that nobody reaches by the address makes room for one that can have it. */
+  /**
+   * Transfers leadership if this leader's machine cannot take the virtual IP address and another member's machine can.
+   */
   #makeRoom(): void {
     if (this.#waitTicks > 0) {
       this.#waitTicks--
@@ -176,7 +196,8 @@ export class Address implements Part, Successors {
   stay(): void {
     const replica = this.#context.replica()
     if (!replica?.isServing) return
-    // What keeps a program of the administrator from its work as a rule does the same at the other members.
+    // If an administrator's program moves the virtual IP address, wait before a transfer of leadership is considered. A
+    // problem that makes the program fail on this member usually makes it fail on the other members too.
     if (this.#config.mode === 'command') {
       const waitMs = limits.addressProgramTimes * this.#config.commandSeconds * 1_000
       this.#waitTicks = Math.ceil(waitMs / this.#context.config.timing.heartbeatMs)
@@ -188,7 +209,10 @@ export class Address implements Part, Successors {
     return this.#address?.able.includes(member) ?? true
   }
 
-  /** Why a member cannot be met: its configuration names another address; `undefined`: it does not. */
+  /**
+   * Returns the reason to refuse a connection from another member whose configuration has a different virtual IP
+   * address. Returns undefined if that member has the same address or none.
+   */
   disagreement({ id, name, virtualAddress: theirs }: Hello): string | undefined {
     const own = this.#config.address
     if (theirs === '' || theirs === own) {

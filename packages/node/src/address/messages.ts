@@ -37,7 +37,11 @@ export function encodeAddressMessage(message: AddressMessage): Buffer {
   return packr.pack(message)
 }
 
-/** @throws on anything that is not such a message */
+/**
+ * Decodes a message from another member about the virtual IP address.
+ *
+ * @throws if the bytes are not a valid message
+ */
 export function decodeAddressMessage(bytes: Uint8Array): AddressMessage {
   return messageSchema.parse(unpack(bytes))
 }

@@ -1,8 +1,11 @@
 import type { AddressMachine } from '@tranca/virtual-address'
 
 /**
- * The machine of a member that may be declared a witness. A witness still confirms the lease of the leader, because that
- * needs a majority. But its machine refuses to take the address, and does not look for it: it may be in another network.
+ * Wraps the operations on the virtual IP address, so that they do nothing while this member is a witness (a member that
+ * votes but should not lead).
+ *
+ * A witness still confirms the leader's lease on the address, because the lease needs a majority. But a witness neither
+ * takes nor probes the address, because its machine may be in another network.
  */
 export function unlessWitness(machine: AddressMachine, isWitness: () => boolean): AddressMachine {
   const refusal = { obstacle: 'noPermission', reason: 'this member is a witness' } as const

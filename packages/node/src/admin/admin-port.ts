@@ -6,7 +6,7 @@ import { type AdminServer, startAdminServer } from './http.ts'
 import type { NodeReport } from './node-report.ts'
 import { adminPages } from './pages.ts'
 
-/** Health, status and metrics over HTTP, where the configuration names an address for them. */
+/** Serves health, status and metrics over HTTP, if the configuration has an address in `listen.admin`. */
 export class AdminPort implements Part {
   readonly #context: NodeContext
   readonly #security: Security
@@ -21,12 +21,15 @@ export class AdminPort implements Part {
     this.#askedMs = context.environment.clock.nowMs()
   }
 
-  /** Time since somebody asked for `/leader`, as a load balancer does, or since the start. */
+  /**
+   * The time since the last HTTP request for `/leader`, which a load balancer polls. If there was no such request, it
+   * is the time since the member started.
+   */
   get unaskedMs(): number {
     return Math.round(this.#context.environment.clock.nowMs() - this.#askedMs)
   }
 
-  /** 0: it does not listen. */
+  /** The TCP port of the admin HTTP server, or 0 if the server is not listening. */
   get port(): number {
     return this.#server?.port ?? 0
   }

@@ -5,12 +5,21 @@ import type { Part } from '../parts/part.ts'
 
 type Request = RequestOf<'node.alarms'>
 
-/** A job that dies in its turn keeps the others waiting no longer than this. */
+/**
+ * The maximum duration of one alarm job's turn (its exclusive right to send alarms). If the job dies during its turn,
+ * the other members' jobs wait no longer than this.
+ */
 const TURN_MS = 30_000
-/** The reports of all members fit into one frame. The oldest one gives way. */
+/**
+ * The maximum number of stored reports of alarm jobs, so that all of them fit into one protocol frame. Above this
+ * number, the oldest report is dropped.
+ */
 const REPORTS_MAX = 12
 
-/** The last report of each member's alarm job, in memory only. The jobs bring them again every minute. */
+/**
+ * Stores the last report of each member's alarm job (`tranca alarm`), and lets one job at a time send alarms. The
+ * reports are kept only in memory, because the jobs send them again every minute.
+ */
 export class AlarmReports implements Part {
   readonly #context: NodeContext
   readonly #reports = new Map<number, NonNullable<Request['report']> & { readonly atMs: number }>()

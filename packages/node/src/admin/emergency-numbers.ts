@@ -7,10 +7,16 @@ import { say } from '../texts/reports.ts'
 
 type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
 
-/** Nothing in the cluster can be corrected for a counter that was removed, so its warning ends by itself. */
+/**
+ * The time for which a member warns about numbers that were issued in emergency mode for a counter that was removed.
+ * Nothing in the cluster can be corrected for such a counter, so the warning expires by itself.
+ */
 const AFTER_END_MS = 7 * 86_400_000
 
-/** What an emergency has left for an administrator: counters that are not settled, and numbers that were issued twice. */
+/**
+ * Reports the problems that remain after clients have issued numbers in emergency mode (without the cluster): counters
+ * that are stopped until an administrator settles them, and numbers that were issued twice.
+ */
 export class EmergencyNumbers implements Part {
   readonly #context: NodeContext
 
@@ -63,7 +69,10 @@ export class EmergencyNumbers implements Part {
   }
 }
 
-/** The same code for a caller who may see none of the counters. */
+/**
+ * Builds a warning that has only the count and names no counter, for a caller that may see none of the affected
+ * counters. It has the same warning code as the detailed version.
+ */
 function countOnly(code: 'unsettled' | 'issuedTwice', count: number): Sentence | undefined {
   return count === 0 ? undefined : new Sentence(code, { count }, say(`${code}Count`, { count }).in)
 }

@@ -2,7 +2,9 @@ import type { LogDestination } from '../environment/log-destination.ts'
 import type { Metrics } from '../parts/metrics.ts'
 import type { Security } from '../security/security.ts'
 
-/** Metrics of the environment of the node: its log, and its certificates if it has any. */
+/**
+ * Registers the metrics for failed and lost log lines and, if the member uses TLS, for the expiry of its certificates.
+ */
 export function measureEnvironment(
   metrics: Metrics,
   {

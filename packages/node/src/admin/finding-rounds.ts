@@ -15,9 +15,15 @@ import { ALL, type Restriction } from '../security/rights.ts'
 import type { Security } from '../security/security.ts'
 
 const PAUSE_MS = 15_000
-/** A new leader first takes its clients back. */
+/**
+ * The delay between an election and the new leader's first evaluation of the health rules, so that the clients can
+ * reconnect first.
+ */
 const AFTER_ELECTION_MS = 3_000
-/** A large cluster is read for at most a fifth of the time. */
+/**
+ * The minimum pause after an evaluation of the health rules, as a multiple of its duration. So even in a large cluster,
+ * the evaluations run for at most a fifth of the time.
+ */
 const REST_FACTOR = 4
 const TIMEOUT_MS = 60_000
 
@@ -35,7 +41,10 @@ const FAILED: FindingRound = {
   unseenMembers: [],
 }
 
-/** Evaluates the findings of `tranca doctor` regularly, at the leader and at a member that has none. */
+/**
+ * Periodically evaluates the health rules of `tranca doctor`, and keeps their findings. It runs on the leader, and on
+ * any member that currently has no leader.
+ */
 export class FindingRounds implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'access' | 'asClient'>
@@ -43,9 +52,15 @@ export class FindingRounds implements Part {
   readonly #earliestMs: number
   #isFollowing = false
   #isRunning = false
-  /** The worst first. Undefined: no round has ended since the leader changed. */
+  /**
+   * The findings of the health rules, with the most severe first. Undefined if no evaluation has finished since the
+   * leader changed.
+   */
   #findings: readonly RoundFinding[] | undefined
-  /** Of the pause, or of the time limit of the round that is under way. */
+  /**
+   * Cancels the current timer: either the pause between two evaluations of the health rules, or the timeout of the
+   * running evaluation.
+   */
   #cancelTimer: Cancel | undefined
 
   constructor(context: NodeContext, security: Pick<Security, 'access' | 'asClient'>, parts: () => Parts) {
@@ -141,7 +156,10 @@ export class FindingRounds implements Part {
     return canSignIn ? { address } : { address, token: access.ownToken() }
   }
 
-  /** What this round could not see is not over. */
+  /**
+   * Stores the findings of one evaluation of the health rules. Earlier findings on topics that this evaluation could
+   * not check are kept, because those problems may still exist.
+   */
   #take(round: FindingRound): void {
     const keys = new Set([UNKNOWN, ...round.findings].map(({ key }) => key))
     const kept = (this.#findings ?? []).filter(
@@ -169,7 +187,10 @@ function reportOf(finding: RoundFinding, restriction: Restriction | undefined): 
   }
 }
 
-/** The namespace to which a caller needs the right. Undefined: every caller must hear of it. */
+/**
+ * Returns the namespace that a caller must have access to in order to see a health finding. Returns undefined if every
+ * caller must see the finding.
+ */
 function ownerOf({ code, namespace = ALL }: RoundFinding): string | undefined {
   return code === UNKNOWN.code ? undefined : namespace
 }

@@ -5,7 +5,10 @@ import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
 import { rested } from './rested.ts'
 
-/** Gaps that must be declared to the tax authority by the 10th of the next month. A late one costs a fine. */
+/**
+ * Reports the gaps in invoice numbering that must still be declared to the tax authority. The deadline is the 10th of
+ * the next month, and a late declaration costs a fine.
+ */
 export class GapsToDeclare implements Part {
   readonly #unfiled: () => Unfiled
 

@@ -13,15 +13,15 @@ import { ANONYMOUS, type Restriction } from '../security/rights.ts'
 import { Seats } from './seats.ts'
 
 export interface AdminPage {
-  /** HTTP status. */
+  /** The HTTP status code. */
   readonly status: number
   readonly type: string
   readonly body: string
 }
 
 /**
- * Pages by their exact path. Load balancers have no credentials, so the open pages give them the facts that
- * they need.
+ * The pages of the admin HTTP server, by exact path. A page with `isOpen` needs no credentials, because load balancers
+ * have none and must still check the member.
  */
 export interface AdminPages {
   readonly [path: string]: {
@@ -41,11 +41,14 @@ export interface AdminServer {
 }
 
 /**
- * Serves pages by exact path, GET and HEAD only. Health answers by meaning (leader, commit, disk),
- * not by an open port. With credentials: HTTPS. Where access is restricted, pages that are
- * not open ask for a client certificate or `Authorization: Bearer TOKEN`, of any role.
+ * Starts the admin HTTP server, which serves pages by exact path, for GET and HEAD only. Its health pages report the
+ * member's real state (leader, commit, disk), which an open port alone does not show.
  *
- * @param options.allowTls12 the open pages also answer TLS 1.2, which is all that the health checks of some clouds speak
+ * The server uses HTTPS if the member has TLS credentials. If access is restricted, pages that are not open require a
+ * client certificate or `Authorization: Bearer TOKEN`, of any role.
+ *
+ * @param options.allowTls12 also serves the open pages over TLS 1.2, because the health checks of some clouds support
+ *   no later version
  */
 export async function startAdminServer(
   address: string,

@@ -12,7 +12,10 @@ import { say } from '../texts/reports.ts'
 type Consumer = Capacity['largest'][number]
 type Report = Capacity & { readonly members: readonly string[] }
 
-/** In characters. The parts of a counter's name together may be longer than a word of the protocol. */
+/**
+ * The maximum length, in characters, of a name pattern in the report of memory use. The joined parts of a counter's
+ * name could exceed the protocol's limit for this text field.
+ */
 const PATTERN_LENGTH_MAX = 120
 const LOG_LINES = [
   '',
@@ -20,14 +23,20 @@ const LOG_LINES = [
   'the data has filled its memory, and some growth is refused: see tranca doctor',
 ] as const
 
-/** Tells how much of the members' memory the ledger takes. `health` names no tenant, because every client may read it. */
+/**
+ * Reports how much of the members' memory the ledger uses. The warnings for `health` name no tenant, because every
+ * client may read them.
+ */
 export class LedgerMemory implements Part {
   readonly #context: NodeContext
   readonly #heaps: Pick<Heaps, 'membersWith'>
   readonly #guard: MemoryGuard
   readonly #ownHeap: Heap | undefined
   #last: { readonly atMs: number; readonly capacity: Report } | undefined
-  /** The worst of `LOG_LINES` that was written, and when it was last true. */
+  /**
+   * The most severe memory warning that was logged (an index into `LOG_LINES`), and the last time at which its
+   * condition was true.
+   */
   #logged = { stage: 0, seenMs: 0 }
 
   constructor(
@@ -59,7 +68,9 @@ export class LedgerMemory implements Part {
     )
   }
 
-  /** The log gets its line also if nobody asks. */
+  /**
+   * Rebuilds the report of memory use periodically, so that low memory is logged even if nobody requests the report.
+   */
   tick(): void {
     if (this.#context.ledger().heapBytes === undefined) return
     this.#capacity(this.#last?.capacity.largest.length ? limits.capacityTightLookMs : limits.capacityAgeMs)
@@ -81,7 +92,8 @@ export class LedgerMemory implements Part {
   }
 
   examine(): object {
-    // A look is cheap while memory is not tight, and a flood can fill it within the age of the last one.
+    // Bypass the cached report of memory use unless memory is low. With enough memory, the report is cheap to build,
+    // and a flood of requests could fill the memory before the cache expires.
     const capacity = this.#capacity(this.#last?.capacity.largest.length ? limits.capacityAgeMs : 0)
     const own = this.#ownHeap
     const ownHeap = own && { liveBytes: own.lastingBytes + capacity.usedBytes, maxBytes: own.heapBytes }
@@ -117,7 +129,11 @@ export class LedgerMemory implements Part {
   }
 }
 
-/** Each sequence has a counter, which is a little larger. So where most counters have a sequence of their own, the sequences grow. */
+/**
+ * Moves a namespace's sequences to the front of the list of memory consumers, if its counters are first and it has more
+ * than half as many sequences as counters. Each sequence has a counter, which is slightly larger, so in that case the
+ * sequences are the real cause of the growth.
+ */
 function causeFirst(largest: readonly Consumer[]): readonly Consumer[] {
   const [first] = largest
   if (first?.kind !== 'counters') return largest

@@ -1,42 +1,54 @@
 import type { LockMiss } from '@tranca/ledger/internal'
 import { limits } from '../limits.ts'
 
-/** Senders that are named for one hold. */
+/** The maximum number of blocked requesters (client and owner) that are remembered for one hold of a lock. */
 const NAMED_MAX = 5
 
-/** Waits that followed each other with short pauses. For the people behind them, this is one wait. */
+/**
+ * A series of waits for one lock, with only short pauses between them. The users experience such a series as one long
+ * wait.
+ */
 export interface WaitSeries {
   readonly sinceMs: number
   readonly firstEndMs: number
   readonly endMs: number
-  /** One wait began after another had ended: somebody comes again. */
+  /** True if a wait for the lock began after an earlier wait had ended, which means that a requester is retrying. */
   readonly isRepeated: boolean
 }
 
-/** The requests that one hold has kept out, and that have ended. Times are of the wall clock. */
+/**
+ * The statistics of the lock requests that ended without the lock because one hold (one owner's possession of the lock)
+ * blocked them. All times are wall clock times.
+ */
 export interface Misses {
   readonly namespace: string
   readonly name: string
   count: number
   readonly firstEndMs: number
   lastEndMs: number
-  /** When the last request was sent. */
+  /** The time at which the most recent of the failed lock requests was sent. */
   askedMs: number
-  /** When the last request was refused that did not wait; 0: none was. */
+  /** The time at which a lock request was last refused at once, without waiting. It is 0 if that never happened. */
   refusedMs: number
-  /** The last one. */
+  /** The most recent series of waits for the lock, or undefined if no request has waited. */
   series: WaitSeries | undefined
-  /** The latest comes first. */
+  /** The distinct requesters that failed to get the lock, with the most recently added first. */
   senders: readonly Pick<LockMiss, 'client' | 'owner'>[]
 }
 
 /**
- * A queue does not show the requests that give up or never wait, so each member remembers them by the hold that kept them out.
- * Nothing here is stored or replicated. A new leader knows what it has seen as a follower.
+ * Records the lock requests that gave up or never waited, grouped by the hold that blocked them. A lock's queue does
+ * not show such requests.
+ *
+ * Each member keeps these records only in its memory; they are not replicated. A new leader has the records that it
+ * collected as a follower.
  */
 export class LockMisses {
   readonly #isHeld: (hold: number, misses: Misses) => boolean
-  /** The one whose last miss is oldest comes first. */
+  /**
+   * The failed lock requests, by the id of the hold that blocked them. The hold whose last failed request is the oldest
+   * comes first.
+   */
   readonly #byHold = new Map<number, Misses>()
 
   constructor(isHeld: (hold: number, misses: Misses) => boolean) {
@@ -67,12 +79,18 @@ export class LockMisses {
     if (this.#byHold.size > limits.stuckLock.holdsMax) this.#makeRoom()
   }
 
-  /** By hold. Some of these holds may have ended. */
+  /**
+   * The failed lock requests, by the id of the hold that blocked them. Some of these holds may already have been
+   * released.
+   */
   get byHold(): ReadonlyMap<number, Misses> {
     return this.#byHold
   }
 
-  /** Holds that have ended go first, so that busy locks do not push a stuck one out. */
+  /**
+   * Shrinks the map of failed lock requests to at most half of its limit. Released holds are removed first, so that
+   * busy locks do not evict the record of a stuck lock.
+   */
   #makeRoom(): void {
     for (const [hold, misses] of this.#byHold) if (!this.#isHeld(hold, misses)) this.#byHold.delete(hold)
     for (const hold of this.#byHold.keys()) {

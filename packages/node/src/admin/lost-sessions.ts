@@ -3,46 +3,59 @@ import type { Stream } from '../environment/transport.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 
-/** Sessions have different TTLs, so those of one fault expire one after the other. */
+/**
+ * The maximum time between two session expiries that are attributed to the same fault. Sessions have different TTLs, so
+ * one fault makes them expire one after the other.
+ */
 const TOGETHER_MS = 120_000
-/** While other sessions live. Without any, the loss is reported until a client comes. */
+/**
+ * The time for which expired sessions are reported while the cluster still has other production sessions. If it has
+ * none, they are reported until a client connects.
+ */
 const MEMORY_MS = 3_600_000
 const CLIENTS_MAX = 1_000
 const NAMES_MAX = 5
 
 type Line = Pick<Stream, 'isSilent' | 'remote'>
 
-/** The expired sessions of one client. */
+/** The expired sessions of one client program. */
 interface Loss {
   readonly host: string | undefined
-  /** Many machines may run a program of one name. The name stands for a host that is not known. */
+  /**
+   * The hosts whose sessions expired without the client closing its connection. Many machines may run a program with
+   * the same client name. If a host is unknown, the set has the client name instead.
+   */
   readonly silentHosts: Set<string>
   count: number
   silent: number
 }
 
 /**
- * The members' probe cannot see the network between an ERP and the leader. A fault there shows as sessions that expire while
- * their connections are still open: a program that ends or is killed closes its connection. Sessions of homologation
- * and development do not count.
+ * Detects network faults between the ERP servers and the leader, which the members' own probes cannot detect.
+ *
+ * The sign of such a fault is that sessions expire while their connections are still open. A program that exits or is
+ * killed closes its connection. Sessions of homologation (test) and development installations are ignored.
  */
 export class LostSessions implements Part {
   readonly #context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
   readonly #lines = new Map<number, Line>()
-  /** By the client's name. */
+  /** The expired sessions, grouped by client name. */
   readonly #losses = new Map<string, Loss>()
-  /** Sessions with a connection at the last leader, as long as no client has reached this one. */
+  /**
+   * The ids of the sessions that were connected to the previous leader. The set is cleared as soon as any production
+   * client reaches this leader.
+   */
   readonly #awaited = new Set<number>()
   #lastMs = 0
   #before = 0
-  /** A session has expired since the last tick. */
+  /** True if a session has expired since the last timer tick. */
   #hasExpired = false
 
   constructor(context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>) {
     this.#context = context
   }
 
-  /** The session speaks over this connection from now on. */
+  /** Records the connection that a production session uses from this moment on. */
   connected(session: number, line: Line): void {
     if (!this.#context.ledger().isProductionSession(session)) return
     this.#lines.set(session, line)
@@ -50,7 +63,7 @@ export class LostSessions implements Part {
     this.#heardFrom(hostOf(line))
   }
 
-  /** Its client has not closed the connection to this member. */
+  /** Returns true if the session has a connection to this member that its client has not closed. */
   isSilent(session: number): boolean {
     return this.#lines.get(session)?.isSilent === true
   }
@@ -79,7 +92,9 @@ export class LostSessions implements Part {
 
   event({ kind, name, session }: LedgerEvent): void {
     if (kind === 'session.opened') {
-      // Only the leader knows where a client comes from.
+      // A new session shows that its client reaches the cluster again. The leader deletes only that client's record of
+      // expired sessions. A follower deletes all such records, because only the leader has the clients' network
+      // addresses.
       if (this.#context.replica()?.isServing) this.#losses.delete(name)
       else this.#losses.clear()
     } else if (kind === 'session.expired' || kind === 'session.closed' || kind === 'session.ended') {
@@ -110,7 +125,8 @@ export class LostSessions implements Part {
     const ageMs = Math.round(environment.clock.nowMs() - this.#lastMs)
     if (ageMs > MEMORY_MS && ledger().hasProductionSessions) this.#losses.clear()
     if (this.#losses.size === 0) return {}
-    // A machine that has restarted has its new sessions before the old ones expire.
+    // Hosts that have a live session are left out of the report of expired sessions, because a restarted machine opens
+    // new sessions before its old ones expire.
     const living = new Set([...this.#lines.values()].map(hostOf))
     const all = [...this.#losses]
       .filter(([, { host }]) => host === undefined || !living.has(host))
@@ -144,7 +160,8 @@ export class LostSessions implements Part {
     const nowMs = environment.clock.nowMs()
     const isSilent = line === undefined || line.isSilent === true
     const isNewFault = nowMs - this.#lastMs > TOGETHER_MS
-    // A program that was killed later must not hide clients that are still cut off.
+    // Ignore the later expiry of a session whose connection was closed (a killed program). Recording it as a new fault
+    // would erase the record of clients that are still cut off by the network.
     if (isNewFault && !isSilent && this.#hasSilent) return
     if (isNewFault) this.#losses.clear()
     if (this.#losses.size === 0) this.#before = ledger().counts().sessions + 1

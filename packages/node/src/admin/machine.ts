@@ -14,7 +14,7 @@ import { say } from '../texts/reports.ts'
 
 const DISK_TIMEOUT_MS = 2_000
 
-/** What `tranca doctor` asks about the machine and the configuration of this member. */
+/** Collects the facts about this member's machine and configuration that `tranca doctor` needs. */
 export class Machine implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'certificateEnds'>
@@ -40,14 +40,16 @@ export class Machine implements Part {
 
   warnings(restriction?: Restriction): Sentence[] {
     if (this.#mistake === undefined) return []
-    // The mistake may quote the name of a client or a namespace.
+    // Hide the details of the configuration error from callers with restricted rights, because the error may quote the
+    // name of a client or a namespace.
     return [say('reloadRefused', { mistake: restriction ? say('mistakeHidden') : this.#mistake })]
   }
 
   async examine(): Promise<object> {
     const { config, environment, ledger, replica } = this.#context
     const folders = { data: config.data, ...(config.backup && { backup: config.backup.directory }) }
-    // A disk that hangs must not keep the rest from being reported.
+    // Each query of the file system gets a timeout and a fallback value, so that a hung disk does not block the rest of
+    // the report.
     const inTime = <T>(asked: Promise<T>, otherwise: T) =>
       new Promise<T>((resolve, reject) => {
         const cancel = environment.clock.after(DISK_TIMEOUT_MS, () => resolve(otherwise))

@@ -12,17 +12,23 @@ import { VERSION } from '../version.ts'
 
 export interface Health {
   readonly ok: boolean
-  /** It leads, and can serve: where a load balancer may send clients. */
+  /** True if this member is the leader and can serve requests, so that a load balancer may send clients to it. */
   readonly leader: boolean
   readonly reasons: readonly string[]
   readonly warnings: readonly string[]
   readonly problems: readonly (SentenceData & { readonly severity: 'bad' | 'warn' })[]
 }
 
-/** Of reasons, and of warnings: the protocol takes no more. */
+/**
+ * The maximum number of errors in a health report, and also the maximum number of warnings. The protocol accepts no
+ * more.
+ */
 const PROBLEMS_MAX = 64
 
-/** A text that is too long for the protocol must not cost the whole answer. */
+/**
+ * Converts messages into the problem entries of a health report. A text that exceeds the protocol's size limit is
+ * truncated, so that it cannot make the whole response invalid.
+ */
 function problemsOf(severity: 'bad' | 'warn', sentences: readonly Sentence[]): Health['problems'] {
   return sentences.slice(0, PROBLEMS_MAX).map((sentence) => {
     const { text, ...data } = dataOf(sentence)
@@ -32,8 +38,8 @@ function problemsOf(severity: 'bad' | 'warn', sentences: readonly Sentence[]): H
 }
 
 /**
- * The reports of this node about itself: `hello`, `status` and `health`. See the operations with these names
- * in the protocol.
+ * Builds this member's responses to the protocol operations `hello`, `status` and `health`, in which the member
+ * describes itself.
  */
 export class NodeReport {
   readonly #context: NodeContext
@@ -43,7 +49,10 @@ export class NodeReport {
   readonly #membership: Pick<Membership, 'standing' | 'histories' | 'levels'>
   readonly #disks: Pick<HungDisks, 'hungMs'>
   readonly #startedMs: number
-  /** One at a time, for all who ask meanwhile. */
+  /**
+   * The promise of the diagnostic report that is currently being built for this member. Concurrent callers share it, so
+   * that only one report is built at a time.
+   */
   #examination: Promise<object> | undefined
 
   constructor(
@@ -73,7 +82,8 @@ export class NodeReport {
       name,
       role: this.#role(),
       software: VERSION,
-      // A drained member that leads serves: nobody else could.
+      // A drained member (one that an administrator has taken out of service) is not reported as draining while it is
+      // the serving leader, because no other member could serve the clients.
       draining: members.isDrained(config.id) && !replica()?.isServing,
     }
   }
@@ -112,7 +122,10 @@ export class NodeReport {
     }
   }
 
-  /** By meaning, not by an open port. */
+  /**
+   * Returns the health of this member, based on the problems that its components report. An open port alone would not
+   * show that the member works.
+   */
   health(restriction?: Restriction): Health {
     const { replica, storage } = this.#context
     const parts = this.#parts()
@@ -134,7 +147,7 @@ export class NodeReport {
     }
   }
 
-  /** What the parts find out about this machine. */
+  /** Collects the diagnostic facts about this member and its machine from all components, for `tranca doctor`. */
   examine(): Promise<object> {
     this.#examination ??= Promise.all(
       this.#parts()

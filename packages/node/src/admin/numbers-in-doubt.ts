@@ -8,8 +8,8 @@ import { say } from '../texts/reports.ts'
 import { rested } from './rested.ts'
 
 /**
- * Numbers whose documents were sent, and nobody has reported the result. They wait for a person or a program, so
- * old ones are reported.
+ * Reports the numbers in doubt: invoice numbers whose documents were sent, but whose result nobody has reported. A
+ * person or a program must resolve them, so old ones cause a warning.
  */
 export class NumbersInDoubt implements Part {
   readonly #context: NodeContext
@@ -55,7 +55,8 @@ export class NumbersInDoubt implements Part {
   #setAsideWarning(): Sentence[] {
     const count = this.#context.ledger().numbersSetAside
     if (count === 0) return []
-    // From this level on, a number is also set aside without a lost holder.
+    // From the feature level of `sequence.declareLost` on, a number can be set aside as in doubt even if the program
+    // that reserved it did not die. So the warning has a different text at those levels.
     const hasTrials = this.#context.ledger().level >= operations['sequence.declareLost'].level
     return [say(hasTrials ? 'failedNumbers' : 'setAside', { count })]
   }

@@ -8,9 +8,12 @@ function json(value: object, status = 200): AdminPage {
 }
 
 /**
- * The pages of the admin port. `/livez`: the process answers. `/readyz`: the node can do its work. `/leader`:
- * 200 only on the leader, for load balancers. `/status` and `/metrics` have more details, and need
- * credentials. Each page has only the names that its caller may see.
+ * Returns the pages of the admin HTTP port. Each page shows only the names that its caller may see.
+ *
+ * - `/livez` returns 200 if the process responds.
+ * - `/readyz` returns 200 if the member can do its work.
+ * - `/leader` returns 200 only on the leader, for load balancers.
+ * - `/status` and `/metrics` have more details, and need credentials.
  */
 export function adminPages(sources: {
   health: (restriction?: Restriction) => { readonly ok: boolean; readonly leader: boolean }

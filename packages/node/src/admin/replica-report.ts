@@ -7,7 +7,10 @@ import type { Leadership, ReplicaPorts } from '../replica/replica.ts'
 import { stageNames } from '../replica/stages.ts'
 import { say } from '../texts/reports.ts'
 
-/** The work of the replica for administrators: in the log, in metrics, in status and in health. */
+/**
+ * Reports the activity of this member's Raft replica to administrators, through log lines, metrics, `status` and
+ * `health`.
+ */
 export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' | 'committed'> {
   readonly #context: NodeContext
   readonly #entries
@@ -17,7 +20,7 @@ export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' 
   readonly #snapshotsSent
   readonly #snapshotsReceived
   readonly #commitSeconds
-  /** Of the last entries, the latest counts most. */
+  /** The exponential moving average of the commit latency of recent Raft entries. */
   #commitLatencyMs: number | undefined
 
   constructor(context: NodeContext) {
@@ -137,7 +140,10 @@ export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' 
     return this.#commitLatencyMs === undefined ? {} : { commitLatencyMs: this.#commitLatencyMs }
   }
 
-  /** Only a leader knows how far the others are. */
+  /**
+   * Yields the number of Raft log entries that each member lacks. Only the leader tracks this progress, so other
+   * members yield nothing.
+   */
   *#lags(): Generator<[{ member: string }, number]> {
     const { members, replica, storage } = this.#context
     const lastIndex = storage.log.lastIndex()

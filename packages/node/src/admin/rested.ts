@@ -2,8 +2,8 @@ import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
 /**
- * Wraps a walk over all namespaces. While it is quick, each call makes it. A slow one is followed by a rest, in which its last
- * result is given, so that it takes only a small share of the member's time.
+ * Wraps a scan over all namespaces with an adaptive cache. While the scan is fast, every call runs it. After a slow
+ * scan, calls return the cached result for a while, so that scanning takes only a small share of the member's time.
  */
 export function rested<T>(clock: Pick<Clock, 'nowMs'>, walk: () => T): () => T {
   let last: { readonly value: T; readonly tookMs: number; readonly untilMs: number } | undefined
@@ -13,7 +13,7 @@ export function rested<T>(clock: Pick<Clock, 'nowMs'>, walk: () => T): () => T {
     const value = walk()
     const endMs = clock.nowMs()
     const tookMs = endMs - beganMs
-    // The process may have stood still once. What is really slow is slow twice.
+    // Use the shorter of the last two durations, because a single slow scan may be caused by a pause of the process.
     const workMs = Math.min(tookMs, last?.tookMs ?? 0)
     const { quickMs, restFactor, restMsMax } = limits.walk
     last = {

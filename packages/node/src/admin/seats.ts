@@ -1,13 +1,16 @@
 import type { Socket } from 'node:net'
 
 /**
- * The connections of a server that accepts only a few. A new connection is always accepted. If there is no
- * room, the connection that was idle for the longest time is closed. An unfinished handshake of a stranger is
- * closed before a connection that a load balancer uses.
+ * Limits the number of open connections of a server. A new connection is always accepted; above the limit, the
+ * connection that was idle for the longest time is closed. So an unknown client's unfinished handshake is closed before
+ * a connection that a load balancer uses.
  */
 export class Seats {
   readonly #max: number
-  /** By the other end's address, because TLS wraps a socket into another. The longest idle first, the busy ones last. */
+  /**
+   * The idle connections, with the longest idle first; they are closed before the busy ones. The key is the remote
+   * address and port, because TLS wraps the accepted socket in another socket object.
+   */
   readonly #idle = new Map<string, Socket>()
   readonly #busy = new Map<string, Socket>()
 

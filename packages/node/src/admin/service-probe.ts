@@ -11,15 +11,21 @@ import type { AdminPort } from './admin-port.ts'
 const PAUSE_MS = 15_000
 const PAUSE_AFTER_FAILURE_MS = 2_000
 const TIMEOUT_MS = 5_000
-/** Whoever examines this member gets a new try if the last success is older, and waits that long for it. */
+/**
+ * The maximum age of a successful probe result in a diagnostic report. If the result is older, the member probes again,
+ * and waits up to `EXAMINE_WAIT_MS` for the new result.
+ */
 const FRESH_MS = 5_000
 const EXAMINE_WAIT_MS = 500
-/** From this feature level on, all gateways accept the certificate of a member. */
+/** The lowest feature level at which all HTTP gateways accept a member's certificate as a login. */
 const GATEWAY_LOGIN_LEVEL = 5
 
 type Port = 'client' | 'http'
 
-/** A port at one host of the balancer. Without a balancer, there is one target for each port, wherever the leader is. */
+/**
+ * The target of a probe: the client port or the HTTP port, at one host of the load balancer. Without a balancer, there
+ * is one target for each port, and its address follows the leader.
+ */
 interface Target {
   readonly port: Port
   readonly balancer?: string | undefined
@@ -29,13 +35,17 @@ interface Try extends ProbeOutcome {
   readonly port: Port
   readonly address: string
   readonly endMs: number
-  /** End of the first of the tries that failed in a row; else `endMs`. */
+  /**
+   * The end time of the first probe in the current series of consecutive failures. It equals `endMs` if this probe
+   * succeeded.
+   */
   readonly sinceMs: number
 }
 
 /**
- * Does regularly what an ERP does, at the address that ERPs use: each host of the balancer, the virtual address, else
- * the leader's. It only reports what it met. `@tranca/health` judges the results of all members together.
+ * Periodically tests the service as an ERP would, at the address that ERPs use: each host of the load balancer, or the
+ * virtual IP address, or else the leader's own address. This class only reports the results. `@tranca/health` evaluates
+ * the results of all members together.
  */
 export class ServiceProbe implements Part {
   readonly #context: NodeContext
@@ -128,7 +138,10 @@ export class ServiceProbe implements Part {
     this.#cancelPause = this.#context.environment.clock.after(ms, () => void this.#probe())
   }
 
-  /** One round at a time. */
+  /**
+   * Probes all targets once, and schedules the next round of probes. If a round is already running, returns its
+   * promise.
+   */
   #probe(): Promise<void> {
     const hosts = this.#context.config.balancer ?? [undefined]
     this.#round ??= Promise.all(hosts.map((host) => this.#tryPorts(host)))
@@ -144,7 +157,8 @@ export class ServiceProbe implements Part {
   async #tryPorts(balancer?: string): Promise<void> {
     const { config, members, replica } = this.#context
     const leader = members.leader(replica())?.address
-    // A witness may be in a network from which nobody is meant to reach the virtual address.
+    // A witness (a member that votes but should not lead) does not probe the virtual IP address, because that address
+    // may intentionally be unreachable from the witness's network.
     const virtual = members.isWitness(config.id) ? undefined : config.virtualAddress
     const shared = balancer ?? (virtual && addressPlace(virtual).address)
     const known = leader ?? members.find(config.id)?.client
@@ -159,7 +173,8 @@ export class ServiceProbe implements Part {
       return this.#note(client, '', { passed: [], failure: { step: 'connect', reason: 'noLeader' } })
     }
     const outcome = await this.#try(client, address)
-    // At a shared address, ERPs also miss a gateway that this member has and the leader has not.
+    // If the leader reports no HTTP gateway but this member has one, still probe that port at the shared (virtual or
+    // balancer) address. ERPs expect a gateway there, so its absence is a failure.
     const listener = outcome.http ?? (shared === undefined ? undefined : config.listen.http)
     const http =
       listener && !outcome.failure ? httpAddress(listener, address, balancer !== undefined) : undefined
@@ -185,7 +200,10 @@ export class ServiceProbe implements Part {
     return outcome
   }
 
-  /** Behind a pass-through balancer each machine answers the balancer's address itself, so a follower learns nothing. */
+  /**
+   * Returns true if a follower's probe of the load balancer was answered by that follower itself. Behind a pass-through
+   * balancer, each machine answers the balancer's address locally, so such a result says nothing about the service.
+   */
   #hasReachedItself({ failure, member }: ProbeOutcome): boolean {
     const { members, name, replica } = this.#context
     return member === name && failure?.reason === 'notLeader' && members.leader(replica()) !== undefined
@@ -203,7 +221,10 @@ function keyOf({ balancer = '', port }: Target): string {
   return `${port} ${balancer}`
 }
 
-/** Where ERPs find the gateway of the machine that has this client address; undefined if it is not meant for them. */
+/**
+ * Returns the address at which ERPs reach the HTTP gateway of the machine that has the given client address. Returns
+ * undefined if the gateway's listen address is not meant for ERPs.
+ */
 function httpAddress(listener: string, client: string, isBalanced: boolean): string | undefined {
   const { host, port } = parseAddress(listener, { listen: true })
   if (port === 0) return undefined

@@ -7,7 +7,10 @@ import { SiteReport } from './site-report.ts'
 
 const METRIC_VALUES = { works: 0, partly: 1, stopped: 2 } as const
 
-/** The facts for the verdict: what this leader refuses, or how long this member has had no leader. */
+/**
+ * Reports the facts from which the health check decides which services (numbers, locks, licenses) are stopped: which
+ * requests this leader refuses, or how long this member has had no leader.
+ */
 export class ServiceReport implements Part {
   readonly #context: NodeContext
   readonly #sites: SiteReport

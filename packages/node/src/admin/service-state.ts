@@ -1,9 +1,13 @@
-// What the members' metric and the verdict of `@tranca/health` have in common.
+// The services whose state (working, partly stopped or stopped) is reported. The members' metric and `@tranca/health`
+// share the definitions in this file.
 
 export const services = ['numbers', 'locks', 'licenses'] as const
 export type Service = (typeof services)[number]
 
-/** Clients wait out an election. A longer time without a leader is a stop. */
+/**
+ * The longest time without a leader that is treated as a normal election, during which clients just wait. After this
+ * time, the service is reported as stopped.
+ */
 export const ELECTION_MS_MAX = 5_000
 
 export function stateOf(stops: readonly { readonly isTotal: boolean }[]): 'works' | 'partly' | 'stopped' {

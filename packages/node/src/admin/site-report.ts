@@ -2,7 +2,10 @@ import type { ResultOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import { rested } from './rested.ts'
 
-/** Counts what is wrong between a center and its sites, for the metrics and the verdict. */
+/**
+ * Counts the problems between a central cluster and its sites (clusters that borrow license units from it): late leases
+ * and conflicting invoice numbers. The counts appear in the metrics and in the health report.
+ */
 export class SiteReport {
   readonly #check: () => ResultOf<'site.check'>
 

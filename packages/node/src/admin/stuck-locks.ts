@@ -9,20 +9,29 @@ import { rested } from './rested.ts'
 interface Survey {
   readonly longestWaitMs: number
   readonly count: number
-  /** Those of the worst holders of each namespace. The longest wait comes first. */
+  /**
+   * The stuck locks, with the longest wait first. For each namespace, only the locks of a limited number of the worst
+   * holders are included.
+   */
   readonly locks: readonly StuckLock[]
 }
 
 interface Ranked {
   readonly lock: LockContention
   readonly misses: Misses | undefined
-  /** 0: it is stuck because it refuses requests. */
+  /**
+   * The time for which requests have waited for the stuck lock. It is 0 if the lock counts as stuck only because
+   * requests for it are refused repeatedly.
+   */
   readonly waitedMs: number
 }
 
 /**
- * A lock is stuck if one hold keeps others out for a long time. All times count for that one hold, so a queue that moves is
- * not stuck, however long it is. Neither is a hold that nobody else wants.
+ * Detects stuck locks. A lock is stuck if a single hold (one owner's possession of the lock) blocks other requests for
+ * a long time.
+ *
+ * All times are measured for that one hold. So a queue that advances is not stuck, however long it is. A lock that
+ * nobody else requests is not stuck either.
  */
 export class StuckLocks implements Part {
   readonly #context: Pick<NodeContext, 'ledger' | 'replica'>
@@ -30,7 +39,10 @@ export class StuckLocks implements Part {
   readonly #misses: LockMisses
   readonly #survey: () => Survey
 
-  /** @param dateMs the date that this leader writes into entries; its own clock may be wrong */
+  /**
+   * @param dateMs returns the wall clock time that this leader writes into Raft entries. It is used because the
+   *   machine's own clock may be wrong.
+   */
   constructor(
     context: Pick<NodeContext, 'environment' | 'ledger' | 'metrics' | 'replica'>,
     dateMs: () => number,
@@ -58,7 +70,10 @@ export class StuckLocks implements Part {
     this.#misses.note(miss)
   }
 
-  /** The list is cut to a few when it is clear which ones the caller may see. */
+  /**
+   * Returns the stuck locks for the diagnostic report. The list is shortened later, after the locks that the caller may
+   * not see have been removed.
+   */
   examine(): object {
     const locks = this.#ifLeading()?.locks
     return locks === undefined ? {} : { stuckLocks: { count: locks.length, locks } }
@@ -92,7 +107,7 @@ export class StuckLocks implements Part {
     return { longestWaitMs, count: stuck.length, locks }
   }
 
-  /** Each lock that somebody waits for, or has asked for in vain during its present hold. */
+  /** Yields each lock that has a waiting request, or for which a request has failed during the lock's current hold. */
   *#wanted(): Generator<LockContention> {
     const ledger = this.#context.ledger()
     yield* ledger.contendedLocks()
@@ -103,7 +118,10 @@ export class StuckLocks implements Part {
   }
 }
 
-/** How long requests have waited for this hold. Those that give up count while they come again, but not during a lease. */
+/**
+ * Returns how long requests have waited for the current holder of a lock. Requests that time out and are retried count
+ * as one continuous wait, but not for the time in which the holder had a lease.
+ */
 function waitOf(lock: LockContention, misses: Misses | undefined, nowMs: number): number {
   const { heldSinceMs, leasedUntilMs, waitingSinceMs } = lock
   const queuedMs = waitingSinceMs === undefined ? 0 : nowMs - Math.max(waitingSinceMs, heldSinceMs)
@@ -115,7 +133,11 @@ function waitOf(lock: LockContention, misses: Misses | undefined, nowMs: number)
   return Math.max(queuedMs, endMs - Math.max(series.sinceMs, leasedUntilMs))
 }
 
-/** A program that does not wait expects a refusal now and then, so this takes longer. A lease is meant to refuse. */
+/**
+ * Returns true if requests for a lock have failed for so long that the lock counts as stuck. The threshold is longer
+ * than for waiting requests, because a program that does not wait expects an occasional refusal. Time during the
+ * holder's lease is not counted, because a lease is meant to exclude others.
+ */
 function keepsRefusing({ leasedUntilMs }: LockContention, misses: Misses, nowMs: number): boolean {
   const { refusingMs, oldHoldMs, refusalMemoryMs } = limits.stuckLock
   if (nowMs - misses.lastEndMs > refusalMemoryMs) return false

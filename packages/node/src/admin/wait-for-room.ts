@@ -10,13 +10,17 @@ import { logFor } from '../security/for-gateway.ts'
 import { makeSecurity } from '../security/security.ts'
 
 const LOOK_MS = 2_000
-/** Two files of the log, and what the storage leaves to other programs. */
+/**
+ * The free disk space that a member needs to start again, in segments (files) of the Raft log. It covers two log files,
+ * and the reserve that the storage leaves for other programs.
+ */
 const SEGMENTS_NEEDED = 4
 const FILES_NEEDED = 100
 
 /**
- * For a member that has stopped because its disk is full: resolves when it could start again, or when `signal` says stop.
- * Meanwhile its client port refuses everybody with the reason, so that `tranca doctor` can name it from any machine.
+ * Waits until a member that stopped because of a full disk has enough free space to start again, or until `signal` is
+ * aborted. Meanwhile, the client port refuses all clients with the reason `diskFull`, so that `tranca doctor` can show
+ * that reason from any machine.
  */
 export async function waitForRoom(
   config: Config,
@@ -43,7 +47,10 @@ export async function waitForRoom(
   }
 }
 
-/** After the hello has been read: closing with unread data could reset the connection before the answer arrives. */
+/**
+ * Refuses a client with the reason `diskFull`, once the client's first message has been read. Closing a socket with
+ * unread data could reset the connection before the refusal arrives.
+ */
 function refuse(stream: Stream): void {
   const cancel = systemClock.after(LOOK_MS, () => stream.close())
   stream.onClose = cancel
@@ -55,7 +62,7 @@ function refuse(stream: Stream): void {
   }
 }
 
-/** False: stop. */
+/** Waits for one polling interval. Resolves to true after the wait, or to false as soon as `signal` is aborted. */
 function pause(signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const end = () => {

@@ -6,25 +6,35 @@ import { FrameKind } from '../peers/frames.ts'
 import { say } from '../texts/reports.ts'
 
 /**
- * Clocks are told once in so many heartbeats, and the last few are kept. A member that starts knows the other clocks before it
- * can lead: it stands for election after a silence of more heartbeats than this.
+ * The number of heartbeats between two messages in which a member sends its wall clock time to the others. The
+ * receivers keep the last `KEPT` values. The default election timeout lasts more heartbeats than this, so a starting
+ * member has the others' clocks before it can become the leader.
  */
 const TELL_TICKS = 5
 const KEPT = 8
-/** A clock that is wrong and that nobody corrects is an error in the log this often. */
+/**
+ * The interval at which the error about this member's wrong wall clock is logged again, until the clock is corrected.
+ */
 const SAY_MS = 60_000
 
 interface Heard {
-  /** Wall clocks of that member, minus this node's monotonic clock when they came: it does not matter if this node's wall clock jumps. */
+  /**
+   * The recent wall clock times received from another member, each minus this member's monotonic clock on arrival. So a
+   * jump of this member's own wall clock does not affect them.
+   */
   readonly offsetsMs: readonly number[]
-  /** Monotonic clock of the last one. */
+  /** The monotonic time at which the other member's last wall clock message arrived. */
   readonly atMs: number
 }
 
 /**
- * The wall clocks of all members. The validity of licenses and the dates in the ledger go by the median of the voters' clocks,
- * so that one wrong clock ends no license, and gives no invoice a number of another month. Certificates go by one clock, and
- * nobody looks at clocks until one is hours away: so differences are spoken of.
+ * Exchanges wall clock times between the members.
+ *
+ * License validity and the dates in the ledger rely on the median of the voters' clocks. So a single wrong clock cannot
+ * expire a license, or give an invoice a number from another month.
+ *
+ * Differences between the clocks also cause warnings, because each machine checks certificates with its own clock, and
+ * people rarely notice a wrong clock before it is off by hours.
  */
 export class WallClocks implements Part {
   readonly messages = new Map([[FrameKind.clock, (from: number, bytes: Buffer) => this.#hear(from, bytes)]])
@@ -66,16 +76,18 @@ export class WallClocks implements Part {
     )
   }
 
-  /** This node's clock minus the median of all; 0 if it cannot be known. */
+  /**
+   * Returns this member's wall clock minus the median of the voters' clocks, or 0 if fewer than three clocks are known.
+   */
   #ownAheadMs(): number {
     const clocks = this.#clocksOf(this.#context.replica()?.confState.voters ?? [])
-    // Two clocks that differ do not say which one is wrong.
+    // At least three clocks are needed, because two clocks that differ do not show which one is wrong.
     return clocks.length > 2 ? this.#context.environment.clock.wallMs() - medianOf(clocks) : 0
   }
 
   /**
-   * The time by the clocks of the voters: their median, and of an even number the earlier one of both in the middle.
-   * Undefined until a majority of the voters was heard lately.
+   * Returns the median of the voters' wall clocks; for an even count, the earlier of the two middle values. Returns
+   * undefined unless recent clock values from a majority of the voters are available.
    */
   medianMs(voters: readonly number[]): number | undefined {
     const clocks = this.#clocksOf(voters)
@@ -83,20 +95,25 @@ export class WallClocks implements Part {
   }
 
   /**
-   * The date of what this node writes as leader: by its own clock, unless the clocks of the others prove it wrong. Else a clock
-   * a year ahead would begin new periods of sequences, and the usage of licenses would be deleted as too old.
+   * Returns the wall clock time that this leader writes into Raft entries: its own clock, or the median of the voters'
+   * clocks if that shows its own to be wrong. Without this check, a clock that is a year ahead would start new periods
+   * of the number sequences, and the records of license usage would be deleted as too old.
    */
   dateMs(voters: readonly number[]): number {
     const ownMs = this.#context.environment.clock.wallMs()
-    // The clock of a member that is down counts as well: it was right or wrong when it was heard.
+    // Include the clocks of members that are down, however old their last message is. The clock offset that was
+    // measured then is still valid evidence.
     const clocks = this.#clocksOf(voters, Number.POSITIVE_INFINITY)
-    // Two clocks that differ do not say which one is wrong.
+    // At least three clocks are needed, because two clocks that differ do not show which one is wrong.
     if (clocks.length < 3) return ownMs
     const medianMs = medianOf(clocks)
     return Math.abs(ownMs - medianMs) > limits.clockOffsetMs ? medianMs : ownMs
   }
 
-  /** Those that were heard within this time, and its own. */
+  /**
+   * Returns the current wall clock time of each voter: this member's own clock, and an estimate for each other voter
+   * that has sent its time within `withinMs`.
+   */
   #clocksOf(voters: readonly number[], withinMs: number = limits.clockHeardMs): number[] {
     const { config, environment } = this.#context
     const nowMs = environment.clock.nowMs()
@@ -129,7 +146,11 @@ export class WallClocks implements Part {
     }
   }
 
-  /** @throws RangeError on what is no time */
+  /**
+   * Records the wall clock time that another member has sent.
+   *
+   * @throws RangeError if the bytes are not a valid time
+   */
   #hear(from: number, bytes: Buffer): void {
     const wallMs = bytes.length === 8 ? bytes.readDoubleBE(0) : Number.NaN
     if (!(wallMs >= 0 && wallMs <= limits.wallMsMax)) throw new RangeError(`a clock that shows ${wallMs}`)
@@ -138,7 +159,10 @@ export class WallClocks implements Part {
     this.#heard.set(from, { offsetsMs: [...before, wallMs - atMs].slice(-KEPT), atMs })
   }
 
-  /** A message that took its time makes the other clock look late: the one that took least is nearest. */
+  /**
+   * Returns how far each other member's wall clock is ahead of this member's. Network delay makes the other clock seem
+   * late, so the largest recent offset (that of the fastest message) is used.
+   */
   #offsets(): { readonly id: number; readonly name: string; readonly aheadMs: number }[] {
     const { environment, members } = this.#context
     const ownMs = environment.clock.wallMs() - environment.clock.nowMs()
@@ -149,7 +173,7 @@ export class WallClocks implements Part {
   }
 }
 
-/** Of an even number the earlier one of both in the middle. */
+/** Returns the median of the clock values; for an even count, the earlier of the two middle values. */
 function medianOf(clocks: readonly number[]): number {
   const sorted = [...clocks].sort((a, b) => a - b)
   return Math.floor(sorted[Math.floor((sorted.length - 1) / 2)]!)

@@ -6,15 +6,27 @@ import { NodeError } from '../errors.ts'
 import { execute, stepsOf } from '../replica/entry-reader.ts'
 import { UnitBook, type UnitCount, type UnitExcess } from './unit-book.ts'
 
-/** The first thing that is wrong; nothing after it is judged. */
+/** The first violation that the audit of a data directory found. The audit stops there. */
 export interface Violation {
-  /** The log entry after which it showed; the checkpoint's index if the checkpoint has it already. */
+  /**
+   * The index of the Raft log entry after which the violation appeared, or the checkpoint's index if the checkpoint
+   * already contains the violation.
+   */
   readonly index: number
-  /** What the entry was about to do: its operations, the last one being that which was just applied. */
+  /**
+   * The operations of the Raft entry that were replayed up to the violation. The last one is the operation that was
+   * applied most recently.
+   */
   readonly operations: readonly string[]
-  /** `units`: more in use than in force. `invariant`: the state contradicts itself. `unreadable`: the entry. */
+  /**
+   * The kind of violation:
+   *
+   * - `units`: more license units are in use than the license allows.
+   * - `invariant`: the ledger's state contradicts itself.
+   * - `unreadable`: a Raft log entry cannot be decoded.
+   */
   readonly kind: 'units' | 'invariant' | 'unreadable'
-  /** In plain English. */
+  /** The description of the violation, in plain English. */
   readonly text: string
   readonly excess?: UnitExcess
 }
@@ -23,40 +35,55 @@ export interface AuditReport {
   readonly ok: boolean
   readonly clusterId: string
   readonly nodeId: string
-  /** The node was stopped in order. */
+  /** True if the member was shut down cleanly. */
   readonly clean: boolean
   readonly checkpoint: { readonly index: number; readonly rows: number }
-  /** Last entry that was judged: as far as this directory knows entries to be committed. */
+  /**
+   * The commit index that is stored in the audited data directory. The audit checks the Raft entries up to this index.
+   */
   readonly commit: number
-  /** Entries replayed, and the commands in them. */
+  /** The number of Raft entries that the audit replayed. `commands` is the number of commands in them. */
   readonly entries: number
   readonly commands: number
-  /** Entries behind the commit index: perhaps never acknowledged, so they are not judged. */
+  /**
+   * The number of Raft entries after the commit index. The audit skips them, because they may never have been
+   * acknowledged.
+   */
   readonly uncommitted: number
   readonly products: number
   readonly units: readonly UnitCount[]
   readonly violation?: Violation
-  /** Of the digests that were asked for: what the cluster remembers of the report, or undefined. */
+  /**
+   * The ledger's record of the signed numbering report whose digest the caller gave. Undefined if no digest was given,
+   * or if the ledger has no such record.
+   */
   readonly attested?: Attested | undefined
-  /** With a digest: reports from before this time cannot be confirmed. */
+  /**
+   * The time of the oldest signed numbering report that the ledger still records; older reports cannot be confirmed. It
+   * is set only if the caller gave a digest.
+   */
   readonly oldestAttestedMs?: number | undefined
 }
 
 export type Attested = ReturnType<Ledger['attested']>
 
 /**
- * Replays a stopped node's directory through a fresh ledger and judges each step: the last checkpoint, then
- * every entry after it that is known to be committed. After each entry the ledger's own invariants must hold,
- * and after each command a count of units that is independent of the ledger must be within what is in force.
- * Changes nothing.
+ * Audits the data directory of a stopped member, without changing it. The audit loads the last checkpoint into a new
+ * ledger, and replays each later Raft entry that is known to be committed.
  *
- * @throws `StorageRefusal` if the directory cannot be read as a start would have to
+ * After each entry, the ledger's own invariants must hold. After each command, the license units in use, counted
+ * independently of the ledger, must not exceed the licensed units.
+ *
+ * @throws `StorageRefusal` if the directory cannot be read in the way that a starting member reads it
  */
 export async function auditDirectory(directory: string, digest?: string): Promise<AuditReport> {
   return audit(await readDirectory(systemDisk(), directory), digest)
 }
 
-/** The same for data that was already read. */
+/**
+ * Audits the contents of a data directory that have already been read into memory. See {@link auditDirectory} for the
+ * checks.
+ */
 export function audit(contents: DirectoryContents, digest?: string): AuditReport {
   const { clusterId, nodeId, clean, checkpoint, commit, entries } = contents
   const replay = new Replay(contents)
@@ -118,12 +145,16 @@ class Replay {
     } catch (error) {
       if (!(error instanceof Error)) throw error
       const isUnreadable = error instanceof NodeError || error instanceof ProtocolError
-      // Rows that no ledger can be made of break it in other ways than by an assertion.
+      // Any error other than a decoding error is reported as a broken invariant. Invalid rows can make the ledger throw
+      // other errors than failed assertions.
       return this.#violation(isUnreadable ? 'unreadable' : 'invariant', error.message)
     }
   }
 
-  /** The checkpoint itself is judged before anything is replayed. */
+  /**
+   * Restores the ledger from the checkpoint and checks that state, before any Raft entry is replayed. Returns the first
+   * excess of license units, if there is one.
+   */
   #begin(): UnitExcess | undefined {
     const { rows, checkpoint } = this.#contents
     const sink = { answer: () => {}, event: () => {} }

@@ -1,15 +1,21 @@
 import type { Change, DelegatedRow, KeyRow, RulesRow, SeatRow } from '@tranca/ledger'
 import { installationTypes, type LicenseKey, type Product, unitsInForce } from '@tranca/license-key'
 
-/** Units of one product in one type of installation, counted from the rows alone. */
+/**
+ * The license units of one product in one installation type (such as production), counted only from the ledger's stored
+ * rows.
+ */
 export interface UnitCount {
   readonly product: number
   readonly name: string
   readonly installation: string
-  /** By the key that was installed last and the rules of overdraft; null where nothing is counted. */
+  /**
+   * The number of units that may be in use, according to the last installed license key and the overdraft rules. It is
+   * null for a product whose units are not limited.
+   */
   readonly inForce: number | null
   readonly units: number
-  /** Most that were seen. */
+  /** The highest number of units in use that the audit has seen. */
   readonly most: number
   readonly mostIndex: number
 }
@@ -26,30 +32,40 @@ interface Account {
   readonly product: number
   readonly installation: string
   units: number
-  /** Before the step: more than is in force may only shrink. */
+  /**
+   * The number of units in use before the current replay step. If it already exceeds the licensed units, the step may
+   * keep or lower the number, but not raise it.
+   */
   unitsBefore: number
   most: number
   mostIndex: number
 }
 
 /**
- * A second count of the units, which shares nothing with the ledger's own: seats, keys and rules as the rows
- * have them (kinds `t`, `i`, `u` and `G`), and `unitsInForce` of the key's own package.
+ * Counts the license units in use for the audit, without using the ledger's counting code. It reads the stored rows of
+ * seats (the units that one consumer uses), license keys, rules and borrowed units, which have the row kinds `t`, `i`,
+ * `u` and `G`. The limits come from `unitsInForce` of the license key package.
  */
 export class UnitBook {
   readonly #seats = new Map<string, SeatRow>()
   readonly #accounts = new Map<string, Account>()
   readonly #keys = new Map<string, LicenseKey>()
-  /** The ledger keeps no bodies of earlier keys: what one allowed before the replay is not known. */
+  /**
+   * True if the content of an earlier license key is unknown, because the ledger does not keep the bodies of replaced
+   * keys. Then the audit cannot check how many units were allowed before the checkpoint.
+   */
   #hasForgotten = false
   #rules: RulesRow['rules'] = []
-  /** Units that another cluster has lent, by product. */
+  /** The license units that another cluster has lent to this cluster, by product id. */
   #delegated: ReadonlyMap<number, number> = new Map()
   #index = 0
-  /** Whose units or limits may have changed in this step. */
+  /**
+   * The accounts (one for each product and installation type) whose units or limits may have changed in the current
+   * replay step.
+   */
   readonly #touched = new Set<Account>()
 
-  /** Takes in what one step changed. */
+  /** Updates the counts of license units with the ledger rows that one replay step has changed. */
   take(changes: readonly Change[], index: number): void {
     this.#index = index
     for (const { key, value } of changes) {
@@ -65,7 +81,10 @@ export class UnitBook {
     }
   }
 
-  /** The first product with more units than are in force. A step may not raise what is too much already. */
+  /**
+   * Returns the first product that uses more units than the license allows, or undefined. An excess that existed before
+   * the current replay step is tolerated, as long as the step does not increase it.
+   */
   check(): UnitExcess | undefined {
     let found: UnitExcess | undefined
     for (const account of this.#touched) {
@@ -79,8 +98,9 @@ export class UnitBook {
   }
 
   /**
-   * As `check`, for the state that the replay begins with: what an earlier key allowed may still be in use, but
-   * never more than any key allowed, if all of them are known.
+   * Checks the license units in the checkpoint with which the replay begins, and returns the first excess. Units that
+   * an earlier license key allowed may still be in use. So the limit is the highest one of all keys, and nothing is
+   * checked if the content of a key is unknown.
    */
   checkFirst(): UnitExcess | undefined {
     let found: UnitExcess | undefined
@@ -94,7 +114,10 @@ export class UnitBook {
     return found
   }
 
-  /** By product, then installation type: whatever had units, or has some in force. */
+  /**
+   * Returns the counts of license units, sorted by product and then by installation type. Combinations that have no
+   * licensed units and never used any are left out.
+   */
   counts(): UnitCount[] {
     for (const { id } of this.#current()?.products ?? []) {
       for (const installation of installationTypes) this.#account(`${id}/${installation}`)
@@ -166,7 +189,10 @@ export class UnitBook {
     return made
   }
 
-  /** By their installation: another installation has serials of its own. */
+  /**
+   * Returns the license keys with the most recently installed first. Serial numbers cannot give this order, because
+   * keys for another installation id have their own series of serial numbers.
+   */
   #newestFirst(): readonly LicenseKey[] {
     const order = (key: string): number => Number(key.slice('i/'.length))
     return [...this.#keys].sort(([a], [b]) => order(b) - order(a)).map(([, key]) => key)
@@ -180,7 +206,8 @@ export class UnitBook {
     const current = this.#current()
     const product = current && productOf(current, account)
     if (product !== undefined) return forceOf(product, account, this.#rules) + this.#lentTo(account)
-    // A product that a later key took away: its nature still says whether it is counted at all.
+    // The current license key does not have this product. The product's `nature` in the last key that had it still
+    // decides whether its units are limited at all.
     const earlier = this.#lastWith(account.product)
     return earlier !== undefined && !isCounted(earlier) ? Number.POSITIVE_INFINITY : 0
   }
@@ -213,7 +240,10 @@ function isCounted({ nature }: Product): boolean {
   return nature !== 'onDemand' && nature !== 'enabling'
 }
 
-/** A rule of overdraft makes the key's smaller, never larger. */
+/**
+ * Returns the number of units of a product that may be in use. An overdraft rule can lower the overdraft (extra units)
+ * that the license key allows, but never raise it.
+ */
 function forceOf(product: Product | undefined, account: Account, rules: RulesRow['rules']): number {
   if (product === undefined) return 0
   if (!isCounted(product)) return Number.POSITIVE_INFINITY
