@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Config } from './schema.ts'
 
-/** What all members should have alike. Of secrets, and of what is long, only a hash leaves the machine. */
+/**
+ * Returns the settings that should be equal on all members, so that they can be compared. Secrets and long values are
+ * replaced by a hash, because the result leaves this machine.
+ */
 export function commonSettings(config: Config): Readonly<Record<string, string>> {
   const { access, balancer, hardlock, insecure, license, reads, timing, tls, virtualAddress } = config
   return {
@@ -20,7 +23,10 @@ export function commonSettings(config: Config): Readonly<Record<string, string>>
   }
 }
 
-/** The settings that a restore takes from the recovery file, each as a value or a hash. The ledger stores them, so keep their form. */
+/**
+ * Returns the settings that a restore takes from the recovery file (the saved copy of the cluster's configuration),
+ * each as a value or a hash. The ledger stores the result, so do not change its format.
+ */
 export function recoverySettings(config: Config): Readonly<Record<string, string>> {
   const { http, license, tls } = config
   return {
@@ -35,7 +41,10 @@ export function recoverySettings(config: Config): Readonly<Record<string, string
   }
 }
 
-/** Of what decides who gets which role. Members may ask other servers, with other service accounts. */
+/**
+ * Returns a hash of the LDAP settings that decide which person gets which role. The servers and service accounts are
+ * left out, because they may differ between members.
+ */
 function hashOfPeople({ base, groups, nameAttribute }: NonNullable<Config['http']['directory']>): string {
   const roles = [groups.admin, groups.keyUser, groups.monitor]
   const dns = roles.map((names) => names?.map((dn) => dn.toLowerCase()).sort())

@@ -14,33 +14,54 @@ const listOf = <T extends z.ZodType>(one: T, max: number) =>
 
 const groups = listOf(dn, GROUPS_MAX).optional()
 
-/** The company's directory, by which people sign in to the monitor. @param path the schema of a file's name */
+/**
+ * Returns the schema of the settings for the company's LDAP directory, through which people sign in to the monitor (the
+ * web console).
+ *
+ * @param path the schema of a file path
+ */
 export const directorySchema = (path: z.ZodString) =>
   z
     .strictObject({
-      /** `ldaps://host[:port]`, in the order in which they are asked; `ldap://` only to a loopback address. */
+      /**
+       * The LDAP servers as `ldaps://host[:port]`, in the order in which they are tried. `ldap://` is allowed only for
+       * a loopback address.
+       */
       urls: listOf(z.string(), SERVERS_MAX),
-      /** File (PEM) with the authority of the servers. Default: the public authorities that Node.js knows. */
+      /**
+       * The PEM file with the certificate authority of the LDAP servers. The default is the public authorities that
+       * Node.js trusts.
+       */
       ca: path.optional(),
-      /** The service account that looks people up: a DN, or for Active Directory `name@domain`. */
+      /**
+       * The service account that searches for users in the LDAP directory: a DN or, for Active Directory,
+       * `name@domain`.
+       */
       bindDn: z.string().min(1).max(512),
-      /** File with its password, which only the node's user may read. */
+      /**
+       * The file with the password of the LDAP service account. Only the system user that runs the member may have read
+       * access to it.
+       */
       bindPasswordFile: path,
-      /** People are looked for below it. */
+      /** The base DN under which users are searched in the LDAP directory. */
       base: dn,
-      /** The groups whose members have a role. The highest role counts. */
+      /** The LDAP groups that grant each role. A user who is in several groups gets the highest role. */
       groups: z.strictObject({ admin: groups, keyUser: groups, monitor: groups }),
-      /** Default: `sAMAccountName` in Active Directory, else `uid`. */
+      /**
+       * The LDAP attribute that holds the login name. The default is `sAMAccountName` for Active Directory, and `uid`
+       * for other servers.
+       */
       nameAttribute: z
         .string()
         .regex(/^[A-Za-z][A-Za-z0-9-]{0,63}$/, 'expected the name of an attribute, such as uid')
         .optional(),
-      /** Tells people where they change their password. */
+      /** A text that tells users where they can change their password. */
       passwordHelp: z.string().min(1).max(300).optional(),
-      /** For all that one sign-in asks of one server. */
+      /** The total timeout for all requests that one sign-in sends to one LDAP server. */
       timeoutMs: z.int().min(100).max(20_000).default(5_000),
     })
-    // The complaint is about the whole, whose value is not quoted: an address may hold a secret.
+    // The URLs are validated on the whole object, because an error about an object does not quote its value. A URL may
+    // contain a secret.
     .superRefine(({ urls, groups }, context) => {
       const hasGroup = Object.values(groups).some((dns) => dns !== undefined)
       const message =

@@ -11,8 +11,8 @@ import { addressPlace, anyAddressFor } from './virtual-address.ts'
 import { windowsTrouble } from './windows-path.ts'
 
 /**
- * Reads a node's configuration (YAML, of which JSON is a part).
- * Every complaint names file, line, field, value and what was expected; all of them at once.
+ * Reads and validates a member's configuration file, which is YAML (JSON is valid YAML). The error lists all invalid
+ * fields at once, each with the file, the line, the value and what was expected.
  *
  * @throws {NodeError} CONFIG_INVALID, INSECURE_LISTENER
  */
@@ -20,7 +20,10 @@ export function loadConfig(file: string): Config {
   return configOf(() => readYaml(file), file)
 }
 
-/** As {@link loadConfig}, from text; `file` is named in complaints, and paths are relative to its folder. */
+/**
+ * Parses and validates a configuration like {@link loadConfig}, but from a string. Error messages name `file`, and
+ * relative paths are resolved against its folder.
+ */
 export function parseConfig(text: string, file: string): Config {
   return configOf(() => parseYaml(text, file), file)
 }
@@ -38,7 +41,9 @@ function configOf(parse: () => Parsed, file: string): Config {
   return config
 }
 
-/** Paths of a configuration are relative to its file. */
+/**
+ * Returns the configuration with all relative paths resolved against `directory`, the folder of the configuration file.
+ */
 function withPathsFrom(directory: string, config: Config): Config {
   const data = dataDirectory(directory, config.data)
   const { license, tls } = config
@@ -108,8 +113,11 @@ function withPathsFrom(directory: string, config: Config): Config {
 }
 
 /**
- * Earlier releases read a configuration in Windows-1252 as UTF-8, and so made the data directory with U+FFFD in place of
- * each accented letter. A member that has its data there must not start again in an empty directory.
+ * Resolves the path of the data directory.
+ *
+ * Earlier releases decoded a Windows-1252 configuration as UTF-8, and so created the directory with U+FFFD in place of
+ * each accented letter. If only that misnamed directory has data, its path is returned, so that the member does not
+ * start in an empty directory.
  */
 function dataDirectory(directory: string, written: string): string {
   const right = resolve(directory, written)
@@ -177,7 +185,10 @@ function refuseContradictions(config: Config, file: string): void {
   }
 }
 
-/** The virtual address belongs to no machine, and is listened at. */
+/**
+ * Throws if the virtual IP address conflicts with other settings: if it is a member's own address, if the client
+ * listener does not cover it, or if a load balancer is configured too.
+ */
 function refuseOwnAddress({ balancer, listen, members, virtualAddress }: Config, file: string): void {
   if (virtualAddress === undefined) return
   const { address } = addressPlace(virtualAddress)
@@ -199,8 +210,9 @@ function refuseOwnAddress({ balancer, listen, members, virtualAddress }: Config,
 }
 
 /**
- * Where this node listens: as `listen` says, else as `members` does; for clients at all addresses if one of them moves,
- * for members at one address for each path.
+ * Returns the addresses on which this member listens. They come from `listen`, and by default from the member's entry
+ * in `members`. With a virtual IP address, the client port defaults to the wildcard address. The peer port defaults to
+ * one address for each network path.
  */
 export function listenAddresses(config: Config): {
   client: string

@@ -1,10 +1,10 @@
 import { FileError } from '@tranca/tool/saved-file'
 import type { Config } from './schema.ts'
 
-/** What a running node takes over from a configuration that was read again. */
+/** The top-level configuration fields whose changes a running member applies on a reload, without a restart. */
 const live: ReadonlySet<string> = new Set(['access', 'log'])
 
-/** Fields that differ and count only from the next start on. */
+/** Returns the top-level configuration fields that have changed and take effect only after a restart. */
 export function fieldsForRestart(now: Config, next: Config): string[] {
   const fields = new Set([...Object.keys(now), ...Object.keys(next)])
   const textOf = (config: Config, field: string) => JSON.stringify(config[field as keyof Config])
@@ -14,14 +14,16 @@ export function fieldsForRestart(now: Config, next: Config): string[] {
 const MISTAKE_LENGTH_MAX = 250
 
 /**
- * The first mistake of a refused configuration, for health and alarms. A wrong value may be a misplaced secret, so only
- * its place is named. Contradictions between valid fields quote no secret.
+ * Describes the first error of a rejected configuration, for health reports and alarms. For an invalid value, only the
+ * file, line and field are named, because the value may be a misplaced secret. A message about conflicting valid fields
+ * contains no secret, so its text is used.
  */
 export function mistakeOf({ cause, message }: Error): string {
   if (!(cause instanceof FileError)) return message.slice(0, MISTAKE_LENGTH_MAX)
   const { field = '', line } = cause.problems[0] ?? {}
   const place = line === undefined ? cause.file : `${cause.file}:${line}`
-  // Without a space after its colon, a value becomes part of the field's name.
+  // Cut the field name at the first separator. If the space after a colon is missing, YAML reads the value, which may
+  // be a secret, as part of the field name.
   const name = field.replace(/[:=\s\p{Cc}].*/su, '')
   return name === '' ? place : `${place}: ${name}`
 }

@@ -12,9 +12,9 @@ const addressFor = (use: AddressUse) =>
     if (typeof read === 'string') context.addIssue({ code: 'custom', message: `expected ${read}` })
   })
 
-/** Where others reach something. */
+/** The schema of a `host:port` address to which other machines connect. */
 const address = addressFor({})
-/** The same by one or more paths. */
+/** The schema of a member's address for other members: one `host:port`, or a list with one for each network path. */
 const paths = z
   .union([z.string(), z.array(z.string()).min(1).max(limits.pathsMax)], {
     error: `expected host:port, or a list of up to ${limits.pathsMax}`,
@@ -30,14 +30,20 @@ const paths = z
       })
     }
   })
-/** Without a port. */
+/** The schema of a host name or IP address, without a port. */
 const host = z
   .string()
   .refine((text) => isHost(text) || isIPv6(text), 'expected a host name or an IP address, without a port')
-/** Where this node listens: it may be all addresses of the machine. */
+/**
+ * The schema of a `host:port` address on which this member listens. The host may be a wildcard for all addresses of the
+ * machine.
+ */
 const listenAddress = addressFor({ listen: true })
 
-/** Of a file or folder. Only a shell knows what `~` and `$` stand for: a folder of that name would be made. */
+/**
+ * The schema of a file or folder path. A leading `~` or `$` is rejected, because only a shell expands these; the member
+ * would create a folder with that literal name.
+ */
 const path = z
   .string()
   .min(1)
@@ -53,14 +59,20 @@ const name = z
 
 const member = z
   .strictObject({
-    /** The member's number in the log. Never used again for another machine. */
+    /** The member's numeric id in the Raft log. It is never reused for a different member. */
     id: memberId,
     name,
-    /** Where other members reach it: one address, or one for each path. The first is the one that the ledger keeps. */
+    /**
+     * The address at which other members reach this member, or a list with one address for each network path. The
+     * ledger stores only the first address.
+     */
     peer: paths,
-    /** Where clients reach it. */
+    /** The address at which clients reach this member. */
     client: address,
-    /** First values. From then on the ledger keeps them, and `tranca member set` changes them. */
+    /**
+     * The initial value of the member's physical location (`place`) and of its `witness` flag. Afterwards, the ledger
+     * stores both, and `tranca member set` changes them.
+     */
     place: name.optional(),
     witness: z.boolean().optional(),
   })
@@ -71,27 +83,46 @@ const member = z
 
 const validation = z
   .strictObject({
-    /** `https:`, or `http:` to a loopback address; without credentials. */
+    /**
+     * The URL of the vendor's license service. It must use `https:`, or `http:` with a loopback address, and must
+     * contain no credentials.
+     */
     url: z.string(),
-    /** Asked after three failures, until the next day. Only for a cluster with an installation id. */
+    /**
+     * A second URL of the vendor's license service, used after three failures and until the next day. It applies only
+     * to a cluster that was activated with an installation id.
+     */
     alternativeUrl: z.string().optional(),
-    /** Hour of the day, in the time zone of the key, from which a cluster with an installation id refreshes its key. */
+    /**
+     * The hour of the day, in the time zone of the license key, from which a cluster that was activated with an
+     * installation id fetches a new key.
+     */
     hour: z.int().min(0).max(23).default(3),
-    /** Time from one validation to the next. */
+    /** The interval between two online validations of the license key. */
     everyHours: z.int().min(1).max(168).default(24),
-    /** Time from a failure to the next attempt. */
+    /** The delay before a failed online validation of the license key is retried. */
     retryMinutes: z.int().min(1).max(1_440).default(60),
     timeoutMs: z.int().min(100).max(60_000).default(10_000),
-    /** `http://host:port` of a proxy, where the members have no direct way to the vendor; without credentials. */
+    /** The HTTP proxy as `http://host:port`, without credentials, for members that cannot reach the vendor directly. */
     proxy: z.string().optional(),
-    /** File (PEM) with the authority of the proxy, if it opens encrypted connections. Relative to the configuration file. */
+    /**
+     * The PEM file with the certificate authority of a proxy that inspects TLS connections. The path is relative to the
+     * configuration file.
+     */
     proxyCa: path.optional(),
-    /** File with `user:password` for the proxy, which only the node's user may read. Relative to the configuration file. */
+    /**
+     * The file with `user:password` for the proxy. Only the system user that runs the member may have read access to
+     * it. The path is relative to the configuration file.
+     */
     proxyLoginFile: path.optional(),
-    /** Whether sums of what was used, by product and day, go with it. Absent: if the accepted terms of use require them. */
+    /**
+     * Whether the requests to the vendor include the totals of license usage, by product and day. If absent, the totals
+     * are sent only if the accepted terms of use require them.
+     */
     sendUsage: z.boolean().optional(),
   })
-  // The complaint is about the whole, whose value is not quoted: the address may hold a secret.
+  // The URLs are validated on the whole object, because an error about an object does not quote its value. A URL may
+  // contain a secret.
   .superRefine(({ url, alternativeUrl, proxy, proxyLoginFile }, context) => {
     const isLost = proxy === undefined && proxyLoginFile !== undefined
     const message =
@@ -113,148 +144,217 @@ const hardlockDevice = z.discriminatedUnion('driver', [
     driver: z.literal('tpm'),
     serial,
     path: path.default('/dev/tpmrm0'),
-    /** Used where the license key carries no clone for this TPM; relative to the configuration file. */
+    /**
+     * The file with the clone (the customer's hardlock secrets, wrapped for this TPM). It is used if the license key
+     * contains no clone for this TPM. The path is relative to the configuration file.
+     */
     cloneFile: path.optional(),
-    /** File with the password of the TPM's owner, if it has one; relative to the configuration file. */
+    /** The file with the TPM's owner password, if the TPM has one. The path is relative to the configuration file. */
     ownerPasswordFile: path.optional(),
   }),
-  /** For development and tests. Relative to the configuration file. */
+  /**
+   * A soft hardlock: a file that simulates a USB or TPM key, for development and tests. `folder` is relative to the
+   * configuration file.
+   */
   z.strictObject({ driver: z.literal('soft'), serial, folder: path }),
 ])
 
 const credentials = {
-  /** File with the certificates (PEM) of the authorities that this node believes; relative to the configuration file. */
+  /**
+   * The PEM file with the certificate authorities that this member trusts. The path is relative to the configuration
+   * file.
+   */
   ca: path,
-  /** File with the node's own certificate (PEM). */
+  /** The PEM file with this member's own certificate. */
   cert: path,
-  /** File with its private key (PEM, mode 0600). */
+  /** The PEM file with the private key of this member's certificate. The file must have mode 0600. */
   key: path,
 }
 
 const token = z
   .strictObject({
-    /** Who shows it. Two entries of one name let a token be changed while both are good. */
+    /**
+     * The name of the client that presents the access token. Two entries may have the same name, so that the old and
+     * the new token are both valid during a rotation.
+     */
     name,
     role: z.enum(roles),
-    /** SHA-256 of the token, hexadecimal: enough, because tokens are long and random. The token itself is nowhere. */
+    /**
+     * The SHA-256 hash of the access token, in hexadecimal. A plain hash is enough, because tokens are long and random.
+     * The token itself is not stored.
+     */
     sha256: z.string(),
   })
-  // The complaint is about the whole, whose value is not quoted: the token may stand where its hash should.
+  // The token's hash is validated on the enclosing object, because an error about an object does not quote its value.
+  // The field `sha256` may contain the secret token itself by mistake.
   .refine(
     ({ sha256 }) => /^[0-9a-f]{64}$/.test(sha256),
     'sha256: expected 64 hexadecimal digits in lower case',
   )
 
-/** What has names that a right can be limited to. The operations and events of each begin with this word. */
+/**
+ * The kinds of resources for which an access right can be limited to certain names. The names of each kind's operations
+ * and events begin with the kind, as in `lock.`.
+ */
 export const namedKinds = ['lock', 'code', 'semaphore', 'sequence'] as const
 export type NamedKind = (typeof namedKinds)[number]
 
-/** Names, or beginnings and `*`. */
+/** The schema of a list of patterns. Each pattern is an exact name, or a prefix followed by `*`. */
 const patterns = z.array(z.string().min(1).max(wireLimits.nameSizeMax)).min(1).max(limits.rightsMax)
 
 const right = z.strictObject({
-  /** Name in the certificate or token, or its beginning and `*`. */
+  /**
+   * The client to which this access right applies: the name in its certificate or token, or a prefix of that name
+   * followed by `*`.
+   */
   client: z
     .string()
     .regex(/^[A-Za-z0-9._-]*\*?$/, "expected a client's name, or its beginning and *")
     .min(1),
-  /** Names of namespaces, or beginnings and `*`. */
+  /** The namespaces that the client may use: exact names, or prefixes followed by `*`. */
   namespaces: patterns,
-  /** Names that it may use in them, by kind. A kind that is not here is not limited. */
+  /**
+   * The names that the client may use within its namespaces, by kind of resource (such as lock or sequence). A kind
+   * without an entry is not restricted.
+   */
   names: z.partialRecord(z.enum(namedKinds), patterns).optional(),
 })
 
-/** One node's configuration file. Every field that is not named has the default given here. */
+/** The schema of one member's configuration file. A field that the file omits gets the default from this schema. */
 export const configSchema = z.strictObject({
-  /** Name of the cluster: nodes of another cluster are refused. */
+  /** The name of the cluster. Connections from members of a cluster with another name are refused. */
   cluster: name,
-  /** This node's id in `members`, or of a member that is added later. */
+  /** This member's id. It is one of the ids in `members`, or the id of a member that is added to the cluster later. */
   id: memberId,
-  /** Written by `tranca join` on a machine that replaces another one. The cluster refuses lower ones from then on. */
+  /**
+   * A counter of the replacements of this member's machine, which `tranca join` writes on the new machine. From then
+   * on, the cluster refuses a machine that has the same member id and a lower generation.
+   */
   generation: z.int().min(0).max(1_000_000).optional(),
-  /** Directory of this node's data; relative to the configuration file. */
+  /** The data directory of this member. The path is relative to the configuration file. */
   data: path,
-  /** The members of a new cluster, or where to find the running one. */
+  /**
+   * The initial members of a new cluster. For a cluster that already runs, the list only gives the addresses at which
+   * to find it.
+   */
   members: z.array(member).min(1).max(limits.membersMax),
   listen: z
     .strictObject({
-      /** Default: this member's own addresses in `members`. */
+      /** The listen address for clients. This field and `peer` default to this member's own addresses in `members`. */
       client: listenAddress.optional(),
       peer: listenAddress.optional(),
-      /** Health and metrics over HTTP. Absent: none. */
+      /** The listen address for health checks and metrics over HTTP. If absent, they are not served. */
       admin: listenAddress.optional(),
-      /** The gateway: HTTP and JSON for programs, and the pages for people. Absent: none. */
+      /**
+       * The listen address of the gateway, which serves the HTTP/JSON API for programs and the web pages for people. If
+       * absent, no gateway runs.
+       */
       http: listenAddress.optional(),
     })
     .default({}),
-  /** Settings of the gateway, besides `listen.http`. */
+  /** The settings of the HTTP gateway, except its address, which is `listen.http`. */
   http: z
     .strictObject({
-      /** Names by which browsers may call it, besides IP addresses, `localhost` and those in its certificate. */
+      /**
+       * Additional host names by which browsers may call the HTTP gateway. IP addresses, `localhost` and the names in
+       * its certificate are always allowed.
+       */
       hosts: z
         .array(z.string().regex(/^(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]*$/, 'expected a host name without a port'))
         .max(limits.hostsMax)
         .default([]),
-      /** Absent: only local users and tokens sign in. */
+      /** The company's LDAP directory, for sign-in. If absent, only local users and tokens can sign in. */
       directory: directorySchema(path).optional(),
     })
     .default({ hosts: [] }),
-  /** The one address that ERP servers know: at the machine that leads. The same on all members. Absent: none. */
+  /**
+   * The virtual IP address: the single address that ERP servers use, which moves to the leader's machine. It must be
+   * the same on all members. If absent, the cluster has no such address.
+   */
   virtualAddress: virtualAddressSchema.optional(),
-  /** Instead: where ERP servers reach a load balancer, which passes the members' ports on. The same on all members. */
+  /**
+   * The hosts at which ERP servers reach a load balancer that forwards the members' ports, as an alternative to
+   * `virtualAddress`. It must be the same on all members.
+   */
   balancer: z.preprocess((given) => [given].flat(), z.array(host).min(1).max(limits.hostsMax)).optional(),
-  /** Allows listeners beyond loopback without TLS. Said in so many words or not at all. */
+  /**
+   * Allows listeners on non-loopback addresses without TLS. This is never implied; the administrator must set it
+   * explicitly.
+   */
   insecure: z.boolean().default(false),
-  /** TLS 1.3 for members, clients and the admin port. Absent: plain TCP, and only on loopback. */
+  /**
+   * The TLS 1.3 settings for members, clients and the admin port. If absent, the member uses plain TCP, and only on
+   * loopback addresses unless `insecure` is set.
+   */
   tls: z
     .strictObject({
       ...credentials,
-      /** Other files for what clients meet, such as a certificate that their systems know already. */
+      /**
+       * Separate TLS files for the client port, for example with a certificate that the clients' systems already trust.
+       */
       client: z.strictObject(credentials).optional(),
-      /** Clients that speak no TLS 1.3 may use 1.2. Members and the admin port never do. */
+      /**
+       * Allows TLS 1.2 on the client port, for clients that lack TLS 1.3. It does not affect the connections between
+       * members or the admin port.
+       */
       allowTls12: z.boolean().default(false),
-      /** Other files for the admin port. */
+      /** Separate TLS files for the admin port. */
       admin: z.strictObject(credentials).optional(),
-      /** A certificate of the company's authority, which the HTTP port shows to those who ask for one of its names. */
+      /**
+       * A certificate from the company's own authority, with its key. The HTTP port presents it to browsers that
+       * request one of the host names in that certificate.
+       */
       browsers: z.strictObject({ cert: path, key: path }).optional(),
     })
     .optional(),
-  /** Who may come in, besides those with a certificate of `tls.ca`. */
+  /**
+   * The access control settings: the tokens that are accepted in addition to certificates signed by `tls.ca`, and the
+   * restrictions on clients.
+   */
   access: z
     .strictObject({
       tokens: z.array(token).max(limits.tokensMax).default([]),
       /**
-       * Installation types of clients, by the name in their token or certificate. If there is one, clients that are not
-       * named here are `production`, whatever they say.
+       * The installation type of each client, by the name in its token or certificate. If this map has any entry, all
+       * clients that are not listed are `production`, whatever type they declare.
        */
       installations: z.record(name, z.enum(['production', 'homologation', 'development'])).default({}),
-      /** Serial numbers (hexadecimal) of certificates that count no longer. */
+      /** The serial numbers of revoked certificates, in hexadecimal. */
       revoked: z
         .array(z.string().regex(/^[0-9A-Fa-f:]{1,64}$/, 'expected a serial number in hexadecimal'))
         .max(limits.revokedMax)
         .default([]),
-      /** The first entry that fits a client counts. Clients without one may use all namespaces. */
+      /**
+       * The rules that limit clients to certain namespaces and names. The first rule that matches a client applies. A
+       * client that matches no rule may use all namespaces.
+       */
       rights: z.array(right).max(limits.rightsMax).default([]),
     })
     .default({ tokens: [], installations: {}, revoked: [], rights: [] }),
   timing: z
     .strictObject({
-      /** The leader's sign of life to its followers. */
+      /** The interval between the leader's heartbeats to its followers. */
       heartbeatMs: z.int().min(5).max(10_000).default(50),
-      /** Silence of the leader after which a follower stands for election: from this to twice this. */
+      /**
+       * The election timeout. A follower becomes a candidate when the leader has been silent for a time between this
+       * value and twice this value.
+       */
       electionMs: z.int().min(25).max(60_000).default(500),
     })
     .default({ heartbeatMs: 50, electionMs: 500 }),
   checkpoint: z
     .strictObject({
-      /** A checkpoint of the ledger is written after this many log entries, or bytes of them. */
+      /**
+       * The number of Raft log entries after which a checkpoint of the ledger is written. `size` is the same threshold
+       * in bytes of entries.
+       */
       entries: z.int().min(1).max(1_000_000).default(10_000),
       size: z
         .int()
         .min(4096)
         .max(1 << 30)
         .default(8 * 1024 * 1024),
-      /** Log kept behind the checkpoint for members that are a little behind. */
+      /** The number of bytes of the Raft log that are kept before the checkpoint, for members that lag slightly. */
       keepSize: z
         .int()
         .min(0)
@@ -264,7 +364,10 @@ export const configSchema = z.strictObject({
     .default({ entries: 10_000, size: 8 * 1024 * 1024, keepSize: 32 * 1024 * 1024 }),
   storage: z
     .strictObject({
-      /** Bytes of a log segment. A disk needs room for four, besides the ledger; an entry of 1 MiB must fit. */
+      /**
+       * The size of one Raft log file, in bytes. The disk needs space for four such files in addition to the ledger. An
+       * entry of 1 MiB must fit into one file.
+       */
       segmentSize: z
         .int()
         .min(2 * 1024 * 1024)
@@ -275,48 +378,82 @@ export const configSchema = z.strictObject({
     .default({ segmentSize: 16 * 1024 * 1024 }),
   reads: z
     .strictObject({
-      /** `safe`: a quorum confirms each round of reads. `lease`: rests on clocks that drift little. */
+      /**
+       * How the leader ensures that reads are current. With `safe`, a quorum confirms each round of reads. With
+       * `lease`, the leader relies on a recent confirmation, which requires clocks that drift little.
+       */
       mode: z.enum(['safe', 'lease']).default('safe'),
     })
     .default({ mode: 'safe' }),
-  /** License keys. Absent: none can be installed through this node. */
+  /**
+   * The settings for license keys. If absent, no license key can be installed through this member until an activation
+   * has supplied the vendor's public key.
+   */
   license: z
     .strictObject({
-      /** File with the vendor's public key (PEM), which key files are verified with; relative to the configuration file. */
+      /**
+       * The PEM file with the vendor's public key, which verifies license key files. The path is relative to the
+       * configuration file.
+       */
       vendorPublicKey: path,
       /**
-       * File with the installation's own private key (PEM, mode 0600), which tokens of borrowed units are signed
-       * with: the same on all members. Absent: no tokens. Relative to the configuration file.
+       * The PEM file (mode 0600) with the installation's own private key, which signs the tokens for borrowed license
+       * units. It must be the same on all members. If absent, no such tokens are issued. The path is relative to the
+       * configuration file.
        */
       borrowKey: path.optional(),
-      /** Only keys for this installation are accepted. Default: the first key that is installed decides. */
+      /**
+       * The installation id that a license key must have to be accepted. The default is the id in the first key that is
+       * installed.
+       */
       installationId: name.optional(),
-      /** Asks the vendor once a day whether the key is good. Absent: never. */
+      /**
+       * The settings for asking the vendor once a day whether the license key is valid. If absent, the vendor is
+       * contacted only if an activation has supplied its URL.
+       */
       validation: validation.optional(),
     })
     .optional(),
-  /** What this member proves with that it may lead, where the license key asks for a hardlock. */
+  /**
+   * The settings for this member's hardlocks (USB or TPM keys). If the license key requires a hardlock, a member must
+   * prove that it has one to become the leader.
+   */
   hardlock: z
     .strictObject({
-      /** In the order in which they are used: one that is missing is no outage while another is there. */
+      /**
+       * This member's hardlocks (USB or TPM keys), in the order in which they are used. A missing device causes no
+       * outage while another one is present.
+       */
       devices: z.array(hardlockDevice).max(limits.hardlocksMax).default([]),
-      /** While no member has a hardlock, no new licenses are given. After this time, nothing else is given either. */
+      /**
+       * The time for which the cluster still grants locks and numbers while no member has a hardlock (USB or TPM key).
+       * New license units are refused from the start.
+       */
       withoutMinutes: z.int().min(0).max(15).default(15),
-      /** A leader whose hardlock is gone waits for it this long before it hands over. */
+      /**
+       * The time that a leader waits for its missing hardlock (USB or TPM key) to return, before it transfers
+       * leadership.
+       */
       graceSeconds: z.int().min(0).max(60).default(10),
-      /** Each device is looked for this often. */
+      /** The interval between two checks that a hardlock (USB or TPM key) is present. */
       lookSeconds: z.int().min(1).max(10).default(1),
-      /** Each device answers something new this often: no proof is much older. */
+      /**
+       * The interval at which each hardlock (USB or TPM key) must answer another challenge, so that no proof of the
+       * device is much older than this.
+       */
       proofSeconds: z.int().min(5).max(300).default(30),
     })
     .default({ devices: [], withoutMinutes: 15, graceSeconds: 10, lookSeconds: 1, proofSeconds: 30 }),
-  /** Backups of this member, written by itself. Absent: none. */
+  /** The settings for the automatic backups that this member writes. If absent, it writes none. */
   backup: z
     .strictObject({
-      /** Directory for the files; relative to the configuration file. Best on another disk. */
+      /**
+       * The directory for the backup files, preferably on another disk than the data. The path is relative to the
+       * configuration file.
+       */
       directory: path,
       everyHours: z.int().min(1).max(168).default(24),
-      /** Files that are kept; older ones of this member are removed. */
+      /** The number of backup files to keep. Older backups of this member are deleted. */
       keep: z.int().min(1).max(1_000).default(14),
     })
     .optional(),

@@ -1,9 +1,10 @@
-// The URL parser has made one form of each IPv4 address by now; a name such as 127.example.com stays one.
+// Matches a loopback host name as the URL parser returns it. The parser has normalized all IPv4 notations. A DNS name
+// such as 127.example.com does not match.
 export const loopback = /^(localhost|127(\.\d{1,3}){3}|\[::1\])$/
 
 /**
- * The mistake in the address for online validation. The message does not quote the address, because it may
- * contain a secret.
+ * Returns the error message for an invalid URL of the vendor's license service, or undefined if the URL is valid. The
+ * message does not quote the URL, because it may contain a secret.
  */
 export function complaintAboutUrl(field: string, text: string): string | undefined {
   let url: URL
@@ -20,7 +21,7 @@ export function complaintAboutUrl(field: string, text: string): string | undefin
   return `${field}: ${url.protocol}//... to ${url.hostname === '' ? 'nowhere' : url.hostname}; expected https:, or http: to a loopback address`
 }
 
-/** The mistake in the address of a proxy. */
+/** Returns the error message for an invalid proxy URL, or undefined if the URL is valid or absent. */
 export function complaintAboutProxy(text: string | undefined): string | undefined {
   if (text === undefined) return undefined
   const expected = 'expected http://host:port, without user, password and path'

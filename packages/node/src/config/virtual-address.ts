@@ -4,31 +4,38 @@ import { canonical } from '@tranca/virtual-address'
 import { z } from 'zod'
 import { limits } from '../limits.ts'
 
-/** A program and its arguments; `{address}` and `{interface}` stand for the configured ones. */
+/**
+ * The schema of a program and its arguments. The placeholders `{address}` and `{interface}` are replaced by the
+ * configured virtual IP address and network interface.
+ */
 const command = z.array(z.string().min(1).max(1_000)).min(1).max(100)
 
 export const virtualAddressSchema = z
   .strictObject({
-    /** IPv4 or IPv6, with the length of its network's prefix. */
+    /** The virtual IP address (IPv4 or IPv6) with the prefix length of its network, such as `10.0.0.10/24`. */
     address: z.string().superRefine((text, context) => {
       const message = complaintAbout(text)
       if (message !== undefined) context.addIssue({ code: 'custom', message })
     }),
-    /** Where it is set: the interface at which ERP servers reach this machine. */
+    /** The network interface that gets the virtual IP address: the one through which ERP servers reach this machine. */
     interface: z
       .string()
       .regex(/^[A-Za-z0-9_.:@-]{1,15}$/, 'expected the name of a network interface, such as eth0')
       .optional(),
     /**
-     * After so long without a majority the address is gone from a machine, whatever became of its processes. Left out: 3,
-     * with a shorter lease before it.
+     * The time after which a machine loses the virtual IP address if no majority has confirmed its leadership, even if
+     * its processes hang or have died. If absent, the lifetime is 3 seconds, and a shorter lease normally releases the
+     * address earlier.
      */
     lifetimeSeconds: z.int().min(2).max(30).optional(),
-    /** `kernel`: the node's machine takes the address. `command`: programs move it, by a cloud's interface, say. */
+    /**
+     * How the virtual IP address moves. With `kernel`, the member's machine adds the address to its network interface.
+     * With `command`, the administrator's programs move it, for example through a cloud API.
+     */
     mode: z.enum(['kernel', 'command']).default('kernel'),
     onTake: command.optional(),
     onDrop: command.optional(),
-    /** Each of these programs is killed after this time. */
+    /** The timeout after which a program that moves the virtual IP address (`onTake` or `onDrop`) is killed. */
     commandSeconds: z.int().min(1).max(900).default(20),
   })
   .superRefine(({ mode, interface: device, onTake, onDrop }, context) => {
@@ -44,15 +51,21 @@ export const virtualAddressSchema = z
 
 export type VirtualAddressConfig = z.infer<typeof virtualAddressSchema>
 
-/** The address without its prefix, and where it is set. */
+/**
+ * Splits the settings of the virtual IP address into the normalized address, the prefix length and the network
+ * interface.
+ */
 export function addressPlace({ address, interface: device = '' }: VirtualAddressConfig) {
   const [host = '', prefix] = address.split('/')
   return { address: canonical(host), prefix: Number(prefix), interface: device }
 }
 
 /**
- * How long a leader has the address without a majority. A configured lifetime is the only time that counts. So is the
- * default one for programs of the administrator, which may be slow and cannot see who answers at the address.
+ * Returns how long a leader may keep the virtual IP address without confirmation by a majority: the lifetime, and
+ * possibly a shorter lease.
+ *
+ * There is no lease if the lifetime is configured explicitly. There is also none if the administrator's programs move
+ * the address, because they may be slow and cannot detect which machine answers at the address.
  */
 export function addressTimes(
   { lifetimeSeconds, mode }: VirtualAddressConfig,
@@ -67,13 +80,18 @@ export function addressTimes(
   return mode === 'kernel' && leaseMs < lifetimeMs ? { lifetimeMs, leaseMs } : { lifetimeMs }
 }
 
-/** Whether somebody who connected to this end, `host:port`, came by the virtual address. */
+/**
+ * Returns true if a connection arrived through the virtual IP address. `local` is the connection's local `host:port`.
+ */
 export function isVirtual(config: VirtualAddressConfig | undefined, local: string | undefined): boolean {
   if (config === undefined || local === undefined) return false
   return canonical(parseAddress(local).host) === addressPlace(config).address
 }
 
-/** All addresses of the virtual one's family, where a member listens from its start: nothing binds in a failover. */
+/**
+ * Returns the wildcard address of the virtual address's IP family. A member listens on the wildcard from its start, so
+ * that no socket has to be bound during a failover.
+ */
 export function anyAddressFor(config: VirtualAddressConfig): string {
   return isIPv4(addressPlace(config).address) ? '0.0.0.0' : '[::]'
 }

@@ -1,11 +1,13 @@
-/** Names of devices. With an extension they still mean the device. */
+/**
+ * Matches the file names that Windows reserves for devices. Such a name means the device even if it has an extension.
+ */
 const device = /^(con|prn|aux|nul|com[0-9¹²³]|lpt[0-9¹²³])(\.|$)/i
 
 /**
- * Why Windows cannot keep a member's data in this folder; undefined if it can. A share of another machine is refused, because
- * a write that it reports as done may still be in that machine's memory.
+ * Returns the reason why a member's data cannot be stored in this folder on Windows, or undefined if it can. A network
+ * share is refused, because a write that the share reports as done may still be only in the remote machine's memory.
  *
- * @param path absolute
+ * @param path the absolute path of the folder
  */
 export function windowsTrouble(path: string): string | undefined {
   if (/^[\\/]{2}(?![?.][\\/][a-z]:)/i.test(path))

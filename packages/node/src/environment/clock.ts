@@ -1,12 +1,12 @@
 /** The time functions that the node needs. The simulator provides its own. */
 export interface Clock {
-  /** Monotonic milliseconds from an arbitrary start. */
+  /** Returns the monotonic time in milliseconds, from an arbitrary starting point. */
   nowMs(): number
-  /** Wall clock, epoch milliseconds. Data only: nothing is decided by it. */
+  /** Returns the wall clock time in epoch milliseconds. Use it only for dates, never to measure a timeout. */
   wallMs(): number
-  /** Calls back once after `ms`; the result cancels. */
+  /** Calls `callback` once after `ms` milliseconds. Returns a function that cancels the timer. */
   after(ms: number, callback: () => void): Cancel
-  /** Calls back when the events of this turn of the loop have been handled. */
+  /** Calls `callback` after the events of the current event loop turn have been handled. */
   endOfTurn(callback: () => void): void
 }
 

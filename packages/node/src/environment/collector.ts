@@ -2,13 +2,19 @@ import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'no
 import { getHeapSpaceStatistics } from 'node:v8'
 import { measureMemory } from 'node:vm'
 
-/** The garbage collector. Only the heap right after a full collection says how much is in use. */
+/**
+ * Access to the garbage collector, for measuring memory. The heap size shows the memory that is really in use only
+ * right after a full collection.
+ */
 export interface Collector {
-  /** What the process took before it had read any data. */
+  /** The heap that the process used before it loaded any data, in bytes. */
   readonly baseBytes: number
-  /** Calls the listener after each full collection. Returns a function that ends this. */
+  /**
+   * Calls the listener with the live heap size after each full garbage collection. Returns a function that removes the
+   * listener.
+   */
   watch(listener: (liveBytes: number) => void): () => void
-  /** Resolves after the next full collection, and begins one if none comes by itself. */
+  /** Resolves after the next full garbage collection, and triggers one if none happens by itself. */
   collect(): Promise<unknown>
 }
 
@@ -24,7 +30,8 @@ export function ownCollector(): Collector {
       observer.observe({ entryTypes: ['gc'] })
       return () => observer.disconnect()
     },
-    // V8 begins an incremental collection within 20 s. With a large heap, `gc()` would stop the member for longer than an election takes.
+    // `measureMemory` makes V8 start an incremental garbage collection within 20 s. With a large heap, a call to `gc()`
+    // would block the member for longer than the election timeout.
     collect: async () => measureMemory(),
   }
 }

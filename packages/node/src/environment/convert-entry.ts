@@ -1,8 +1,9 @@
 import { type Entry, format1Mark } from '@tranca/storage'
 
 /**
- * Marks an entry of a directory of format 1, so that all members have the same running checksum after it. The mark takes
- * the place of the version of the batch.
+ * Converts a Raft entry from a data directory of storage format 1, by replacing its first byte (the version of the
+ * command batch) with a marker. The marker lets all members compute the same running checksum of the log after the
+ * converted entries.
  */
 export function convertEntry(entry: Entry): Entry {
   if (entry.type !== 'normal' || entry.data.length === 0) return entry

@@ -9,15 +9,20 @@ export interface Parcel {
   readonly text: string
 }
 
-/** A target that closes at once has done so by then. */
+/**
+ * The delay between sending the text and ending the connection. A syslog server that drops connections at once will
+ * have done so within this time, so that failure is detected.
+ */
 const SETTLE_MS = 300
 const TIMEOUT_MS = 15_000
 
 /**
- * Sends text over a connection of its own. Syslog has no answers, so this takes the best sign that TCP has: the target keeps
- * the connection open until it is ended from here, and then closes it in order. One that has left bytes unread resets it.
+ * Sends text to a syslog server over a new connection.
  *
- * @param done gets '', or the reason of the failure; it is not called after a cancel
+ * Syslog has no acknowledgments, so success is inferred from TCP: the server keeps the connection open until this side
+ * ends it, and then closes it cleanly. A server that has left bytes unread resets the connection instead.
+ *
+ * @param done is called with '' on success, or with the reason for the failure. It is not called after a cancellation.
  */
 export function deliver(
   { endpoint, tls, text }: Parcel,
@@ -50,11 +55,12 @@ export function deliver(
   socket.once(isTls ? 'secureConnect' : 'connect', () => {
     stage = 'sending'
     socket.write(text, () => {
-      // After a pause of this process, what has arrived meanwhile is read first.
+      // `setImmediate` lets pending socket events run before the connection is ended. So a close by the server is still
+      // noticed if this process was paused during the delay.
       if (stage === 'sending') settling = setTimeout(() => setImmediate(end), SETTLE_MS)
     })
   })
-  // No receiver of logs talks back: this is another service.
+  // A syslog server never sends data, so any response shows that a different service listens at this address.
   socket.on('data', () => finish('UNEXPECTED_ANSWER'))
   socket.on('error', (error: NodeJS.ErrnoException) => finish(error.code ?? 'ERROR'))
   socket.on('end', () => finish(stage === 'ending' ? '' : 'CLOSED_EARLY'))

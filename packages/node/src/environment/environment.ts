@@ -17,41 +17,55 @@ import { type Transport, tcpTransport } from './transport.ts'
 export interface Environment {
   readonly clock: Clock
   readonly transport: Transport
-  /** Outbound HTTP: the online validation of licenses. */
+  /** Sends outbound HTTP requests, for the online validation of license keys. */
   readonly fetch: Fetch
-  /** An integer in 0..n-1. */
+  /** Returns a random integer from 0 to n - 1. */
   readonly random: (n: number) => number
   readonly openStorage: typeof openNodeStorage
-  /** What the machine can do with the virtual address. */
+  /** Creates the object that probes, adds and removes the virtual IP address on this machine. */
   readonly openAddressMachine: typeof openAddressMachine
-  /** Where scheduled backups are written. */
+  /** The file system to which scheduled backups are written. */
   readonly disk: Disk
-  /** Devices are opened here, so that a simulator can pull them. */
+  /** Opens a hardlock (USB or TPM key). A simulator replaces this function to simulate unplugged devices. */
   readonly openHardlock: OpenHardlock
-  /** Does what an ERP does. Absent: the member does not probe its service, as in a simulator. */
+  /**
+   * The functions that test the cluster's service as an ERP client would. If absent, as in a simulator, the member does
+   * not run these probes.
+   */
   readonly probeEndpoint?: ProbeEndpoint
-  /** Absent: the member evaluates no findings, as in a simulator. */
+  /**
+   * The runner of the health rules of `tranca doctor`. If absent, as in a simulator, the member does not evaluate these
+   * rules.
+   */
   readonly evaluator?: Evaluator
-  /** Sends lines of the history. Absent: they wait, as in a simulator. */
+  /** Sends lines of the audit trail to a syslog server. If absent, as in a simulator, the lines stay unsent. */
   readonly deliver?: typeof deliver
-  /** What the gateway of this process has last found out about the servers of the company's directory. */
+  /** Returns the last known state of the company's LDAP servers, as observed by the HTTP gateway in this process. */
   readonly directoryServers?: () => readonly object[] | undefined
-  /** What this version can do. A simulator also shows an older one. */
+  /**
+   * The highest feature level that this software supports. A simulator may set a lower one to act as an older release.
+   */
   readonly featureLevel: number
-  /** The size to which the old generation of the heap may grow. Absent: this member sets no bound for the ledger. */
+  /**
+   * The maximum size of the old generation of the V8 heap. If absent, this member imposes no memory limit on the
+   * ledger.
+   */
   readonly heapBytes?: number
-  /** Absent: the heap is taken to hold only the data. */
+  /**
+   * Access to the garbage collector, for measuring the heap. If absent, the heap is assumed to contain only the
+   * ledger's data.
+   */
   readonly collector?: Collector
   /** @deprecated Use the option `probe` of `openNode`. */
   readonly probe?: object
 }
 
-/** `count` random bytes in hexadecimal digits. */
+/** Returns `count` random bytes as a hexadecimal string. */
 export function randomHex({ random }: Pick<Environment, 'random'>, count: number): string {
   return Buffer.from(Array.from({ length: count }, () => random(256))).toString('hex')
 }
 
-/** The machine that this process runs on. */
+/** The production environment, with the real clock, network and disk of this machine. */
 export const machine: Environment = {
   clock: systemClock,
   transport: tcpTransport,

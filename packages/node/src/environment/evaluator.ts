@@ -1,8 +1,14 @@
 import type { SentenceData } from '@tranca/tool/sentences'
 
-/** A finding of `tranca doctor`, with what a member needs to count and follow it. */
+/**
+ * A finding (one result of a health rule of `tranca doctor`), with the fields that a member needs to count it and to
+ * track it over time.
+ */
 export interface RoundFinding {
-  /** The same for the same trouble, although its figures or its severity change. */
+  /**
+   * The identity of a health finding. It stays the same for the same problem, even if the figures or the severity
+   * change.
+   */
   readonly key: string
   readonly code: string
   readonly severity: 'ok' | 'info' | 'warn' | 'bad'
@@ -11,43 +17,58 @@ export interface RoundFinding {
   readonly problem?: SentenceData
   readonly outage?: true
   readonly platform?: string
-  /** Its tenant. Absent: it may be about anybody, so only callers without limits get it. */
+  /**
+   * The namespace (tenant) that the finding concerns. If absent, the finding may concern any tenant, so only callers
+   * with unrestricted rights see it.
+   */
   readonly namespace?: string
-  /** The names of the members that it is about. */
+  /** The names of the members that the finding concerns. */
   readonly members: readonly string[]
-  /** It reports something that is already over. */
+  /** True if the finding reports a problem that has already ended. */
   readonly isPast?: true
-  /** The key of the finding that names its cause. */
+  /** The key of another health finding, which describes the cause of this finding. */
   readonly partOf?: string
   readonly needsPerson?: true
 }
 
-/** One evaluation of all rules. It was complete if nothing is unknown or unseen. */
+/**
+ * The result of one evaluation of all health rules. The evaluation was complete if `unknownTopics` and `unseenMembers`
+ * are both empty.
+ */
 export interface FindingRound {
-  /** The worst first. */
+  /** The findings of the health rules, with the most severe first. */
   readonly findings: readonly RoundFinding[]
   readonly unknownTopics: readonly string[]
   readonly unseenMembers: readonly string[]
 }
 
 export interface EvaluationRequest {
-  /** The client address of this member. It names the others. */
+  /**
+   * The client address of this member. The evaluator connects to it, and gets the addresses of the other members from
+   * there.
+   */
   readonly address: string
-  /** Given where members cannot sign in to each other. Only this member accepts it, so the others are not asked. */
+  /**
+   * An access token for this member, given if members cannot sign in to each other. Only this member accepts the token,
+   * so the other members are not queried.
+   */
   readonly token?: string
 }
 
-/** Runs the rules of `@tranca/health` outside the member's event loop, one round at a time. */
+/** Runs the health rules of `@tranca/health` outside the member's event loop, one evaluation at a time. */
 export interface Evaluator {
   run(request: EvaluationRequest): Promise<FindingRound>
-  /** Ends a round that is under way, and frees the memory until the next one. */
+  /** Aborts a running evaluation of the health rules, and frees the evaluator's memory until the next evaluation. */
   release(): void
 }
 
 export const TOPICS = ['cluster', 'license', 'products', 'locks', 'numbers'] as const
 export const ROUND_FINDINGS_MAX = 1_000
 
-/** Whether a finding that this round lacks may still be there. */
+/**
+ * Returns true if a problem may still exist although this evaluation of the health rules did not report it. That is so
+ * if the evaluation could not check the problem's topic or one of its members.
+ */
 export function mayRemain(
   { unknownTopics, unseenMembers }: FindingRound,
   { members, topic }: Pick<RoundFinding, 'members' | 'topic'>,

@@ -1,24 +1,29 @@
-/** One request over HTTP, in a form that a simulator can answer. It rejects if there is no answer. */
+/**
+ * A function that sends one HTTP request, and that a simulator can replace. Its promise rejects if no response arrives.
+ */
 export type Fetch = (url: string, request: FetchRequest) => Promise<FetchAnswer>
 
 export interface FetchRequest {
-  /** Default: POST. */
+  /** The HTTP method. The default is POST. */
   readonly method?: 'GET'
-  /** JSON; empty with GET. */
+  /** The request body as JSON. It is empty for GET. */
   readonly body: string
-  /** More of an answer is an error. */
+  /** The maximum size of the response body, in bytes. A larger response is an error. */
   readonly sizeMax: number
   readonly signal: AbortSignal
-  /** Where the machine has no direct way out. */
+  /** The HTTP proxy, for a machine without direct access to the internet. */
   readonly proxy?: HttpProxy | undefined
 }
 
 export interface HttpProxy {
-  /** `http://host:port` or `https://host:port`; absent: there is none, but something on the way speaks for the other side. */
+  /**
+   * The proxy's URL: `http://host:port` or `https://host:port`. It is absent if no explicit proxy is used, but a device
+   * in the network intercepts TLS connections.
+   */
   readonly url?: string | undefined
-  /** `user:password`, if the proxy wants to know who asks. Never in a log. */
+  /** The proxy credentials as `user:password`, if the proxy requires authentication. They must never be logged. */
   readonly login?: string | undefined
-  /** Certificates (PEM) of authorities that are believed besides those that everybody knows. */
+  /** The PEM certificates of authorities that are trusted in addition to the public ones. */
   readonly ca?: string | undefined
 }
 

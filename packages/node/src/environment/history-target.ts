@@ -5,15 +5,24 @@ import { formatAddress } from '@tranca/protocol/internal'
 
 export interface Endpoint extends Address {
   readonly isTls: boolean
-  /** How the receiver finds the end of a line. Absent: as is usual for the format and the transport. */
+  /**
+   * How the syslog server finds the end of a message: by a newline (`lines`) or by a length prefix (`octets`). If
+   * absent, the usual framing for the format and the transport is used.
+   */
   readonly framing?: 'lines' | 'octets'
 }
 
-/** A leader of an earlier version would not understand a target that names its framing. */
+/**
+ * The lowest feature level at which the URL of a syslog server may have `?framing=`. A leader of an earlier release
+ * would not understand such a URL.
+ */
 const FRAMING_LEVEL = 6
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
-/** Undefined for what is not `tls://HOST:PORT` or `tcp://HOST:PORT`, with or without `?framing=`. The default ports are those of syslog. */
+/**
+ * Parses the URL of a syslog server: `tls://HOST:PORT` or `tcp://HOST:PORT`, optionally with `?framing=`. The ports
+ * default to those of syslog. Returns undefined for any other text.
+ */
 export function endpointOf(url: string): Endpoint | undefined {
   const [, scheme, address = '', framing] =
     /^(tls|tcp):\/\/([^?]*)(?:\?framing=(lines|octets))?$/.exec(url) ?? []
@@ -28,7 +37,10 @@ export function endpointOf(url: string): Endpoint | undefined {
   }
 }
 
-/** Why the leader does not propose this target at this feature level. */
+/**
+ * Returns the refusal for a request to export the audit trail to a syslog server, if the request is invalid or needs a
+ * higher feature level. Returns undefined if the leader may propose the request.
+ */
 export function refusalOfTarget(request: RequestOf<'history.export'>, level: number) {
   const detail = faultOfTarget(request)
   if (detail !== undefined) return { cause: 'invalid', detail } as const
@@ -36,7 +48,10 @@ export function refusalOfTarget(request: RequestOf<'history.export'>, level: num
   return { cause: 'levelTooLow', detail: { needs: FRAMING_LEVEL, level } } as const
 }
 
-/** The detail of `invalid`, if the leader must not store this target. */
+/**
+ * Validates the syslog URL and the certificate authority in a request to export the audit trail. Returns the detail for
+ * an `invalid` refusal, or undefined if both are acceptable.
+ */
 export function faultOfTarget({ target, ca, insecure }: RequestOf<'history.export'>): object | undefined {
   if (target === '') return undefined
   const endpoint = endpointOf(target)

@@ -5,12 +5,14 @@ import { checkServerIdentity, rootCertificates } from 'node:tls'
 import { HttpsProxyAgent } from 'https-proxy-agent'
 import type { Fetch, FetchRequest } from './fetch.ts'
 
-// Node's own fetch takes no proxy and no further authorities. Many companies have both: machines get out by a proxy only,
-// and the proxy shows certificates of the company's own authority.
+// This module exists because Node's built-in fetch accepts no proxy and no additional certificate authorities. Many
+// companies need both: their machines reach the internet only through a proxy, which presents certificates from the
+// company's own authority.
 
 /**
- * Posts JSON to the outside: to the vendor's service, or to a webhook. It follows no redirects, so it asks only the configured
- * address. It rejects with a code such as `PROXY_407` if the proxy does not let it through.
+ * Sends an HTTP request with JSON to an external server, such as the vendor's service or a webhook. It follows no
+ * redirects, so it contacts only the configured address. It rejects with a code such as `PROXY_407` if the proxy
+ * refuses the request.
  */
 export const httpFetch: Fetch = async (url, asked) => {
   const { body, method = 'POST', sizeMax, signal } = asked
@@ -27,16 +29,19 @@ export const httpFetch: Fetch = async (url, asked) => {
     },
     signal,
     agent: false,
-    // A plain address is on this machine or in its network: no proxy is on the way.
+    // Only HTTPS requests use the proxy and TLS options. A plain HTTP URL points to this machine or its local network,
+    // so it needs no proxy.
     ...(isSecure && tlsOptions(target, asked)),
   })
-  // The agent would pass a refusal of the proxy on as if it were the answer of the other side.
+  // Turn a refusal by the proxy into an error. The proxy agent would return the refusal as if it were the response of
+  // the target server.
   request.once('proxyConnect', ({ statusCode }: { readonly statusCode: number }) => {
     if (statusCode === 200) return
     const code = `PROXY_${statusCode}`
     request.emit('error', Object.assign(new Error(`the proxy refuses with status ${statusCode}`), { code }))
   })
-  // The first error ends the wait below. Later ones come from closing the connection.
+  // The first error of the request rejects the wait for the response. This listener ignores later errors, which come
+  // from closing the connection.
   request.on('error', () => {})
   try {
     request.end(body)
@@ -64,9 +69,10 @@ function tlsOptions(target: URL, { proxy = {}, signal }: FetchRequest): RequestO
   const host = target.hostname.replace(/^\[|\]$/g, '')
   return {
     ca,
-    // The signal also closes the connection to a proxy that never answers.
+    // The agent gets the abort signal too, so that an abort also closes the connection to a proxy that never responds.
     agent: new HttpsProxyAgent(proxy.url, { ca, headers, signal }),
-    // The agent gives TLS no name for an IP address, so Node would check the certificate against the name of the proxy.
+    // Check the certificate against the target host explicitly. If the target is an IP address, the proxy agent passes
+    // no server name to TLS, and Node would check against the proxy's name.
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   }
 }

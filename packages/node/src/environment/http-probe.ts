@@ -11,10 +11,11 @@ export interface HttpPort {
 }
 
 /**
- * Whether a gateway answers at the address where this node's configuration lets it listen. It asks for a path that does not
- * exist: the gateway refuses that in JSON, without a login and without the cluster.
+ * Checks whether this member's HTTP gateway responds at its configured listen address. The check requests a path that
+ * does not exist, because the gateway rejects that with a JSON response and needs neither a login nor the cluster to do
+ * so.
  *
- * @returns undefined if there is no such address, or the system chooses the port
+ * @returns undefined if no address is configured, or if the operating system chooses the port
  */
 export async function probeHttp(
   address: string | undefined,
@@ -29,7 +30,8 @@ export async function probeHttp(
     path: '/v1/probe',
     agent: false,
     signal,
-    // The certificate names the member, not the loopback address. Nothing secret is sent, and no content is used.
+    // The certificate is not verified, because it names the member and not the loopback address. This is safe: the
+    // request has no secret, and the response body is not used.
     rejectUnauthorized: false,
   })
   request.on('error', () => {})

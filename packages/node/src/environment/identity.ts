@@ -1,6 +1,6 @@
 import { type Role, roles } from '@tranca/protocol'
 
-/** The identity in a certificate, in the terms of one cluster. */
+/** The identity that a Tranca certificate states: a member of a cluster, or a client of a cluster with its role. */
 export type Identity =
   | { readonly kind: 'member'; readonly cluster: string; readonly id: number; readonly serial: string }
   | {
@@ -11,19 +11,22 @@ export type Identity =
       readonly serial: string
     }
 
-/** What people must know of a certificate that somebody has shown. */
+/** The facts that administrators need about a certificate that a client has presented. */
 export interface ShownCertificate {
   readonly endMs: number
-  /** Fingerprint of the accepted authority that signed it; empty if an intermediate authority did. */
+  /**
+   * The fingerprint of the trusted authority that signed the certificate. It is empty if an intermediate authority
+   * signed it.
+   */
   readonly authority: string
-  /** Of its key: a renewal keeps it. */
+  /** The id of the certificate's public key. It stays the same when the certificate is renewed. */
   readonly keyId?: string | undefined
 }
 
-/** Why TLS has refused a client's certificate. */
+/** The reason why a client's TLS certificate was refused. */
 export interface CertificateRefusal {
   readonly reason: 'certificateEnded' | 'certificateNotYetValid' | 'unknownAuthority'
-  /** Absent: it is no certificate of Tranca. */
+  /** The client name that the refused certificate claims, or undefined if it is not a Tranca client certificate. */
   readonly name: string | undefined
 }
 
@@ -32,22 +35,23 @@ const SHAPE = new RegExp(`^URI:tranca://(${NAME})/(member|${roles.join('|')})/($
 const SCHEME = 'URI:tranca://'
 
 /**
- * Reads who a certificate is for from its one subject alternative name of the form
+ * Reads the identity from a certificate's single subject alternative name of one of these forms:
  *
- *     tranca://CLUSTER/member/ID                      a member, by its number
- *     tranca://CLUSTER/{monitor|client|admin}/NAME    a client and its role
+ * - `tranca://CLUSTER/member/ID` for a member, with its numeric id
+ * - `tranca://CLUSTER/{monitor|client|admin}/NAME` for a client, with its role
  *
- * The issuer is not looked at: that it is trusted must be known already.
+ * The issuer is not checked. The caller must already have verified that the certificate is trusted.
  *
- * @param subjectAltName as Node prints it: `DNS:n1, URI:tranca://erp/member/1`
- * @returns undefined if there is none, more than one, or one in another form
+ * @param subjectAltName the names as Node formats them: `DNS:n1, URI:tranca://erp/member/1`
+ * @returns undefined if the certificate has no `tranca://` name, more than one, or a malformed one
  */
 export function identityOf(certificate: {
   readonly subjectAltName: string | undefined
   readonly serialNumber: string
 }): Identity | undefined {
   const { subjectAltName: names = '', serialNumber } = certificate
-  // Node quotes values that could be taken for several names; those of this form never need it.
+  // Reject a list of alternative names that contains quotes. Node quotes a value that could be mistaken for several
+  // names, and a valid `tranca://` name never needs quoting.
   if (names.includes('"')) return undefined
   const ours = names.split(', ').filter((name) => name.startsWith(SCHEME))
   const [, cluster, kind, name] = (ours.length === 1 && SHAPE.exec(ours[0]!)) || []
@@ -57,7 +61,7 @@ export function identityOf(certificate: {
   return /^[1-9]\d{0,4}$/.test(name) ? { kind, cluster, id: Number(name), serial } : undefined
 }
 
-/** A serial number in one form: hexadecimal in lower case, without zeros and colons before and in it. */
+/** Normalizes a certificate's serial number to lowercase hexadecimal, without colons and leading zeros. */
 export function plainSerial(text: string): string {
   return text.toLowerCase().replaceAll(':', '').replace(/^0+/, '')
 }

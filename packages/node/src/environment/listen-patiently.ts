@@ -2,7 +2,10 @@ import type { Logger } from 'pino'
 import { limits } from '../limits.ts'
 import type { Clock } from './clock.ts'
 
-/** At boot a network may come later than this process, and a process that is being replaced may leave later. */
+/**
+ * The error codes of `listen` that may be temporary. At boot, the network may come up after this process starts. After
+ * a restart, the previous process may still hold the port.
+ */
 const passing: ReadonlySet<string> = new Set([
   'EADDRINUSE',
   'EADDRNOTAVAIL',
@@ -14,8 +17,8 @@ const passing: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Opens a listener. Errors that may end by themselves are reported, and it tries again until `patience` says
- * stop.
+ * Opens a listener. After an error that may be temporary, it logs a warning and retries until the signal `patience` is
+ * aborted. Without that signal, it does not retry.
  */
 export async function listenPatiently<T>(options: {
   readonly address: string

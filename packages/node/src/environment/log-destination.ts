@@ -4,29 +4,36 @@ import { Socket } from 'node:net'
 import { limits } from '../limits.ts'
 
 /**
- * The destination of log lines. It may fail: a full disk, a pipe that nobody reads, a broken device. Lines
- * wait for it up to a limit. After that they are lost, and a later line says how many. Failed writes are
- * tried again. Nothing of this reaches the node: a member does not end because it cannot write its log.
+ * Writes log lines to an output that may fail, such as a full disk, a pipe that nobody reads, or a broken device.
+ *
+ * Failed writes are retried, and lines are buffered up to a limit. Further lines are dropped, and a later line reports
+ * how many. No error reaches the caller, so a member never stops because it cannot write its log.
  */
 export class LogDestination {
   static #output: LogDestination | undefined
 
-  /** That of this process: one, however many nodes it runs. */
+  /** The log destination for standard output. All members that run in this process share this one instance. */
   static get output(): LogDestination {
     LogDestination.#output ??= new LogDestination()
     return LogDestination.#output
   }
 
-  /** Attempts to write that failed. A pipe that is full for a moment is no failure. */
+  /** The number of failed writes. A write to a pipe that is temporarily full is not counted. */
   errors = 0
-  /** Lines for which there was no room. */
+  /** The number of log lines that were dropped because the buffer was full. */
   lost = 0
   readonly #fd: number
-  /** Kept: whoever lets go of it closes the descriptor. */
+  /**
+   * The wrapper of the log's file descriptor, if that is a socket. The reference is kept because the descriptor would
+   * be closed if the wrapper were garbage collected.
+   */
   readonly socket: Socket | undefined
   #waiting: string[] = []
   #waitingSize = 0
-  /** Handed over; what is left of it is written first, so that no line is torn. */
+  /**
+   * The bytes that are currently being written to the log. After a partial write, the rest is written before any new
+   * line, so that no line is split.
+   */
   #current: Buffer | undefined
   #lostUnsaid = 0
   #isBusy = false
@@ -47,7 +54,10 @@ export class LogDestination {
     this.#next()
   }
 
-  /** The last words of a process: tried once, and not waited for. */
+  /**
+   * Writes the buffered log lines synchronously, before the process exits. It tries once, and does not wait for a
+   * blocked output.
+   */
   flushSync(): void {
     if (this.#isBusy) return
     try {
@@ -70,7 +80,7 @@ export class LogDestination {
         return this.#next()
       }
       const pauseMs = error.code === 'EAGAIN' ? limits.logFullPauseMs : limits.logRetryMs
-      // What cannot be written keeps no process alive.
+      // The retry timer is unreferenced, so that log lines that cannot be written do not keep the process alive.
       setTimeout(() => {
         this.#isBusy = false
         this.#next()
@@ -96,25 +106,33 @@ function isSocket(fd: number): boolean {
   try {
     return fstatSync(fd).isSocket()
   } catch {
-    // Windows does not tell what every output is. It has no such sockets.
+    // On Windows, `fstat` fails for some kinds of log output. The result is false, because log output on Windows is
+    // never a socket.
     return false
   }
 }
 
-/** The same file or pipe, opened anew: that it does not block is then of no concern to other processes that write there. */
+/**
+ * Opens the same file or pipe again in non-blocking mode, and returns the new descriptor. A separate descriptor is used
+ * so that the mode does not affect other processes that write to the same output.
+ */
 function reopened(fd: number): number {
   const { O_WRONLY, O_APPEND, O_NONBLOCK, O_NOCTTY } = constants
-  // Windows has no such flag, and no /proc.
+  // Windows has neither `O_NONBLOCK` nor /proc, so the original descriptor is used.
   if (O_NONBLOCK === undefined) return fd
   try {
     return openSync(`/proc/self/fd/${fd}`, O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY)
   } catch {
-    // No /proc, or a file that this user may not open: then as it was given.
+    // The log output cannot be reopened, because the system has no /proc or this user may not open the file. Use the
+    // original descriptor.
     return fd
   }
 }
 
-/** A socket cannot be opened anew (systemd's journal is one): libuv makes it one that does not block. */
+/**
+ * Switches a socket descriptor to non-blocking mode, which libuv does when the descriptor is wrapped in a `Socket`.
+ * Unlike a file, a socket (such as systemd's journal) cannot be opened again in that mode.
+ */
 function unblocked(fd: number): Socket {
   const socket = new Socket({ fd, readable: false, writable: true })
   socket.on('error', () => {})

@@ -2,10 +2,12 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { descriptorsMax } from './descriptors.ts'
 
-/** Entries of the data directory that are looked at. It has a few dozen. */
+/**
+ * The maximum number of files in the data directory whose owner is checked. A normal data directory has a few dozen.
+ */
 const FILES_LOOKED_AT_MAX = 1_000
 const FOREIGN_SHOWN_MAX = 10
-/** The types of tmpfs and ramfs in Linux's statfs(2). */
+/** The file system type codes of tmpfs and ramfs in Linux's statfs(2). */
 const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
 
 export interface DiskFacts {
@@ -17,7 +19,10 @@ export interface DiskFacts {
   readonly inMemory?: boolean
 }
 
-/** Undefined where there is no such folder (yet). */
+/**
+ * Returns the free and total space of the file system that contains a folder. Returns undefined if the folder does not
+ * exist.
+ */
 export async function diskFacts(path: string): Promise<DiskFacts | undefined> {
   const found = await statfs(path).catch(() => undefined)
   if (found === undefined) return undefined
@@ -26,13 +31,16 @@ export async function diskFacts(path: string): Promise<DiskFacts | undefined> {
   return { path, ...room, ...(IN_MEMORY.has(type) && { inMemory: true }) }
 }
 
-/** Whether two folders are on one file system. False if one of them does not exist. */
+/** Returns true if two folders are on the same file system, and false if they are not or one of them does not exist. */
 export async function isSameDevice(one: string, other: string): Promise<boolean> {
   const [first, second] = await Promise.all([one, other].map((path) => stat(path).catch(() => undefined)))
   return first !== undefined && first.dev === second?.dev
 }
 
-/** Files below a folder that belong to another user than that of this process: a restore or a copy by root leaves some. */
+/**
+ * Returns some of the files below a folder that are not owned by the user of this process. A restore or a copy made as
+ * root leaves such files.
+ */
 export async function foreignFiles(directory: string): Promise<string[]> {
   const user = process.getuid?.()
   if (user === undefined) return []
@@ -40,7 +48,7 @@ export async function foreignFiles(directory: string): Promise<string[]> {
   const foreign: string[] = []
   for (const name of ['.', ...names.slice(0, FILES_LOOKED_AT_MAX)]) {
     const path = join(directory, name)
-    // It may be gone by now.
+    // The file may have been deleted since the directory was listed.
     const found = await stat(path).catch(() => undefined)
     if (found !== undefined && found.uid !== user) foreign.push(path)
     if (foreign.length === FOREIGN_SHOWN_MAX) break
@@ -48,7 +56,10 @@ export async function foreignFiles(directory: string): Promise<string[]> {
   return foreign
 }
 
-/** Undefined where the system does not tell. */
+/**
+ * Returns the number of open file descriptors of this process and their limit. Returns undefined if the operating
+ * system does not provide them.
+ */
 export async function descriptorFacts(): Promise<{ open: number; max: number } | undefined> {
   const open = await readdir('/proc/self/fd').catch(() => undefined)
   const max = descriptorsMax()

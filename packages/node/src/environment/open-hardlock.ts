@@ -8,7 +8,7 @@ import {
 } from '@tranca/hardlock'
 import { say } from '@tranca/hardlock/texts'
 
-/** A device as the configuration names it. */
+/** The configuration of one hardlock (USB or TPM key). */
 type DeviceConfig = { readonly serial?: string | undefined } & (
   | { readonly driver: 'yubikey-hmac' }
   | {
@@ -20,21 +20,31 @@ type DeviceConfig = { readonly serial?: string | undefined } & (
   | { readonly driver: 'soft'; readonly folder: string }
 )
 
-/** What the license key in force says of devices. */
+/** The rules of the current license key about which hardlocks (USB or TPM keys) are valid. */
 interface Consent {
   readonly allowsSoft: () => boolean
-  /** Also false for one that cannot be what the license key lists. */
+  /**
+   * Returns true if the license key lists the hardlock (USB or TPM key) with this serial number. Returns false for a
+   * device that has a listed serial number but has answered with the wrong secret.
+   */
   readonly lists: (serial: string) => boolean
-  /** The clone that it carries for a TPM. */
+  /**
+   * Returns the clone (the customer's hardlock secrets, wrapped for one TPM) that the license key contains for this
+   * TPM.
+   */
   readonly tpmClone?: (serial: string) => string | undefined
 }
 
-/** Opens the device that the configuration means. @throws HardlockError */
+/**
+ * A function that opens the hardlock (USB or TPM key) that one entry of the configuration describes.
+ *
+ * @throws HardlockError
+ */
 export type OpenHardlock = (device: DeviceConfig, consent: Consent) => Promise<Hardlock>
 
 /**
- * Of several devices of one kind without a serial in the configuration, the first that the license key lists and that
- * can be opened is taken.
+ * Opens a configured hardlock (USB or TPM key). If the configuration gives no serial number and several devices of that
+ * kind are present, it returns the first one that the license key lists and that can be opened.
  */
 export const openHardlock: OpenHardlock = async (device, consent) => {
   if (device.driver === 'tpm') return openTpmHardlock({ ...device, licensedClone: consent.tpmClone })

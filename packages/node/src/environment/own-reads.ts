@@ -1,14 +1,17 @@
 import { type OnReadOpts, type Server, Socket, type SocketConstructorOpts } from 'node:net'
 
-/** Takes the bytes of one read over. */
+/** A callback that receives the bytes of one socket read, and owns that buffer afterwards. */
 type Receive = (chunk: Buffer) => void
 
-/** Of all sockets: what it holds is copied out before the next read of any of them. */
+/**
+ * The read buffer that all sockets share. Sharing is safe because the bytes are copied out before any socket reads
+ * again.
+ */
 const readBuffer = Buffer.allocUnsafeSlow(64 * 1024)
 
 /**
- * For sockets that share one buffer for their reads. Without it, each read allocates 64 KiB, returns most of
- * them, and passes through a stream, for only a few hundred bytes.
+ * Returns the socket options that make a socket read into one shared buffer. By default, Node allocates 64 KiB for each
+ * read, frees most of it and passes the data through a stream, even for a few hundred bytes.
  */
 export function ownReads(receive: Receive): { readonly onread: OnReadOpts } {
   return {
@@ -24,7 +27,7 @@ export function ownReads(receive: Receive): { readonly onread: OnReadOpts } {
   }
 }
 
-/** What Node keeps inside of a socket, as far as it is used here. */
+/** The private fields of a Node.js socket that this module uses. */
 interface Inside {
   _handle: { readonly useUserBuffer?: unknown } | null
   _server: Server | null
@@ -32,10 +35,12 @@ interface Inside {
 }
 
 /**
- * Moves an accepted connection to a socket that reads as {@link ownReads} says: the public interface of Node 20 has
- * that for dialed sockets only. The server must have `pauseOnConnect`, so that nothing was read before.
+ * Moves an accepted connection to a new socket that reads into the shared buffer of {@link ownReads}. The public API of
+ * Node 20 offers such reads only for outgoing connections. The server must have `pauseOnConnect`, so that nothing has
+ * been read yet.
  *
- * @returns `undefined` if this version of Node cannot do it; then the accepted socket is as it was
+ * @returns the new socket, or undefined if this version of Node does not support the move. In that case, the accepted
+ *   socket is unchanged.
  */
 export function adopt(accepted: Socket, receive: Receive): Socket | undefined {
   const from = accepted as unknown as Inside
@@ -45,7 +50,7 @@ export function adopt(accepted: Socket, receive: Receive): Socket | undefined {
   const socket = new Socket(options as SocketConstructorOpts)
   const to = socket as unknown as Inside
   if (to._handle !== handle) return undefined
-  // The server counts its open connections by the sockets that name it.
+  // Link the new socket to the server, because the server's count of open connections is updated through this link.
   to._server = server
   to.server = server
   from._handle = null

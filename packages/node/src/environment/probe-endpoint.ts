@@ -1,7 +1,10 @@
 import type { ConnectionOptions } from 'node:tls'
 import type { Behalf } from '@tranca/protocol'
 
-/** The name under which members probe. A certificate cannot have it, because of the space. */
+/**
+ * The client name that members use when they probe the cluster's service. No certificate can have this name, because it
+ * contains a space.
+ */
 export const PROBE_NAME = 'member probe'
 
 export interface ProbeRequest {
@@ -21,13 +24,16 @@ export interface ProbeRequest {
 export interface ProbeOutcome {
   readonly passed: readonly string[]
   readonly failure?: { readonly step: string; readonly reason: string }
-  /** The member that answered at a client port. */
+  /** The name of the member that answered the probe of a client port. */
   readonly member?: string
-  /** Where the member that answered listens for HTTP. */
+  /** The HTTP listen address of the member that answered the probe. */
   readonly http?: string
 }
 
-/** One try at each kind of port, as `@tranca/health/internal/probe` makes it. */
+/**
+ * The functions that run one probe against a client port or an HTTP port. `@tranca/health/internal/probe` implements
+ * them.
+ */
 export type ProbeEndpoint = Readonly<
   Record<'client' | 'http', (request: ProbeRequest) => Promise<ProbeOutcome>>
 >

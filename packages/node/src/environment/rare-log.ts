@@ -8,9 +8,9 @@ interface Held {
 }
 
 /**
- * Log lines that strangers can cause at any rate. The first line of a kind is written at once. After that, at
- * most one line is written in `limits.rareLogMs`: the latest one. Its field `times` is the number of lines
- * that it replaces.
+ * A rate-limited logger, for log lines that remote processes can trigger at any rate. The first line of each kind is
+ * written at once. After that, only the latest line of that kind is written, once per `limits.rareLogMs`. Its field
+ * `times` is the number of lines that it represents.
  */
 export class RareLog {
   readonly #logger: Logger

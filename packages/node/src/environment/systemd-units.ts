@@ -6,7 +6,10 @@ import { containerFiles } from '@tranca/tool/container'
 const UNIT_FOLDERS = ['etc/systemd/system', 'usr/lib/systemd/system', 'lib/systemd/system']
 const ALARM_TIMER = 'tranca-alarm.timer'
 const RENEW_TIMER = 'tranca-renew.timer'
-/** tranca-renew.service touches it. It runs every minute, for at most two. */
+/**
+ * The file that the certificate renewal job (tranca-renew.service) touches on each run. The job runs every minute, and
+ * a run takes at most two minutes.
+ */
 const RENEW_STAMP = 'run/tranca-renew.ran'
 const IDLE_MS = 4 * 60_000
 
@@ -16,8 +19,9 @@ interface Times {
 }
 
 /**
- * The units that this member needs and that do not start with the machine. Empty if it does not run in a unit of Tranca.
- * It reads the links that `systemctl enable` makes, so the node starts no program and needs no bus.
+ * Returns the systemd units that this member needs but that are not enabled at boot. The list is empty if the member
+ * does not run in a Tranca unit. The function reads the symbolic links that `systemctl enable` creates, so it needs
+ * neither a child process nor D-Bus.
  */
 export async function disabledUnits(root = '/'): Promise<string[]> {
   const own = await ownUnit(root)
@@ -34,19 +38,28 @@ export async function disabledUnits(root = '/'): Promise<string[]> {
   return disabled
 }
 
-/** Whether this machine has settings for alarms. Undefined if the member runs neither in a unit of Tranca nor in its image. */
+/**
+ * Returns true if this machine has a configuration file for alarms. Returns undefined if the member runs neither in a
+ * Tranca systemd unit nor in the Tranca container image.
+ */
 export async function alarmSetup(root = '/', env = process.env): Promise<boolean | undefined> {
   if (containerFiles(env) === undefined && (await ownUnit(root)) === undefined) return undefined
   return succeeds(access(join(root, 'etc/tranca/alarm.yml')))
 }
 
-/** The renewal's timer if it has not run lately, enabled or not. The alarm job reports to the members itself. */
+/**
+ * Returns the systemd timer of the certificate renewal if that job has not run recently, whether or not the timer is
+ * enabled. The alarm timer is not checked, because the alarm job reports to the members itself.
+ */
 export async function idleTimers(times: Times, root = '/'): Promise<string[]> {
   if ((await ownUnit(root)) === undefined || !(await renewsItself(root))) return []
   return (await isIdle(join(root, RENEW_STAMP), times)) ? [RENEW_TIMER] : []
 }
 
-/** In the container image, a supervisor takes the place of the timers. Undefined elsewhere. */
+/**
+ * Returns the state of the supervisor process and of the certificate renewal in the container image, where a supervisor
+ * replaces the systemd timers. Returns undefined outside that image.
+ */
 export async function containerJobs(
   times: Times,
   root = '/',
@@ -73,7 +86,10 @@ async function ownUnit(root: string): Promise<string | undefined> {
   return /\/system\.slice\/(?:[^/\n]+\.slice\/)*(tranca[^/\n]*\.service)$/m.exec(groups)?.[1]
 }
 
-/** Only root sees the authority, but the first renewal job has left its notice. */
+/**
+ * Returns true if this machine renews its certificates automatically. Only root can see the certificate authority's
+ * files, so the check uses the notice file that the first renewal job has written.
+ */
 function renewsItself(root: string): Promise<boolean> {
   return succeeds(access(memberFiles(join(root, 'etc/tranca')).notice))
 }

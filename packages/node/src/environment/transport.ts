@@ -7,35 +7,57 @@ import type { CertificateRefusal, Identity, ShownCertificate } from './identity.
 import { adopt, ownReads } from './own-reads.ts'
 
 /**
- * A stream between two processes. Bytes arrive in order or the stream closes;
- * nothing else is promised. The simulator brings its own.
+ * A byte stream between two processes. The only guarantee is that bytes arrive in order, or else the stream closes. The
+ * simulator has its own implementation.
  */
 export interface Stream {
-  /** Queues bytes; the buffer belongs to the stream from here on. */
+  /** Queues bytes for sending. The stream owns the buffer afterwards, so the caller must not change it. */
   write(bytes: Uint8Array): void
-  /** Bytes accepted by `write` and not yet handed to the system. They may stay a while; nothing says when they left. */
+  /**
+   * The number of bytes that `write` has accepted but not yet passed to the operating system. They may stay queued for
+   * a while, and no event reports when this number falls.
+   */
   readonly backlog: number
-  /** More was written than is taken at once: `onDrain` is called when all of it has left. The only thing to wait for. */
+  /**
+   * True while the send buffer is full. `onDrain` is then called once the buffer is empty. A writer may wait for
+   * `onDrain` only while this flag is true.
+   */
   readonly isFull: boolean
   readonly remote: string
-  /** Of a dialed stream: the other machine has taken the connection. TLS may not be agreed yet. */
+  /**
+   * For an outgoing connection: true once the TCP connection is established. The TLS handshake may not be complete yet.
+   */
   readonly isReached?: boolean
-  /** Of a dialed stream that is open: the other end with its IP address, so that it needs no name server. */
+  /** For an open outgoing connection: the remote IP address and port, which can be used again without a DNS lookup. */
   readonly reachedAt?: string | undefined
-  /** This end, `host:port`, of a connection that was accepted. */
+  /** For an accepted connection: the local address, as `host:port`. */
   readonly local?: string | undefined
-  /** Whom the other end's certificate names, once the stream is open. Never there without TLS. */
+  /**
+   * The identity in the remote side's certificate, available once the stream is open. It is always undefined without
+   * TLS.
+   */
   readonly identity?: Identity | undefined
-  /** Of a stream that was accepted, and has an `identity`. */
+  /**
+   * The details of the remote side's certificate. They are set only for an accepted connection that has an `identity`.
+   */
   readonly certificate?: ShownCertificate | undefined
-  /** Why the certificate that the other end has shown counts for nothing. */
+  /** The reason, as text, why the certificate that the remote side presented is not trusted. */
   readonly distrust?: string | undefined
-  /** The same for programs, and the name that this certificate claims. */
+  /**
+   * The machine-readable reason why the remote side's certificate was refused, with the name that the certificate
+   * claims.
+   */
   readonly refusal?: CertificateRefusal | undefined
-  /** The other end has not closed it: it is open, or the system has given up waiting. */
+  /**
+   * True if the remote side has not closed the connection: either it is still open, or it ended because the remote
+   * machine was unreachable.
+   */
   readonly isSilent?: boolean
   onData: ((chunk: Buffer) => void) | undefined
-  /** Called once; `code` is the system's word, such as ECONNREFUSED or ECONNRESET, empty for an orderly end. */
+  /**
+   * The callback for the end of the connection, called once. `code` is the system error code, such as ECONNREFUSED or
+   * ECONNRESET, or empty after a clean close.
+   */
   onClose: ((code: string) => void) | undefined
   onDrain: (() => void) | undefined
   pause(): void
@@ -48,21 +70,29 @@ export interface Listener {
   close(): Promise<void>
 }
 
-/** Where streams come from. Addresses are `host:port`. */
+/** The network layer, which accepts and opens connections. Addresses have the form `host:port`. */
 export interface Transport {
   listen(address: string, onStream: (stream: Stream) => void): Promise<Listener>
-  /** The stream may be written to at once; a refusal arrives as `onClose('ECONNREFUSED')`. */
+  /**
+   * Opens a connection. The caller may write to the returned stream at once. A refused connection is reported as
+   * `onClose('ECONNREFUSED')`.
+   */
   dial(address: string, onOpen: () => void): Stream
   /**
-   * Asks whether a machine is there: connects, sends nothing and hangs up. A refusal is an answer too. So is a failure of
-   * this process, such as a lack of descriptors, because it says nothing against the other machine.
+   * Checks whether a machine is reachable: opens a TCP connection, sends nothing, and closes it.
    *
-   * @returns what gives the question up
+   * `answered` is also called if the connection is refused, and after a local failure such as a lack of file
+   * descriptors, because neither shows that the machine is down.
+   *
+   * @returns a function that cancels the check
    */
   probe?(address: string, answered: () => void): Cancel
 }
 
-/** A socket of either kind as a stream. Its creator passes the data that it reads to `receive`. */
+/**
+ * A `Stream` on top of a TCP or TLS socket. The code that creates it must pass the data read from the socket to
+ * `receive`.
+ */
 export class SocketStream implements Stream {
   onData: ((chunk: Buffer) => void) | undefined
   onClose: ((code: string) => void) | undefined
@@ -130,11 +160,14 @@ export class SocketStream implements Stream {
 
 function endpoint(address: string | undefined, port: number | undefined): string | undefined {
   if (address === undefined || port === undefined) return undefined
-  // One that listens for both families has IPv4 as a part of IPv6.
+  // Remove the prefix `::ffff:`, because a dual-stack listener reports IPv4 addresses as IPv4-mapped IPv6 addresses.
   return formatAddress({ host: address.replace(/^::ffff:/, ''), port })
 }
 
-/** Binds a server whose sockets, open or still in their handshake, are in `open`. */
+/**
+ * Makes a server listen on an address. Closing the returned listener also destroys the sockets in `open`, which must
+ * contain all of the server's sockets, including those still in their handshake.
+ */
 export async function listenOn(
   server: Server,
   { host, port }: Address,
@@ -158,10 +191,13 @@ export async function listenOn(
   }
 }
 
-/** The system finds out when the other machine is gone without a word. */
+/**
+ * The socket options for TCP keep-alive, with which the operating system detects a remote machine that has disappeared
+ * without closing the connection.
+ */
 export const keptAlive = { keepAlive: true, keepAliveInitialDelay: limits.keepAliveMs } as const
 
-/** Errors with which the network says that nothing came from the other machine. */
+/** The socket error codes that mean that the remote machine did not respond at all. */
 const unreachable: ReadonlySet<string | undefined> = new Set([
   'EHOSTUNREACH',
   'EHOSTDOWN',
@@ -170,7 +206,7 @@ const unreachable: ReadonlySet<string | undefined> = new Set([
   'ETIMEDOUT',
 ])
 
-/** TCP, as shipped. */
+/** The production transport, over plain TCP. */
 export const tcpTransport: Transport = {
   async listen(address, onStream) {
     const { host, port } = parseAddress(address, { listen: true })
@@ -194,7 +230,8 @@ export const tcpTransport: Transport = {
     return stream
   },
   probe(address, answered) {
-    // The address is a socket's own word. It may have a zone, which configured addresses cannot have.
+    // Parse the address by hand, because it comes from a socket and may have an IPv6 zone. The parser for configured
+    // addresses rejects zones.
     const colon = address.lastIndexOf(':')
     const host = address.slice(0, colon).replace(/^\[|\]$/g, '')
     const socket = createConnection({ host, port: Number(address.slice(colon + 1)) })

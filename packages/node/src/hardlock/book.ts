@@ -2,7 +2,7 @@ import type { HardlockBook } from '@tranca/hardlock'
 import type { Ledger } from '@tranca/ledger'
 import { consentTo, dayOf, type LicenseKey } from '@tranca/license-key'
 
-/** Reads the facts for the judgment of hardlocks from the ledger. */
+/** Reads from the ledger the facts that are needed to verify hardlocks (USB or TPM keys). */
 export class BookKeeper {
   readonly #ledger: () => Ledger
   #body = ''
@@ -13,14 +13,21 @@ export class BookKeeper {
     this.#ledger = ledger
   }
 
-  /** Without a consent where no hardlock is asked for: the license key names none, or an emergency key holds today. */
+  /**
+   * Returns the ledger's facts about hardlocks (USB or TPM keys). `consent` (the license key's list of valid devices)
+   * is undefined if no hardlock is required: the license key asks for none, or an emergency key is valid today.
+   */
   read(): HardlockBook {
     const book = this.licensed()
     const isWaived = book.consent !== undefined && this.#ledger().emergencyDays().includes(book.day)
     return isWaived ? { ...book, consent: undefined } : book
   }
 
-  /** The same as if no emergency key held: members prepare their proofs by it, so that they may lead after midnight. */
+  /**
+   * Returns the ledger's facts about hardlocks (USB or TPM keys), ignoring any emergency key that suspends the need for
+   * one. Members prepare their proofs from these facts, so that they can still lead after the emergency key expires at
+   * midnight.
+   */
   licensed(): HardlockBook {
     const ledger = this.#ledger()
     const { escrows, enrolled, struck } = ledger.hardlocks
@@ -35,12 +42,18 @@ export class BookKeeper {
     return { cluster: ledger.incarnation, consent: this.#key?.hardlock, day, escrows, enrolled, struck }
   }
 
-  /** Whether the license key lists the device, and nobody struck it. */
+  /**
+   * Returns true if the license key lists the hardlock (USB or TPM key) with this serial number, and the device is
+   * neither revoked nor expired.
+   */
   lists(serial: string): boolean {
     return typeof consentTo(this.licensed(), serial) !== 'string'
   }
 
-  /** The clone that the license key carries for a TPM. */
+  /**
+   * Returns the clone (the customer's hardlock secrets, wrapped for one TPM) that the license key contains for this
+   * TPM.
+   */
   tpmClone(serial: string): string | undefined {
     return this.licensed().consent?.devices.find((device) => device.serial === serial)?.tpmClone
   }
@@ -50,7 +63,9 @@ export class BookKeeper {
     return day <= (consent?.softUntil ?? '')
   }
 
-  /** The license key asks for a hardlock, and an emergency key does without it today. */
+  /**
+   * True if the license key requires a hardlock (USB or TPM key), but an emergency key suspends that requirement today.
+   */
   get isEmergency(): boolean {
     return this.read().consent === undefined && this.#key?.hardlock !== undefined
   }

@@ -8,21 +8,26 @@ import type { Replica } from '../replica/replica.ts'
 import type { OwnHardlocks } from './own-hardlocks.ts'
 
 /**
- * The duties of a leader for hardlocks. With a hardlock, it leaves values with which the others check the
- * next candidate. Without one, it hands over to a member that has one. If no member has one, the ledger gives
- * no new licenses until there is one again.
+ * Performs the leader's tasks for hardlocks (USB or TPM keys).
+ *
+ * A leader with a hardlock commits new challenges, with which the voters verify later candidates. A leader without one
+ * transfers leadership to a member that has one. If no member has one, the ledger grants no new licenses until a
+ * hardlock is present again.
  */
 export class HardlockDuties {
   readonly #context: NodeContext
   readonly #own: OwnHardlocks
   readonly #admin: Pick<ClusterAdmin, 'successor' | 'handOver'>
-  /** In which term it left its last escrow, and when. */
+  /**
+   * The Raft term in which this leader last created an escrow (a new challenge that the hardlocks of later candidates
+   * must answer). `#leftMs` is the time of that escrow.
+   */
   #leftTerm = -1
   #leftMs = 0
-  /** In which term it last tried to hand over, and when. */
+  /** The Raft term in which this leader last tried to transfer leadership. `#triedMs` is the time of that attempt. */
   #triedTerm = -1
   #triedMs = 0
-  /** Since when this leader's own hardlock is missing. */
+  /** The time since which this leader has had no hardlock (USB or TPM key), or undefined while it has one. */
   #lostMs: number | undefined
   #heldTerm = -1
   #heldMs = 0
@@ -49,7 +54,8 @@ export class HardlockDuties {
       this.#heldTerm = replica.leadership.term
       const mustProve = book.consent !== undefined && isUnproved
       if (isMissing || mustProve) this.#declareHeld(book, replica)
-      // Not in the moment in which the first clients come.
+      // Commit a new hardlock challenge for later candidates, but not at the very start of the term (`isEarly`), when
+      // the clients are reconnecting.
       if (book.consent !== undefined && needsProofs && !mustProve && !isEarly)
         this.#leaveEscrow(book, replica.leadership.term)
       return
@@ -59,32 +65,43 @@ export class HardlockDuties {
       this.#lostMs = nowMs
       this.#context.logger.warn('this leader holds no hardlock')
     }
-    // Who had one in this office may have it again in a moment; who looks after the cluster never had.
+    // A leader that had a hardlock (USB or TPM key) earlier in this term gets a grace period, because the device may
+    // return soon. A caretaker (a leader that had none in this term) gets no grace period.
     const isCaretaker = this.#heldTerm !== replica.leadership.term
     if (isCaretaker && !isMissing) this.#declareMissing(replica)
     const graceMs = this.#context.config.hardlock.graceSeconds * 1_000
     if (!isCaretaker && nowMs - this.#lostMs < graceMs) return
     const hasSuccessor = this.#admin.successor() !== undefined
-    // Whoever could take over has not, as with a full disk: that is no reason to give licenses without a hardlock.
+    // Another member with a hardlock (USB or TPM key) may fail to take over, for example because its disk is full.
+    // After a delay, the hardlock is then declared missing anyway, so that this leader stops granting licenses without
+    // one.
     const isStuck = nowMs - this.#lostMs >= graceMs + limits.hardlockReportMs
     if (!isMissing && (!hasSuccessor || isStuck)) this.#declareMissing(replica)
     if (!hasSuccessor) return
-    // Writes wait during a try, and it may fail.
+    // Limit the rate of attempts to transfer leadership, because writes are blocked during each attempt and an attempt
+    // may fail.
     if (this.#triedTerm === replica.leadership.term && nowMs - this.#triedMs < limits.hardlockReportMs) return
     this.#triedTerm = replica.leadership.term
     this.#triedMs = nowMs
     this.#admin.handOver('hardlock').catch((error: unknown) => this.#context.fail(error as Error))
   }
 
-  /** What is written into the first entry of the term; nothing if the device has not answered yet. */
+  /**
+   * Returns the command for the first Raft entry of a term, in which the new leader proves that it has a hardlock (USB
+   * or TPM key). The list is empty if no proof is required, or if the device has not answered its challenge yet.
+   */
   first(book: HardlockBook, term: number): readonly DutyRequest[] {
-    // Members of an older version take the leader's word.
+    // No proof is sent if no hardlock is required, or at older feature levels, where members trust the leader without a
+    // proof.
     if (book.consent === undefined || !this.#context.ledger().hardlocks.needsProofs) return []
     const proof = this.#own.leading(book, term)
     return proof === undefined ? [] : [{ op: 'hardlock.led', isMissing: false, graceMs: 0, proof }]
   }
 
-  /** Again after a while: another entry may have changed which proof is believed. */
+  /**
+   * Proposes the command that states that this leader has a hardlock (USB or TPM key). The proposal may be repeated
+   * after a pause, because another Raft entry may have changed which proof the ledger accepts.
+   */
   #declareHeld(book: HardlockBook, replica: Replica): void {
     const nowMs = this.#context.environment.clock.nowMs()
     if (nowMs - this.#declaredMs < limits.hardlockPauseMs) return
@@ -103,7 +120,10 @@ export class HardlockDuties {
     replica.proposeDuty({ op: 'hardlock.led', isMissing: true, graceMs })
   }
 
-  /** A member has proved which device it holds: from now on the family's secret is enough. */
+  /**
+   * Enrolls a hardlock (USB or TPM key) in the ledger, after a member has proved that it holds this specific device.
+   * Afterwards, that member only has to prove the family secret, which all of the customer's devices share.
+   */
   proved(
     book: HardlockBook,
     { member, term, proof }: { readonly member: number; readonly term: number; readonly proof: Proof },
@@ -123,7 +143,9 @@ export class HardlockDuties {
   #leaveEscrow(book: HardlockBook, term: number): void {
     const { environment, replica } = this.#context
     const nowMs = environment.clock.nowMs()
-    // With the second one, the license key's verifiers count no more: by then all must have shown an answer to the first.
+    // Wait long enough between the first two escrows (hardlock challenges that the leader commits). Once the second one
+    // exists, voters stop accepting the license key's own challenges, so all members must have answered the first one
+    // by then.
     const pauseMs = book.escrows.length > 1 ? limits.hardlockEscrowMs : limits.hardlockReportAgeMs
     if (this.#leftTerm === term && nowMs - this.#leftMs < pauseMs) return
     const challenge = Buffer.from(randomHex(environment, proofLimits.challengeSize), 'hex')

@@ -24,9 +24,9 @@ import { Reports, type Shown } from './reports.ts'
 const NO_PROOF: Proof = { serial: '', signatures: {} }
 
 /**
- * The rules about who may lead, if the license key asks for a hardlock: a candidate proves to each voter that
- * it has one. A member without a hardlock still votes. It leads only if no other member can, and then no new
- * licenses are given.
+ * Decides which members may lead if the license key requires a hardlock (USB or TPM key). A candidate must prove to
+ * each voter that it has one. A member without a hardlock still votes. It leads only if no other member can, and then
+ * no new licenses are granted.
  */
 export class Hardlocks implements Part {
   readonly #context: NodeContext
@@ -44,13 +44,22 @@ export class Hardlocks implements Part {
   #reported = ''
   #reportedTerm = 0
   #termBeganMs = Number.NEGATIVE_INFINITY
-  /** A voter has asked for other answers: this member stands again as soon as it has them. */
+  /**
+   * True if a voter has asked for answers to other hardlock challenges. This member starts another election as soon as
+   * its device has given those answers.
+   */
   #isDemanded = false
   #wasReady = false
-  /** Since when all members tell each other what they hold; never: some are of an older version. */
+  /**
+   * The time since which all members exchange reports about their hardlocks (USB or TPM keys). It is infinite while the
+   * feature level is too low for these reports.
+   */
   #tellingMs = Number.POSITIVE_INFINITY
 
-  /** @param stand this member may lead only now, as after a start: if nobody does, an election need not wait */
+  /**
+   * @param stand is called when this member's hardlock (USB or TPM key) becomes ready, for example after a start. If
+   *   there is no leader, an election can then begin without waiting for the timeout.
+   */
   constructor(
     context: NodeContext,
     peers: Pick<PeerHub, 'send'>,
@@ -109,14 +118,18 @@ export class Hardlocks implements Part {
       (from, bytes) => {
         if (!this.#isKnownToAll) return
         const { term, ...shown } = Reports.decode(bytes)
-        // What was shown for a term that has begun may be a recording. Its next report follows within a moment.
+        // Ignore a hardlock report for a Raft term that has already begun, because it may be a replayed recording. The
+        // sender's next report follows shortly.
         if (term > (this.#context.replica()?.leadership.term ?? 0)) this.#heard(from, term, shown)
       },
     ],
     [FrameKind.hardlockMeeting, (from, bytes) => this.#meetings.take(this.#keeper.read(), from, bytes)],
   ])
 
-  /** What Raft asks of a candidate and of a voter. */
+  /**
+   * The hooks through which Raft creates a candidate's proof of its hardlock (USB or TPM key), and through which a
+   * voter verifies that proof.
+   */
   readonly eligibility: Eligibility = {
     prove: (voter, term) => {
       const book = this.#keeper.read()
@@ -150,7 +163,10 @@ export class Hardlocks implements Part {
     return book.consent === undefined || this.#isReady(book) || this.#lastResort.mayStand()
   }
 
-  /** Whether another member has shown lately that it may lead; everybody may where no hardlock is asked for. */
+  /**
+   * Returns true if a member has recently proved that it has a hardlock (USB or TPM key), and so may lead. Returns true
+   * for every member if no such proof is required.
+   */
   mayLead(member: number): boolean {
     return (
       !this.#isKnownToAll ||
@@ -160,8 +176,9 @@ export class Hardlocks implements Part {
   }
 
   /**
-   * Members that could prove themselves under that license key, apart from a device that is about to be struck. Undefined:
-   * the members have begun to tell each other what they hold, and some may not have done so yet.
+   * Returns the members that have a hardlock (USB or TPM key) that would be valid under `consent`, a license key's list
+   * of devices. The device `except`, which is about to be revoked, is not counted. Returns undefined if the members
+   * have only just begun to report their devices, so that some reports may be missing.
    */
   provers(consent: HardlockConsent, except = ''): number[] | undefined {
     const { config, environment } = this.#context
@@ -174,7 +191,10 @@ export class Hardlocks implements Part {
     )
   }
 
-  /** Known to be unable to lead: an election need not wait for its turn. */
+  /**
+   * Returns true if a member's recent report shows that it cannot lead, because it has no valid hardlock (USB or TPM
+   * key). The other candidates then need not wait for that member's turn in an election.
+   */
   cannotLead(member: number): boolean {
     return this.#reports.of(member)?.isProved === false && !this.mayLead(member)
   }
@@ -191,13 +211,15 @@ export class Hardlocks implements Part {
       this.#isDemanded = false
       if (replica.leadership.leader === 0 && replica.leadership.role === 'follower') replica.campaign()
     }
-    // Also before a license key asks for it: whoever installs one is told whether a member has a hardlock of it.
+    // A member reports its hardlocks (USB or TPM keys) even before a license key requires one. So an administrator who
+    // installs such a key can see whether any member has a device that the key lists.
     const isReported = licensed.consent !== undefined || this.#own.all.length > 0
     if (isReported && this.#isKnownToAll) this.#report(licensed, term + 1)
     if (book.consent !== undefined) {
       this.#meetings.tick(book, term, this.#reports.withDevice(this.#context.config.id))
     }
-    // After the report: what it says of this member decides whose turn it is.
+    // This check of the hardlock's readiness, which may start an election, must run after the member's own hardlock
+    // report was updated. That report affects the order in which members become candidates.
     const isReady = book.consent !== undefined && this.#isReady(book)
     if (isReady && !this.#wasReady) this.#stand()
     this.#wasReady = isReady
@@ -210,12 +232,18 @@ export class Hardlocks implements Part {
     if (now.term !== before.term) this.#termBeganMs = nowMs
   }
 
-  /** In the first entry of its term, a new leader proves its hardlock to all members: nobody has to wait for it. */
+  /**
+   * Returns the commands for the first Raft entry of a new leader's term, in which the leader proves its hardlock (USB
+   * or TPM key) to all members. So no request has to wait for a later proof.
+   */
   firstDuties(): readonly DutyRequest[] {
     return this.#duties.first(this.#keeper.read(), this.#context.replica()!.leadership.term)
   }
 
-  /** Before any client is served: a caretaker gives no license, not even the first one. */
+  /**
+   * Runs the leader's hardlock tasks before any client is served, so that a leader without a hardlock (USB or TPM key)
+   * does not grant even one license.
+   */
   serving(): void {
     this.#duties.tick(this.#keeper.read())
   }
@@ -254,14 +282,20 @@ export class Hardlocks implements Part {
     return [emergency, soft, troubles, this.#copies(book)].flat()
   }
 
-  /** Most machines have a TPM. One without a clone is not missed beside a dongle that works, or if the customer has only dongles. */
+  /**
+   * Returns the hardlock devices whose problems deserve a warning. Most machines have a TPM, so a TPM without a clone
+   * (the customer's secrets) is left out if another device works, or if the license key lists only USB keys.
+   */
   #usedDevices(book: HardlockBook): readonly OwnHardlock[] {
     const usesTpms = book.consent?.devices.some(({ serial }) => isTpmSerial(serial)) === true
     if (usesTpms && !this.#isReady(book)) return this.#own.all
     return this.#own.all.filter(({ device }) => device.trouble?.code !== 'NO_CLONE')
   }
 
-  /** Devices that two members show at the same time. */
+  /**
+   * Returns a warning for each hardlock (USB or TPM key) that two members report at the same time, which means that one
+   * is a copy.
+   */
   #copies(book: HardlockBook): Sentence[] {
     const { members } = this.#context
     const nameOf = (id: number) => `'${members.find(id)?.name ?? `member ${id}`}'`
@@ -302,7 +336,9 @@ export class Hardlocks implements Part {
         const report = this.#reports.of(id)
         if (report === undefined) return []
         const { proof, isProved, atMs } = report
-        // A report from before the license key was accepted without a device.
+        // In the status entry built here, `mayLead` requires both a valid proof and a device's serial number. A
+        // member's report that arrived before the license key required a hardlock was marked as proved even without a
+        // device.
         return [
           {
             id,
@@ -315,12 +351,18 @@ export class Hardlocks implements Part {
     }
   }
 
-  /** Members of the version before show and expect something else. While one takes part, nobody is refused. */
+  /**
+   * True once the feature level guarantees that all members use signed hardlock proofs. Older releases send and expect
+   * other data, so no candidate is refused below that level.
+   */
   get #isKnownToAll(): boolean {
     return this.#context.ledger().hardlocks.needsProofs
   }
 
-  /** A candidate is judged by this member's own ledger, whatever the candidate says. */
+  /**
+   * Verifies the hardlock proof in a vote request, using only this member's own ledger. Returns undefined to accept the
+   * candidate, or else the encoded reason with the challenges that the candidate must answer.
+   */
   #judge({ from, term, proof, index, logTerm }: VoteRequest): Uint8Array | undefined {
     const book = this.#keeper.read()
     if (book.consent === undefined || !this.#isKnownToAll) return undefined
@@ -339,7 +381,11 @@ export class Hardlocks implements Part {
     return encode(demand)
   }
 
-  /** Nobody has led for a while, and this member cannot: it has no hardlock, or the other one has more in its log. */
+  /**
+   * Returns true if this voter should accept a candidate without a hardlock (USB or TPM key). That is so if there has
+   * been no leader for a while and this member cannot lead either: it has no hardlock, or the candidate's Raft log is
+   * more up to date.
+   */
   #needsCaretaker(book: HardlockBook, { index, logTerm }: { index: number; logTerm: number }): boolean {
     const { config, environment, replica } = this.#context
     const raft = replica()!.raft
@@ -354,7 +400,9 @@ export class Hardlocks implements Part {
     return this.#reports.rivals(member, serial, book.enrolled.get(serial))
   }
 
-  /** A file, which anybody can copy. */
+  /**
+   * Returns true if the device is a soft hardlock: a file that simulates a USB or TPM key, and that anybody can copy.
+   */
   #isSoft(own: OwnHardlock | undefined): boolean {
     const at = own === undefined ? -1 : this.#own.all.indexOf(own)
     return this.#context.config.hardlock.devices[at]?.driver === 'soft'
@@ -387,7 +435,10 @@ export class Hardlocks implements Part {
     }
   }
 
-  /** At once when it changes, and now and then. */
+  /**
+   * Sends the other members a report of this member's hardlocks (USB or TPM keys), with its proof for `term`. The
+   * report is sent at once after a change, and periodically otherwise.
+   */
   #report(book: HardlockBook, term: number): void {
     const { config, environment, members } = this.#context
     const nowMs = environment.clock.nowMs()
@@ -425,7 +476,10 @@ export class Hardlocks implements Part {
   }
 }
 
-/** Why this member cannot prove itself with the device; undefined: no reason is known. */
+/**
+ * Returns the reason why this member cannot use a hardlock (USB or TPM key) for its proof, or undefined if no reason is
+ * known.
+ */
 function troubleOf({ device, isOfFamily }: OwnHardlock, book: HardlockBook): string | undefined {
   if (device.serial === '') return device.trouble?.code
   const listed = consentTo(book, device.serial)

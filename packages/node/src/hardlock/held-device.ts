@@ -11,10 +11,15 @@ import type { Sentence } from '@tranca/tool/sentences'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
-/** Where a device comes from; the driver and the serial are chosen. */
+/**
+ * A function that opens one configured hardlock (USB or TPM key). The driver and the serial number are already chosen.
+ */
 export type OpenDevice = () => Promise<Hardlock>
 
-/** The reason why a device is missing: a code, and advice for the administrator. */
+/**
+ * The reason why a hardlock (USB or TPM key) is unavailable: an error code, a message, and advice for the
+ * administrator.
+ */
 export interface DeviceTrouble {
   readonly code: HardlockErrorCode
   readonly message: Sentence | string
@@ -22,9 +27,11 @@ export interface DeviceTrouble {
 }
 
 /**
- * One device of this member, while it is present. The member looks for it regularly, and asks it one
- * question at a time. If it does not answer in time, it counts as missing. So nothing ever waits for a device
- * that hangs, and the member does not ask it again while it hangs.
+ * Manages one hardlock (USB or TPM key) of this member. It periodically checks that the device is present, and sends it
+ * one challenge at a time.
+ *
+ * A device that does not answer in time is treated as missing, so no caller waits for a hung device. The device gets no
+ * further request while it hangs.
  */
 export class HeldDevice {
   readonly #clock: Clock
@@ -34,21 +41,24 @@ export class HeldDevice {
   readonly #changed: () => void
   readonly #hasClone: (serial: string) => boolean
   #hardlock: Hardlock | undefined
-  /** A TPM that works, but could not be opened with the clone that it has, or has none. */
+  /**
+   * The data with which the vendor can make a clone (the customer's secrets, wrapped for one TPM). It is set if this
+   * TPM works, but has no clone or cannot be opened with its clone.
+   */
   #waitingTpm: CloneRequest | undefined
   #isBusy = false
   #isStopped = false
   #trouble: DeviceTrouble | undefined
-  /** Since when it is there, or gone. */
+  /** The time at which the hardlock (USB or TPM key) last became present or went missing. */
   #sinceMs: number
   #askedMs = Number.NEGATIVE_INFINITY
-  /** When a device was last opened, or another one looked for. */
+  /** The time of the last attempt to open the hardlock (USB or TPM key), or to find another device in its place. */
   #soughtMs = Number.NEGATIVE_INFINITY
 
   /**
-   * @param options.lookMs between two looks whether it is there
-   * @param options.counts whether the license key lists the device; by default, any counts
-   * @param options.hasClone whether the license key carries a clone for a TPM
+   * @param options.lookMs the interval between two checks that the hardlock (USB or TPM key) is present
+   * @param options.counts returns true if the license key lists the device; by default, every device is accepted
+   * @param options.hasClone returns true if the license key contains a clone (the customer's secrets) for this TPM
    */
   constructor(options: {
     clock: Clock
@@ -79,7 +89,10 @@ export class HeldDevice {
     return this.#trouble
   }
 
-  /** What the vendor needs for a clone, if this is a TPM that works. */
+  /**
+   * The data that the vendor needs to make a clone (the customer's secrets, wrapped for one TPM). Undefined unless this
+   * device is a working TPM.
+   */
   get tpmRequest(): CloneRequest | undefined {
     return this.#hardlock?.tpm?.request ?? this.#waitingTpm
   }
@@ -92,12 +105,18 @@ export class HeldDevice {
     return this.#sinceMs
   }
 
-  /** It is there, and answers nothing else. A TPM waits for its new clone, which may answer differently. */
+  /**
+   * True if the hardlock (USB or TPM key) is present and no request to it is running. It is false for a TPM that must
+   * first be reopened with a new clone (new secrets), because its answers may change.
+   */
   get isIdle(): boolean {
     return this.#hardlock !== undefined && !this.#isBusy && this.#hardlock.tpm?.hasNewClone() !== true
   }
 
-  /** It also had a pause: others must not be able to keep it busy. */
+  /**
+   * True if the hardlock (USB or TPM key) is idle, and the minimum pause since its last challenge has passed. The pause
+   * prevents other members from keeping the device busy.
+   */
   get isFree(): boolean {
     return this.isIdle && this.#clock.nowMs() - this.#askedMs >= limits.hardlockPauseMs
   }
@@ -106,7 +125,10 @@ export class HeldDevice {
     this.#look()
   }
 
-  /** Only while `isIdle`. */
+  /**
+   * Sends a challenge to the hardlock (USB or TPM key), and passes its answer to the callback. Call this only while
+   * `isIdle` is true.
+   */
   ask({ secret, challenge }: Question, answered: (answer: Buffer) => void): void {
     const hardlock = this.#hardlock!
     this.#askedMs = this.#clock.nowMs()
@@ -133,7 +155,10 @@ export class HeldDevice {
     else if (isOtherDue || !this.#waitsForClone) this.#take(this.#open())
   }
 
-  /** That may last for years, and each look makes a TPM compute a key: so it is looked at less often. */
+  /**
+   * True if the TPM has no clone (the customer's secrets), and the license key contains none for it. Such a TPM is
+   * checked less often, because this state may last for years and each check makes the TPM compute a key.
+   */
   get #waitsForClone(): boolean {
     const serial = this.#waitingTpm?.serial
     return this.#trouble?.code === 'NO_CLONE' && serial !== undefined && !this.#hasClone(serial)
@@ -142,16 +167,24 @@ export class HeldDevice {
   #take(opening: Promise<Hardlock>): void {
     this.#soughtMs = this.#clock.nowMs()
     this.#bounded(limits.hardlockOpenMs, opening, (opened) => this.#opened(opened))
-    // It came too late, or nobody waits any more: as long as it is open, nobody can open it again.
+    // Close the device if it was opened too late, or if this member has stopped meanwhile. While a device stays open,
+    // it cannot be opened again.
     opening.then((opened) => (this.#hardlock === opened ? undefined : opened.close())).catch(() => undefined)
   }
 
-  /** The TPM counts as present meanwhile. It is busy, so nobody asks it. */
+  /**
+   * Closes the TPM and opens it again with its new clone (the customer's secrets). Meanwhile, the TPM is treated as
+   * present but busy, so it gets no challenges.
+   */
   #openWithNewClone(held: Hardlock): void {
     this.#take(held.close().then(() => this.#open()))
   }
 
-  /** One that counts may be plugged in beside it, since before the license key was installed or the device was struck. */
+  /**
+   * Searches for a valid hardlock (USB or TPM key) to replace the open device, which the license key does not accept. A
+   * valid device may have been plugged in all along: the open device may have been chosen before the license key was
+   * installed, or may have been revoked since.
+   */
   #lookForOther(held: Hardlock): void {
     this.#soughtMs = this.#clock.nowMs()
     const opening = this.#open().catch(() => undefined)
@@ -172,7 +205,10 @@ export class HeldDevice {
     this.#changed()
   }
 
-  /** Busy until the device has answered, however late; lost as soon as it is late. */
+  /**
+   * Waits for an operation on the hardlock (USB or TPM key), with a timeout. After the timeout, the device is treated
+   * as missing. It stays marked as busy until the operation really ends, however late that is.
+   */
   #bounded<T>(ms: number, work: Promise<T>, done: (result: T) => void): void {
     const before = this.#hardlock
     let isLate = false

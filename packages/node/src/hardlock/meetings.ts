@@ -3,7 +3,10 @@ import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 import type { OwnHardlocks } from './own-hardlocks.ts'
 
-/** A question has no answer; an answer repeats the question's nonce. */
+/**
+ * A message with which one member challenges the hardlock (USB or TPM key) of another. A request has no `answer` field.
+ * A response has that field, and repeats the request's nonce.
+ */
 interface Message {
   readonly nonce: string
   readonly term: number
@@ -11,18 +14,19 @@ interface Message {
 }
 
 interface Peer {
-  /** The question that it has not answered yet. */
+  /** The hardlock challenge that was sent to the other member and has not been answered yet. */
   asked: { readonly nonce: string; readonly term: number; readonly atMs: number } | undefined
   metMs: number
-  /** When it asked last, the latest ones. */
+  /** The times of the hardlock challenges that the other member has sent in the last minute, for rate limiting. */
   questions: number[]
   failures: number
   quarantinedMs: number
 }
 
 /**
- * Members with hardlocks check each other regularly, device against device. If all other proofs are used up,
- * a voter believes a member that did so recently.
+ * Lets members with hardlocks (USB or TPM keys) challenge each other periodically. A member verifies the response with
+ * its own device, which has the same secret. If none of a candidate's signatures can be verified, a voter still accepts
+ * a candidate that has recently passed this check.
  */
 export class Meetings {
   readonly #self: number
@@ -39,7 +43,7 @@ export class Meetings {
     self: number
     cluster: string
     clock: Clock
-    /** Between two meetings. */
+    /** The interval between two challenges to the hardlock (USB or TPM key) of each other member. */
     everyMs: number
     own: OwnHardlocks
     nonce: () => string
@@ -59,7 +63,10 @@ export class Meetings {
     return agoMs <= (1 + limits.hardlockMeetingsMissed) * this.#everyMs
   }
 
-  /** Asks those who show a device. */
+  /**
+   * Sends a challenge to each of the given members, which have reported a hardlock (USB or TPM key), if the next round
+   * of challenges is due.
+   */
   tick(book: HardlockBook, term: number, members: readonly number[]): void {
     const nowMs = this.#clock.nowMs()
     if (nowMs < this.#nextMs || this.#own.held(book) === undefined) return
@@ -72,7 +79,11 @@ export class Meetings {
     }
   }
 
-  /** @throws RangeError on anything that no member sends */
+  /**
+   * Handles another member's hardlock challenge, or its response to this member's challenge.
+   *
+   * @throws RangeError if the bytes are not a valid message
+   */
   take(book: HardlockBook, from: number, bytes: Buffer): void {
     const message = parse(bytes)
     if (message.answer === undefined) this.#answer(book, from, message)
@@ -96,7 +107,7 @@ export class Meetings {
   #check(book: HardlockBook, from: number, shown: { nonce: string; tag: string }, nonce: string): void {
     const peer = this.#peer(from)
     const { asked } = peer
-    // Each question is answered once, and soon.
+    // Accept a response only for the pending challenge, only once, and only within the timeout.
     if (asked?.nonce !== nonce || this.#clock.nowMs() - asked.atMs > limits.hardlockMeetingMs) return
     peer.asked = undefined
     const nonces = { proverNonce: shown.nonce, verifierNonce: nonce }

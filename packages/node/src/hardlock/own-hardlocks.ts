@@ -10,32 +10,42 @@ import { consentTo, type Verifier } from '@tranca/license-key'
 import type { Clock } from '../environment/clock.ts'
 import { HeldDevice, type OpenDevice } from './held-device.ts'
 
-/** One configured device and its answers so far. */
+/** One configured hardlock (USB or TPM key) of this member, with the answers that it has given to challenges. */
 export interface OwnHardlock {
   readonly device: HeldDevice
   readonly prover: Prover
-  /** Its answer to a challenge of the license key: undefined until it was asked. */
+  /**
+   * True if the device has answered a challenge from the license key with the family secret, which all hardlocks of one
+   * customer share. False after a wrong answer, and undefined before the first answer.
+   */
   isOfFamily: boolean | undefined
-  /** When that was asked last. */
+  /** The time at which the device was last checked for the family secret, which all hardlocks of one customer share. */
   judgedMs: number
 }
 
 /**
- * The devices of this member, in the order of its configuration. A missing device is not an outage while
- * another one is present.
+ * The hardlocks (USB or TPM keys) of this member, in the order of its configuration. A missing device causes no outage
+ * while another one is present.
  */
 export class OwnHardlocks {
   readonly all: readonly OwnHardlock[]
   readonly #clock: Clock
   readonly #proofMs: number
-  /** Serials of devices that answered with another secret than the family's: the license key may list them all the same. */
+  /**
+   * The serial numbers of the hardlocks (USB or TPM keys) that answered with a secret other than this customer's. The
+   * license key may list such a device nevertheless.
+   */
   readonly #foreign = new Set<string>()
-  /** By these was judged which devices are foreign. */
+  /**
+   * The license key's verifiers (challenges with the public keys of their correct answers) that were used to detect
+   * devices with a wrong secret.
+   */
   #family: readonly Verifier[] = []
 
   /**
-   * @param options.lookMs between two looks whether a device is there
-   * @param options.proofMs between two checks whether a device is of the family
+   * @param options.lookMs the interval between two checks that a hardlock (USB or TPM key) is present
+   * @param options.proofMs the interval between two checks that a device has the secret that all of the customer's
+   *   hardlocks share
    */
   constructor(options: {
     member: number
@@ -43,9 +53,12 @@ export class OwnHardlocks {
     lookMs: number
     proofMs: number
     open: readonly OpenDevice[]
-    /** Whether the license key lists a device. */
+    /** Returns true if the license key lists the hardlock (USB or TPM key) with this serial number. */
     counts: (serial: string) => boolean
-    /** Whether it carries a clone for a TPM. */
+    /**
+     * Returns true if the license key contains a clone (the customer's hardlock secrets) for the TPM with this serial
+     * number.
+     */
     hasClone?: (serial: string) => boolean
     changed: () => void
   }) {
@@ -62,7 +75,8 @@ export class OwnHardlocks {
           hasClone,
           changed: () => {
             own.isOfFamily = undefined
-            // Also the same TPM may answer differently now, with a new clone.
+            // Discard the cached answers even if the serial number is unchanged, because the same TPM may answer
+            // differently with a new clone (new secrets).
             own.prover.hold('')
             own.prover.hold(own.device.serial)
             changed()
@@ -76,57 +90,82 @@ export class OwnHardlocks {
     })
   }
 
-  /** Its secret was overwritten, or it belongs to another customer: it must not hide a good one. */
+  /**
+   * Returns true if a hardlock (USB or TPM key) has answered with a wrong secret, because it was overwritten or belongs
+   * to another customer. Such a device must not be chosen in place of a valid one.
+   */
   isForeign(serial: string): boolean {
     return this.#foreign.has(serial)
   }
 
-  /** Serials of those that are there. */
+  /** Returns the serial numbers of this member's hardlocks (USB or TPM keys) that are present. */
   present(): string[] {
     return this.all.map(({ device }) => device.serial).filter((serial) => serial !== '')
   }
 
-  /** Serials of TPMs that are there, and lack only a clone. */
+  /**
+   * Returns the serial numbers of this member's TPMs that are present, but lack a usable clone (the customer's hardlock
+   * secrets).
+   */
   waitingTpms(): string[] {
     return this.all.flatMap(({ device }) => (device.serial === '' ? (device.tpmRequest?.serial ?? []) : []))
   }
 
-  /** The first one that is there and counts. */
+  /**
+   * Returns the first hardlock (USB or TPM key) that is present, has the customer's secret, and is accepted by the
+   * license key.
+   */
   held(book: HardlockBook): OwnHardlock | undefined {
     return this.all.find(({ device, isOfFamily }) => {
       return device.serial !== '' && isOfFamily === true && typeof consentTo(book, device.serial) !== 'string'
     })
   }
 
-  /** The first one that proves at once that this member may lead. */
+  /**
+   * Returns the first hardlock (USB or TPM key) whose cached answers are enough to prove immediately that this member
+   * may lead.
+   */
   ready(book: HardlockBook): OwnHardlock | undefined {
     return this.all.find(({ device, isOfFamily, prover }) => {
       return device.serial !== '' && isOfFamily === true && prover.isReady(book)
     })
   }
 
-  /** What shows the other members that this one leads in `term` with a hardlock; undefined: it cannot show it now. */
+  /**
+   * Returns the signed proof that this member leads in `term` with a hardlock (USB or TPM key), or undefined if no
+   * device is ready for that proof.
+   */
   leading(book: HardlockBook, term: number): Leading | undefined {
     return this.ready(book)?.prover.leading(book, term)
   }
 
-  /** So that an election and the first entry of `term` need no work of a key. */
+  /**
+   * Signs and verifies the leader's hardlock proof for `term` in advance, so that this cryptographic work does not
+   * delay the election or the first Raft entry of the term.
+   */
   prepareToLead(book: HardlockBook, term: number): void {
     this.ready(book)?.prover.prepareToLead(book, term)
   }
 
-  /** A voter would believe other answers. True if there is something new to show. */
+  /**
+   * Records the hardlock challenges that a voter wants answered before it grants its vote. Returns true if any of these
+   * challenges is new.
+   */
   demanded(voter: number, demand: Demand): boolean {
     return this.all.filter(({ prover }) => prover.demanded(voter, demand)).length > 0
   }
 
-  /** Every device that is free answers the next thing that will be needed. True if all is answered. */
+  /**
+   * Sends each available hardlock (USB or TPM key) the next challenge whose answer this member will need. Returns true
+   * if all needed answers are already cached.
+   */
   prepare(book: HardlockBook): boolean {
     let isDone = true
     const { family = this.#family } = book.consent ?? {}
     if (family !== this.#family) {
       this.#foreign.clear()
-      // By this license key it may be right: it is asked at once.
+      // A device that failed the check of its secret may be valid under the new license key. Reset that result, so that
+      // the device is checked again at once.
       for (const own of this.all) own.isOfFamily ||= undefined
     }
     this.#family = family
@@ -135,12 +174,14 @@ export class OwnHardlocks {
       const question = this.#next(own, book)
       if (device.serial === '' || question === undefined) continue
       isDone = false
-      // The first answers are urgent: this member may not lead without them.
+      // Until the member can prove its hardlock, skip the usual pause between two challenges, because the member cannot
+      // lead without these first answers.
       if (!(prover.isReady(book) ? device.isFree : device.isIdle)) continue
       device.ask(question, (answer) => {
         const verifier = book.consent?.family.find(({ challenge }) => challenge === question.challenge)
         if (verifier) this.#judge(own, isAnswer(verifier, answer))
-        // (A voter may ask for that very answer: it must not be asked for again and again.)
+        // Cache the answer even if it only served to check the device's secret. A voter may demand the same challenge,
+        // which would otherwise be sent to the device again and again.
         prover.answered(question, answer)
         this.prepare(book)
       })
@@ -155,7 +196,10 @@ export class OwnHardlocks {
     else this.#foreign.add(own.device.serial)
   }
 
-  /** Lets one that counts answer; false if none is free. */
+  /**
+   * Sends a challenge to this member's first valid hardlock (USB or TPM key). Returns false if there is no such device,
+   * or if it cannot take a challenge at the moment.
+   */
   ask(book: HardlockBook, question: Question, answered: (answer: Buffer) => void): boolean {
     const { device } = this.held(book) ?? {}
     if (!device?.isFree) return false
@@ -164,8 +208,9 @@ export class OwnHardlocks {
   }
 
   /**
-   * First whether it is of this family; that again now and then, whatever else it answers: a device may be there and not
-   * work, or with another secret.
+   * Returns the next challenge for a hardlock (USB or TPM key). The check that the device has the customer's secret
+   * comes first. That check is repeated periodically, even if other challenges wait, because a device that is present
+   * may be broken or have another secret.
    */
   #next({ isOfFamily, judgedMs, prover }: OwnHardlock, book: HardlockBook): Question | undefined {
     const nowMs = this.#clock.nowMs()

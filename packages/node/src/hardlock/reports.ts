@@ -3,26 +3,35 @@ import type { ConsentedDevice } from '@tranca/license-key'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
-/** The last report of a member about its hardlock. */
+/** The last report that a member has sent about its hardlocks (USB or TPM keys). */
 export interface Report {
   readonly proof: Proof
-  /** Serials of all devices that are plugged in there, whatever they are. */
+  /**
+   * The serial numbers of all hardlocks (USB or TPM keys) that the reporting member has open, whether or not they are
+   * valid.
+   */
   readonly present: readonly string[]
-  /** Serials of its TPMs that lack only a clone. */
+  /**
+   * The serial numbers of the reporting member's TPMs that work, but lack a usable clone (the customer's hardlock
+   * secrets).
+   */
   readonly waitingTpms?: readonly string[]
   readonly atMs: number
-  /** Its proof convinced this member, as it would in an election. */
+  /**
+   * True if the reported hardlock proof passed the same verification that this member applies to a candidate in an
+   * election.
+   */
   readonly isProved: boolean
 }
 
-/** What a member says of its devices. */
+/** The fields that a member sends in a report about its hardlocks (USB or TPM keys). */
 export type Shown = Pick<Report, 'proof' | 'present' | 'waitingTpms'>
 
 const TERM_SIZE = 6
 
 /**
- * Members show each other the proof for their next term. So each member knows which members could take over
- * now.
+ * Stores the members' reports about their hardlocks (USB or TPM keys). Each report has the sender's proof for the next
+ * Raft term, so every member can determine which members could become the leader at once.
  */
 export class Reports {
   readonly #clock: Clock
@@ -44,7 +53,11 @@ export class Reports {
     return [head, encode(body)]
   }
 
-  /** @throws RangeError on anything that no member sends */
+  /**
+   * Decodes another member's report about its hardlocks (USB or TPM keys).
+   *
+   * @throws RangeError if the bytes are not a valid report
+   */
   static decode(bytes: Buffer): Shown & { term: number } {
     const body = bytes.subarray(TERM_SIZE)
     const proof = bytes.length > TERM_SIZE ? decodeProof(body) : undefined
@@ -66,13 +79,16 @@ export class Reports {
     this.#by.delete(member)
   }
 
-  /** Undefined: it said nothing lately. */
+  /** Returns a member's last hardlock report, or undefined if the member has sent none recently. */
   of(member: number): Report | undefined {
     const report = this.#by.get(member)
     return report && this.#clock.nowMs() - report.atMs <= limits.hardlockReportAgeMs ? report : undefined
   }
 
-  /** Members that have one of these devices now. A TPM without a clone counts if the clone comes with it. */
+  /**
+   * Returns the members that currently have one of the given hardlocks (USB or TPM keys). A TPM that still lacks its
+   * clone (the customer's secrets) is counted if its entry in `devices` supplies the clone.
+   */
   having(devices: readonly Pick<ConsentedDevice, 'serial' | 'tpmClone'>[]): number[] {
     return [...this.#by.keys()].filter((member) => {
       const { present = [], waitingTpms = [] } = this.of(member) ?? {}
@@ -83,14 +99,17 @@ export class Reports {
     })
   }
 
-  /** Other members that show a device now. */
+  /** Returns the other members whose recent report has a proof from a hardlock (USB or TPM key). */
   withDevice(self: number): number[] {
     return [...this.#by.keys()].filter(
       (other) => other !== self && (this.of(other)?.proof.serial ?? '') !== '',
     )
   }
 
-  /** Others that show the same device. Whoever only claims to have it is none, unless it is the `owner`. */
+  /**
+   * Returns the members, other than `member`, that report the hardlock (USB or TPM key) with this serial number. A
+   * member without a valid proof is included only if it is `owner`, the member for which the device is enrolled.
+   */
   rivals(member: number, serial: string, owner: number | undefined): number[] {
     return [...this.#by.keys()].filter((other) => {
       const report = other === member ? undefined : this.of(other)
@@ -99,7 +118,10 @@ export class Reports {
   }
 }
 
-/** Members of an older version do not say it. */
+/**
+ * Extracts the serial numbers from a field of a received hardlock report. Returns an empty list if the field is
+ * missing, as in reports from older releases.
+ */
 function serialsIn(list: unknown): readonly string[] {
   return Array.isArray(list)
     ? list.filter((serial) => typeof serial === 'string').slice(0, limits.hardlocksMax)
