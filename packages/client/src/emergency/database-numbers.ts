@@ -12,17 +12,28 @@ import * as tables from './database-tables.ts'
 import { isPeriodOf, periodAt } from './number-form.ts'
 import { settleNumbers } from './settle.ts'
 
-// Numbers from the application's database. Three things make them safe while other processes still reach the cluster:
-// - the cluster has bound the sequence, so every number that it issues is written into `tranca_numbers`;
-// - the floors cover what was issued before that;
-// - an emergency number is a row of the same table, and its unique key lets each number be committed once.
+// This file issues numbers from the application's database while the cluster is unreachable (an emergency). Three
+// things prevent duplicates, even if other processes still reach the cluster:
+// - The cluster has bound the sequence to this database, so every number that it issues is written into
+//   `tranca_numbers`.
+// - The table `tranca_floors` has the last number of each counter, which covers the numbers from before the binding.
+// - An emergency number is also a row of `tranca_numbers`, whose unique key lets each number be committed only once.
 
-/** How often one draw lets another transaction have the number that it wanted. */
+/**
+ * The limit on attempts in one draw of a number. An attempt fails if another transaction has committed the same number
+ * first.
+ */
 const COLLISIONS_MAX = 1_000
-/** With these, the cluster says that the table cannot know all numbers of the sequence. */
+/**
+ * The refusal codes of `sequence.bind` that mean that the sequence cannot be bound to the application's database,
+ * because the table there would not have all numbers of the sequence.
+ */
 const unbindable: ReadonlySet<string> = new Set(['invalid', 'wrongKind', 'databaseOnly'])
 
-/** Draws a number without the cluster, in the transaction of its document. `id` is random. */
+/**
+ * Draws the next number from the application's database, without the cluster, in the transaction that stores the
+ * document. `asked.id` is a random id for the number's row.
+ */
 export async function drawAlone(
   transaction: OpenTransaction,
   asked: {
@@ -43,15 +54,18 @@ export async function drawAlone(
   const period = asked.period || periodAt(spec, wallMs)
   const scope = { company: withoutBlankEnds(company), branch: withoutBlankEnds(branch), period }
   for (const part of [company, branch]) {
-    // The cluster could not settle such a counter.
+    // Refuse a company or branch that the protocol does not allow. Numbers of such a counter could never be reported to
+    // the cluster.
     if (Buffer.byteLength(part) <= limits.valueSizeMax && !/\p{Cc}/u.test(part)) continue
     const expected = `up to ${limits.valueSizeMax} bytes without control characters`
     throw new TrancaError('invalid', `company or branch: ${JSON.stringify(part)}: expected ${expected}`)
   }
   const counter = counterKey(namespace, name, scope)
-  // Each draw must wait for the one before it. No namespace is empty, so this is no lock of the application.
+  // Lock the counter in the database, so that each draw waits for the previous one. The lock uses the empty namespace,
+  // which no application has, so it cannot collide with a lock of the application.
   await tables.takeLock(transaction, '', counter)
-  // Every collation sorts digits alike, and only the column's own can use the index.
+  // Choose the SQL expression that finds the largest number. A plain MAX is right for decimal digits, which every
+  // collation sorts alike. It is also fast, because only the column's own collation can use the index.
   const max = digits === 'decimal' ? 'MAX(serial_no)' : transaction.table.dialect.largest
   const largestOf = (key: string) => tables.readLargest(query, key, max)
   let last = await largestOf(counter)
@@ -74,7 +88,8 @@ export async function drawAlone(
     ) {
       return { value, text: prefixOf(spec, period) + value, period }
     }
-    // A second read could show the same old snapshot.
+    // Another transaction has committed this number, so try the next one. Do not read the largest number again, because
+    // a second read could see the same old snapshot.
     last = value
   }
   throw new TrancaError(
@@ -83,7 +98,13 @@ export async function drawAlone(
   )
 }
 
-/** Refuses as the cluster does. A counter that `isRunning` goes on until its period ends in its own time zone. */
+/**
+ * Throws `periodClosed` or `sequenceRemoved`, as the cluster would, if the counter's period is closed or the counter
+ * was removed.
+ *
+ * @param isRunning true if the counter has numbers and its period has not ended in the sequence's time zone. Such a
+ *   counter is not refused with `periodClosed`.
+ */
 async function mustBeOpen(
   query: Connection,
   { namespace, name, scope }: tables.Origin,
@@ -101,9 +122,11 @@ async function mustBeOpen(
 }
 
 /**
- * Binds a sequence to the database, and copies its definition, counters and closures there. `query` commits each statement.
+ * Prepares a sequence for emergency mode. Binds the sequence to the application's database, and copies into that
+ * database its definition, the last number of each counter, and its closed periods and removed counters. `query`
+ * commits each statement.
  *
- * @returns false if it is too early: the sequence does not exist, or waits for an administrator after a restore
+ * @returns false if it is too early: the sequence does not exist yet, or it waits for an administrator after a restore
  */
 export async function prepareSequence(
   session: Session,
@@ -141,7 +164,8 @@ export async function prepareSequence(
       ...after,
     })
     for (const { scope, last = '', heldFrom, ...other } of page.sequences) {
-      // The counters of longer names come after all of this one.
+      // The list is by prefix, and sequences with longer names come after all counters of the wanted sequence. So stop
+      // paging at the first other name.
       if (other.name !== name) page = { sequences: [] }
       else if (heldFrom !== undefined) return false
       else {
@@ -156,13 +180,19 @@ export async function prepareSequence(
   return true
 }
 
-/** Ends emergency numbers for a sequence, and then its binding. */
+/**
+ * Disables emergency numbers for a sequence by deleting its definition from the application's database. Then tells the
+ * cluster to unbind the sequence from that database.
+ */
 export async function unbindSequence(session: Session, query: Connection, name: string): Promise<void> {
   await tables.deleteDefinition(query, sequenceKey(session.namespace, name))
   await session.request({ op: 'sequence.bind', name })
 }
 
-/** Reports the emergency numbers of all processes to the cluster. A counter that is refused holds up no other one. */
+/**
+ * Reports to the cluster the numbers that any process has drawn from the application's database during an emergency. If
+ * the cluster refuses the report of one counter, the other counters are still reported.
+ */
 export async function settleDatabase(
   session: Session,
   table: NumberTable,
@@ -193,7 +223,11 @@ export async function settleDatabase(
   }
 }
 
-/** The list may be a dirty read, so the table confirms each number. The first one that is still open ends it. */
+/**
+ * Returns the committed emergency numbers of a counter that are not yet reported to the cluster, in ascending order.
+ * Reading `tranca_unsettled` may be a dirty read, so each number is checked in `tranca_numbers`. The result stops
+ * before the first number whose transaction is still open.
+ */
 async function committed(table: NumberTable, query: Connection, counter: string): Promise<string[]> {
   const values: string[] = []
   for (const value of await tables.readUnsettled(query, counter)) {

@@ -5,10 +5,14 @@ import type { SequenceSpec } from '../sequence.ts'
 import type { Origin } from './database-tables.ts'
 import { periodAt } from './number-form.ts'
 
-// As in the cluster, a seed that is known from an earlier period begins no counter. Each seed that the cluster knows is a row
-// of `tranca_floors`, with a key that no counter has, and with its first period in the place of a number.
+// This file decides whether a seed is outdated, for numbers that are drawn without the cluster. A seed is the largest
+// number in use, which the application sends so that a new counter starts after it. As in the cluster, a seed that is
+// known from an earlier period is ignored. Each seed that the cluster knows is stored as a row of `tranca_floors`. That
+// row has a key that no counter has, and its number column holds the first period of the seed.
 
-/** So many periods without a document may lie between two counters. */
+/**
+ * The limit on periods without a document that are skipped in the backward search for a sequence's previous counter.
+ */
 const IDLE_PERIODS_MAX = 31
 
 type Listed = Pick<
@@ -27,7 +31,12 @@ export function addSeeds(
   }
 }
 
-/** @param largestOf reads the largest value of a key, from the numbers and the floors */
+/**
+ * Returns true if the seed (the application's largest number in use) belongs to an earlier period, so that the counter
+ * of the new period must not start after it.
+ *
+ * @param largestOf reads the largest value of a counter key from the tables `tranca_numbers` and `tranca_floors`
+ */
 export async function isOfEarlierPeriod(
   largestOf: (key: string) => Promise<string | undefined>,
   origin: Origin,
@@ -47,7 +56,10 @@ export async function isOfEarlierPeriod(
   return false
 }
 
-/** Empty for all seeds after which no counter can begin. */
+/**
+ * Returns the first number of a counter that starts after `seed`. Returns an empty string if the seed is not a valid
+ * number of the sequence, or is the last possible one.
+ */
 function after(seed: string, { digits, width }: SequenceSpec): string {
   return isValue(seed, digits, width) ? (successor(seed, digits) ?? '') : ''
 }

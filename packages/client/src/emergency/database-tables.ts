@@ -5,43 +5,62 @@ import { type Connection, literal, select, selectNumber } from '../database/sql.
 import { TrancaError } from '../errors.ts'
 import type { SequenceSpec } from '../sequence.ts'
 
-// The SQL of emergency mode. The numbers themselves are rows of `tranca_numbers`, whose unique key decides between a process in
-// an emergency and one that reaches the cluster.
+// The tables and SQL statements that emergency mode uses in the application's database. The issued numbers themselves
+// are rows of another table, `tranca_numbers`. Its unique key prevents a process in an emergency and a process that
+// reaches the cluster from both committing the same number.
 
 const tables = {
-  /** A row allows emergency numbers: the cluster has bound the sequence to this database. Further rows hold its closures. */
+  /**
+   * The definitions of the sequences that the cluster has bound to this database. Only a sequence with a row in this
+   * table gets emergency numbers. Further rows record closed periods and removed counters.
+   */
   tranca_sequences: 'sequence_key VARCHAR(100) NOT NULL PRIMARY KEY, definition VARCHAR(2000) NOT NULL',
-  /** The last number of each counter, as the cluster had it. It covers imports, jumps and the time before the binding. */
+  /**
+   * A copy of the last number of each counter in the cluster. Emergency numbers start above it, and so skip numbers
+   * that were imported, jumped over, or issued before the sequence was bound to this database.
+   */
   tranca_floors: `sequence_key VARCHAR(100) NOT NULL, counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL,
   revision NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no)`,
-  /** Emergency numbers that the cluster does not know yet. */
+  /** The numbers that were issued during an emergency and have not been reported to the cluster yet. */
   tranca_unsettled: `counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, origin VARCHAR(4000) NOT NULL,
   PRIMARY KEY (counter, serial_no)`,
-  /** Always empty for others: its key makes them wait. */
+  /**
+   * The table that implements transaction locks. It never has a committed row: a transaction inserts a key and deletes
+   * it at once, and other transactions that insert the same key wait until the first one ends.
+   */
   tranca_locks: 'lock_key VARCHAR(64) NOT NULL PRIMARY KEY',
 } as const
 
 export const locksOf = new WeakMap<object, Set<string>>()
-/** It sorts before all numbers. */
+/**
+ * The placeholder that a query for the largest number returns if a counter has no rows. It sorts before all numbers.
+ */
 const NONE = '#'
 const HASH_DIGITS = 40
 
-/** Which counter a key stands for. */
+/** The full name of the counter that a counter key in the database stands for. */
 export interface Origin {
   readonly namespace: string
   readonly name: string
   readonly scope: { readonly company: string; readonly branch: string; readonly period: string }
 }
 
-/** Counters that have ended: those of the periods before one, or those whose company and branch fit two patterns. */
+/**
+ * A set of counters that issue no more numbers: either all counters of the periods before `before`, or the removed
+ * counters whose company and branch match two patterns.
+ */
 export type Closure = { readonly before: string } | { readonly company: string; readonly branch: string }
 
-/** Many processes may do this at once. `query` commits each statement. */
+/**
+ * Creates the tables of emergency mode that do not exist yet. Many processes may call this at the same time. `query`
+ * commits each statement.
+ */
 export async function createTables(query: Connection): Promise<void> {
   for (const [name, columns] of Object.entries(tables)) {
     const probe = () => select(query, `SELECT 1 FROM ${name} WHERE 1 = 0`)
     await probe().catch(async () => {
-      // It fails if another process was quicker. Only the result counts.
+      // CREATE TABLE fails if another process has just created the table. So keep the error, and report it only if the
+      // table still cannot be read afterwards.
       const failure = await query.run(`CREATE TABLE ${name} (${columns})`).then(
         () => undefined,
         (error: unknown) => error,
@@ -55,7 +74,10 @@ export async function createTables(query: Connection): Promise<void> {
   }
 }
 
-/** Undefined: the sequence is not bound to this database. */
+/**
+ * Returns the sequence's definition from the application's database, or undefined if the sequence is not bound to that
+ * database.
+ */
 export async function readDefinition(query: Connection, key: string): Promise<SequenceSpec | undefined> {
   const [row] = await select(
     query,
@@ -79,7 +101,10 @@ export async function deleteDefinition(query: Connection, key: string): Promise<
   await query.run(`DELETE FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
 }
 
-/** Each closure has its own row: all would not fit into the definition, and an older client would overwrite them there. */
+/**
+ * Returns the closures of a sequence (its closed periods and removed counters). Each closure has its own row, because
+ * they would not all fit into the row of the definition, and an older client would overwrite them there.
+ */
 export async function readClosures(
   query: Connection,
   key: string,
@@ -92,7 +117,11 @@ export async function readClosures(
   return rows.map(([id, row]) => ({ id: id!, ...(decode(row!) as { closure: Closure; revision: number }) }))
 }
 
-/** Only a newer copy takes a closure away, as after a removed name was allowed again. */
+/**
+ * Stores the closures of a sequence (its closed periods and removed counters) in the application's database. A stored
+ * closure that is not in `closures` is deleted only if `revision` is newer than its own. That happens, for example,
+ * after a removed name was allowed again.
+ */
 export async function writeClosures(
   query: Connection,
   { key, revision }: { readonly key: string; readonly revision: number },
@@ -107,9 +136,11 @@ export async function writeClosures(
 }
 
 /**
- * A floor goes only after a newer one is there, so a process that slept cannot lower it. It outlives its counter.
+ * Stores the floors of a sequence (the cluster's last number of each counter) in the application's database. An old
+ * floor is deleted only after one with a newer revision is stored, so a process that was paused cannot lower a floor. A
+ * floor stays when its counter is removed.
  *
- * @param floors by the keys of their counters
+ * @param floors the last numbers, by counter key
  */
 export async function writeFloors(
   query: Connection,
@@ -134,9 +165,10 @@ export async function writeFloors(
 }
 
 /**
- * The largest number that the database knows of; undefined: the counter is new.
+ * Returns the largest number of a counter in the tables `tranca_numbers` and `tranca_floors`, or undefined if the
+ * counter is new.
  *
- * @param max the expression that finds it
+ * @param max the SQL expression that finds the largest number
  */
 export async function readLargest(
   query: Connection,
@@ -151,7 +183,8 @@ export async function readLargest(
 }
 
 /**
- * Takes a number in the transaction of its document. The database makes it wait for an open transaction that has the number.
+ * Records an emergency number as used, in the transaction that stores its document. If another open transaction has the
+ * same number, the database makes this call wait until that transaction ends.
  *
  * @returns false if another transaction has committed the number
  */
@@ -162,12 +195,13 @@ export async function takeNumber(
     readonly value: string
     readonly origin: Origin
     readonly wallMs: number
-    /** Tells this row from that of another process. */
+    /** A random id that distinguishes the number's row from a row that another process writes for the same number. */
     readonly id: number
   },
 ): Promise<boolean> {
   const { counter, value, origin, wallMs, id } = number
-  // No reservation has a negative id.
+  // Store the negated id as the row's reservation id. The cluster's reservations never have a negative id, so the two
+  // cannot be confused.
   if (!(await transaction.use({ counter, value, reservation: -id, reservedMs: Math.floor(wallMs) })))
     return false
   await transaction.connection.run(
@@ -177,7 +211,7 @@ export async function takeNumber(
   return true
 }
 
-/** The counters that have unsettled numbers, in all namespaces. */
+/** Returns the counters, of all namespaces, that have emergency numbers which are not yet reported to the cluster. */
 export async function readUnsettledCounters(
   query: Connection,
 ): Promise<{ counter: string; origin: Origin }[]> {
@@ -185,7 +219,7 @@ export async function readUnsettledCounters(
   return rows.map(([counter, origin]) => ({ counter: counter!, origin: decode(origin!) as Origin }))
 }
 
-/** In ascending order. */
+/** Returns the emergency numbers of a counter that are not yet reported to the cluster, in ascending order. */
 export async function readUnsettled(query: Connection, counter: string): Promise<string[]> {
   return (await select(query, `SELECT serial_no FROM tranca_unsettled WHERE counter = ${literal(counter)}`))
     .flat()
@@ -203,12 +237,16 @@ export async function deleteUnsettled(
   )
 }
 
-/** Waits until no other open transaction has the name, and keeps it until this one ends. */
+/**
+ * Takes a named lock in the application's database. Waits until no other open transaction holds the lock, and holds it
+ * until `transaction` ends.
+ */
 export async function takeLock(transaction: OpenTransaction, namespace: string, name: string): Promise<void> {
   const { connection, table, handle = transaction } = transaction
   const key = { value: createHash('sha256').update(`${namespace}\0${name}`).digest('hex') }
   const held = locksOf.get(handle) ?? new Set()
-  // The holder of a name must not queue behind those that wait for it.
+  // On MySQL and MariaDB, the transactions that wait for a lock first enter a queue. A transaction that already holds
+  // the lock skips the queue, because it would wait behind the transactions that wait for it.
   const queue = held.has(key.value) ? undefined : sessionSqlOf(table.dialect)?.queue
   if (queue !== undefined && (await selectNumber(connection, queue.enter, key)) !== 1) {
     throw new TrancaError(
@@ -218,7 +256,8 @@ export async function takeLock(transaction: OpenTransaction, namespace: string, 
   }
   try {
     await connection.run('INSERT INTO tranca_locks (lock_key) VALUES (:value)', key)
-    // Drivers send a parameter as NVARCHAR. SQL Server would then scan the table, and wait for the locks of other names.
+    // Put the key into the DELETE as a literal. Drivers send a parameter as NVARCHAR, and SQL Server would then scan
+    // the table and wait for the row locks of other keys.
     await connection.run(`DELETE FROM tranca_locks WHERE lock_key = ${literal(key.value)}`)
     locksOf.set(handle, held.add(key.value))
   } finally {
@@ -231,12 +270,18 @@ async function insertDefinition(query: Connection, key: string, definition: stri
   await insertOnce(query, sql, `SELECT 1 FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
 }
 
-/** A hash of digits, which every collation sorts alike. */
+/**
+ * Hashes the text into a string of decimal digits. The hash has no letters, because only digits sort alike in every
+ * collation.
+ */
 function digitsOf(text: string): string {
   return String(BigInt(`0x1${createHash('sha256').update(text).digest('hex')}`)).slice(-HASH_DIGITS)
 }
 
-/** Another process may insert the same row at the same time. */
+/**
+ * Runs an INSERT, and ignores its error if the query `find` then finds the row. Another process may insert the same row
+ * at the same time.
+ */
 async function insertOnce(query: Connection, insert: string, find: string): Promise<void> {
   await query.run(insert).catch(async (error: unknown) => {
     if ((await select(query, find)).length === 0) throw error
@@ -247,7 +292,7 @@ function numberIs(counter: string, value: string): string {
   return `counter = ${literal(counter)} AND serial_no = ${literal(value)}`
 }
 
-/** As a literal that needs no escaping. */
+/** Returns the value as an SQL string literal with its JSON in base64url, which needs no escaping. */
 function encode(value: object): string {
   return literal(Buffer.from(JSON.stringify(value)).toString('base64url'))
 }

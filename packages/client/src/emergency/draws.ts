@@ -9,7 +9,11 @@ import { drawAlone } from './database-numbers.ts'
 import { deleteUnsettled, locksOf, takeLock } from './database-tables.ts'
 import type { Emergency } from './emergency.ts'
 
-/** Undefined if the table is not that of `emergency.database`: its draws need the cluster. */
+/**
+ * Returns the functions with which a transaction draws numbers and takes locks both with and without the cluster.
+ * Returns undefined if `table` is not in the database of the option `emergency.database`; draws in any other database
+ * need the cluster.
+ */
 export async function emergencyDraws(
   emergency: Emergency,
   table: NumberTable,
@@ -36,7 +40,7 @@ export async function emergencyDraws(
           const rows: NumberRow[] = []
           const numbers: EmergencyDrawn[] = []
           const use = async (row: NumberRow) => (await transaction.use(row)) && rows.push(row) > 0
-          // All numbers of one call have the same period.
+          // Read the clock only once, so that all numbers of one call have the same period.
           const beganMs = wallMs()
           try {
             while (numbers.length < count) {
@@ -45,7 +49,8 @@ export async function emergencyDraws(
               numbers.push({ ...number, reissued: false, isEmergency: true })
             }
           } catch (error) {
-            // The application may swallow the error and commit. A transaction that takes no DELETE takes no COMMIT either.
+            // Delete the numbers that this failed call has already drawn, because the application may ignore the error
+            // and commit. If the DELETE fails, nothing more is needed: such a transaction cannot commit either.
             for (const row of rows) {
               await table.deleteRow(connection, row).catch(() => Promise.reject(error))
               await deleteUnsettled(connection, row.counter, [row.value])

@@ -12,34 +12,46 @@ import { prepareSequence, settleDatabase, unbindSequence } from './database-numb
 import { createTables } from './database-tables.ts'
 
 export interface EmergencyDatabaseOptions {
-  /** As for `session.numbers`. */
+  /** The connection pool of the application's database. It may be of any kind that `session.numbers` accepts. */
   readonly pool?: object
-  /** In place of `pool`: runs a statement on a connection that is in no transaction, and commits it. */
+  /** An alternative to `pool`: a function that runs one statement outside any transaction, and commits it. */
   readonly query?: Query
   /**
-   * The gapless sequences that go on in an emergency. The cluster binds them to this database: it refuses every program that
-   * draws from them outside of a transaction of this database.
+   * The names of the gapless sequences that keep issuing numbers in an emergency. The cluster binds them to this
+   * database: it then refuses every draw from them that is not in a transaction of this database.
    */
   readonly sequences: readonly string[]
 }
 
-/** Time between two copies of the counters. */
+/** The interval at which the cluster's last numbers are copied into the application's database. */
 const REFRESH_MS = 60_000
-/** Requests wait this long for the work of the library in the database. The work goes on after that. */
+/**
+ * The longest time that the application's requests wait for the library's own maintenance of the emergency tables.
+ * After that time, the maintenance continues in the background.
+ */
 const WAIT_MS = 5_000
 
-/** Keeps the application's database ready for an emergency, and settles the numbers that were drawn from it. */
+/**
+ * Keeps the application's database ready to issue numbers while the cluster is unreachable (an emergency). Afterwards,
+ * reports those numbers to the cluster.
+ */
 export class EmergencyDatabase {
   readonly source: Source
   readonly #ports: Omit<NumbersPorts, 'caller'>
   readonly #onError: (error: unknown) => void
-  /** When each sequence is copied next; undefined: this process has not done it yet. */
+  /**
+   * For each sequence name, the time at which its counters are next copied from the cluster into the database. The time
+   * is undefined until this process has made the first copy.
+   */
   readonly #dueMs: Map<string, number | undefined>
   readonly #numbers = new WeakMap<Session, Numbers>()
   #table: NumberTable | undefined
   #maintenance: { readonly session: Session; readonly done: Promise<void> } | undefined
 
-  /** @throws TrancaError `invalid` */
+  /**
+   * @throws TrancaError `invalid` if the options have no usable `pool` or `query`, or if `sequences` is not a list of
+   *   names
+   */
   constructor(
     options: EmergencyDatabaseOptions,
     ports: Omit<NumbersPorts, 'caller'>,
@@ -58,7 +70,10 @@ export class EmergencyDatabase {
     this.#dueMs = new Map(sequences.map((name) => [name, undefined]))
   }
 
-  /** Each caller opens the tables on the connection that it has, so that nobody waits for a second one. */
+  /**
+   * Opens the table `tranca_numbers`, creates the tables of emergency mode, and caches the result. Each caller uses the
+   * connection that it already has, so that no caller waits for a second connection from the pool.
+   */
   async open(connection: Connection, caller?: Session): Promise<NumberTable> {
     if (this.#table !== undefined) return this.#table
     const { clock, random } = this.#ports
@@ -82,7 +97,11 @@ export class EmergencyDatabase {
     return randomId(this.#ports.random)
   }
 
-  /** The table keeps numbers safe in any case. So a database that is slow or away does not hold up licenses and locks. */
+  /**
+   * Reports the emergency numbers to the cluster and refreshes the database's copy of the counters, but waits at most
+   * `WAIT_MS` for that. A slow or unreachable database must not delay licenses and locks, and the unique key of
+   * `tranca_numbers` prevents duplicate numbers in any case.
+   */
   async takeOver(session: Session): Promise<void> {
     await this.#briefly(session, this.maintain(session))
   }
@@ -96,7 +115,10 @@ export class EmergencyDatabase {
     return done
   }
 
-  /** The draw may have defined the sequence, so it is bound when the transaction has ended. */
+  /**
+   * Binds the sequence to the database after the transaction has ended, unless this process has already done so. The
+   * draw in this transaction may have just created the sequence, so an earlier binding may have been impossible.
+   */
   afterDraw(session: Session, transaction: Transaction, name: string): void {
     const { table } = transaction
     transaction.afterEnd(async (end) => end.connection && this.#bind(session, table, end.connection, name))
@@ -104,7 +126,8 @@ export class EmergencyDatabase {
 
   async #bind(session: Session, table: NumberTable, connection: Connection, name: string): Promise<void> {
     if (!this.#dueMs.has(name) || this.#dueMs.get(name) !== undefined) return
-    // The caller gets its connection back after the wait, so nothing may run on it later.
+    // True while the binding may use the caller's connection. The caller gets that connection back after a limited
+    // wait, so later statements must use the pool instead.
     let isLent = true
     const lent: Connection = {
       run: (sql, values) => (isLent ? connection : this.source.statements).run(sql, values),

@@ -1,12 +1,18 @@
 import { readFileSync, statSync } from 'node:fs'
 import { KEY_FILE_SIZE_MAX, parseKeyFile, validityAt, verifyKey } from '@tranca/license-key'
 
-/** Today's emergency key, or why there is none. */
+/**
+ * The result of the search for today's emergency key (the vendor's permission to work without the cluster): the key's
+ * serial number and end time, or the reason why there is no valid key.
+ */
 export type FoundEmergency =
   | { readonly ok: true; readonly serial: number; readonly endMs: number }
   | { readonly ok: false; readonly problem: string }
 
-/** Reads the emergency key that an administrator has put there. It counts only on its day, and only if the vendor signed it. */
+/**
+ * Reads and checks the emergency key file (the vendor's permission to work without the cluster), which an administrator
+ * has put on this machine. The key is valid only on its day, and only with the vendor's signature.
+ */
 export function findEmergency(options: {
   readonly file: string
   readonly vendorPublicKey: string

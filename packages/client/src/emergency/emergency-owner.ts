@@ -9,7 +9,9 @@ import { Owner } from '../owner.ts'
 import type { Emergency } from './emergency.ts'
 import { SteadyGrant } from './steady-grant.ts'
 
-/** An owner whose licenses outlive the cluster. */
+/**
+ * The owner that a `Connector` with emergency mode gives out. Its licenses stay held while the cluster is unreachable.
+ */
 export class EmergencyOwner extends Owner {
   readonly #caller: Caller
   readonly #emergency: Emergency
@@ -22,7 +24,8 @@ export class EmergencyOwner extends Owner {
 
   override async license(wanted: Wanted, options: LicenseOptions = {}): Promise<Grant> {
     if (options.mode === 'query') return super.license(wanted, options)
-    // The cluster must be able to take it over later.
+    // Validate the request even if the license is granted locally, because the same check-out is sent to the cluster
+    // after the emergency.
     checkEncodable(withoutPastWait(checkoutOf(this.name, wanted, options)))
     const trouble = callTrouble('license.checkout', options)
     if (trouble !== undefined) throw trouble
@@ -33,7 +36,10 @@ export class EmergencyOwner extends Owner {
     return steady.view
   }
 
-  /** Its licenses outlive the cluster like any other. Its locks and permits do not. */
+  /**
+   * Takes a bundle (several resources in one atomic request) from the cluster. The bundle's licenses stay held through
+   * an outage of the cluster, like the owner's other licenses. Its locks and semaphore permits do not.
+   */
   override async bundle<const P extends readonly BundlePart[]>(
     parts: P,
     options: CallOptions = {},
@@ -57,7 +63,8 @@ export class EmergencyOwner extends Owner {
 
   override async release(options: CallOptions = {}): Promise<number> {
     const own = [...this.#emergency.grants].filter(({ owner }) => owner === this.name)
-    // A grant of the cluster ends when the request leaves. The others must not be taken anew.
+    // The owner's licenses that have no grant in the cluster at the moment. They are ended first, so that they are not
+    // checked out again when the cluster returns. The owner's other licenses end when the release request is sent.
     const local = own.filter(({ live }) => live === undefined)
     for (const grant of local) grant.endWithOwner()
     const released = await super.release(options).catch(unlessLost)
@@ -66,7 +73,10 @@ export class EmergencyOwner extends Owner {
   }
 }
 
-/** Stands in for the session of one grant. It passes `renew` and `release` on to the cluster's grant, if there is one now. */
+/**
+ * Returns a `Caller` that takes the place of the session for one license grant. It forwards `renew` and `release` to
+ * the cluster's current grant for that license, if there is one.
+ */
 function callerOf(steady: SteadyGrant, connector: Caller): Caller {
   const lost = new AbortController()
   const onEnd = () => steady.lossReason !== undefined && lost.abort(steady.signal.reason)
@@ -74,7 +84,8 @@ function callerOf(steady: SteadyGrant, connector: Caller): Caller {
   onEnd()
   const answer = async ({ op }: AnyRequest, options: CallOptions = {}) => {
     const { live, signal, lossReason } = steady
-    // The refusal of its check-out after an emergency is no answer to a release.
+    // True if this is the release of a license that the cluster refused to check out again after an emergency. The
+    // release must not throw that old refusal, which belongs to another request.
     const wasRefused =
       op === 'license.checkin' && signal.reason instanceof RefusedError && lossReason !== 'expired'
     if (lossReason !== undefined && !isRevocation(signal.reason) && !wasRefused) throw signal.reason
@@ -99,7 +110,9 @@ function callerOf(steady: SteadyGrant, connector: Caller): Caller {
   }
 }
 
-/** A lost session has released everything. */
+/**
+ * Ignores a `SessionLostError`, because a lost session has already released everything. Throws any other error again.
+ */
 function unlessLost(error: unknown): undefined {
   if (!(error instanceof SessionLostError)) throw error
 }

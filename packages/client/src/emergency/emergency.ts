@@ -29,60 +29,105 @@ import { SteadyGrant } from './steady-grant.ts'
 export interface EmergencyOptions {
   /** The vendor's public key, as PEM text. */
   readonly vendorPublicKey: string
-  /** File with today's emergency key, which may come while the program runs. Default: TRANCA_EMERGENCY. */
+  /**
+   * The path of the file with today's emergency key. The file may be created while the program runs. Default: the
+   * environment variable TRANCA_EMERGENCY.
+   */
   readonly file?: string | undefined
-  /** Keys of other installations are not accepted. Default: the installation of the cluster, as this machine saw it last. */
+  /**
+   * The installation whose emergency keys are accepted; keys of other installations are refused. Default: the
+   * installation id that this machine last got from the cluster.
+   */
   readonly installationId?: string | undefined
   /**
-   * Emergency mode begins when no member has answered for this time: at least the session's `ttlMs`. Default 60 s, or
-   * `ttlMs` if that is longer.
+   * The time without a response from the cluster after which emergency mode begins. It must be at least the session's
+   * `ttlMs`. Default: 60 s, or `ttlMs` if that is longer.
    */
   readonly afterMs?: number
-  /** How often the file is looked for. Default 10 s. */
+  /** The interval between checks for the emergency key file. Default: 10 s. */
   readonly lookMs?: number
-  /** Folder for the journals of all processes of this machine. Default: that of the file. */
+  /**
+   * The folder for the journals, the files in which each process of this machine records what it granted without the
+   * cluster. Default: the folder of the emergency key file.
+   */
   readonly journal?: string
-  /** The application's database. With it, its transactions get numbers and locks that are never doubled. */
+  /**
+   * The application's database. With this option, transactions of that database get numbers and locks even without the
+   * cluster, and no number or lock is given out twice.
+   */
   readonly database?: EmergencyDatabaseOptions
-  /** Only for `connect`: its `number` and `withLock` use it in an emergency. It is safe only if the cluster is down. */
+  /**
+   * The application's own functions for numbers and locks, which `number` and `withLock` call in an emergency. Only
+   * `connect` accepts this option. It is safe only while no program reaches the cluster.
+   */
   readonly fallback?: Fallback
   readonly wallMs?: () => number
 }
 
 export interface SteadyEvents {
-  /** Licenses are granted without the cluster. */
+  /**
+   * Emitted when emergency mode begins. Licenses are then granted without the cluster, at most until the given time.
+   */
   emergencyBegan: [until: Date]
-  /** `cluster`: it is back, all numbers are settled, and the grants were taken anew. `midnight`: the key's day is over. */
+  /**
+   * Emitted when emergency mode ends. The reason `cluster` means that the cluster responds again, the emergency numbers
+   * are reported, and the licenses were checked out again. The reason `midnight` means that the day of the emergency
+   * key is over.
+   */
   emergencyEnded: [reason: 'cluster' | 'midnight']
-  /** The cluster refused to take a grant over: somebody else has the unit now. The grant's signal has fired. */
+  /**
+   * Emitted when the cluster, after an outage, refuses to check out a license again, for example because another user
+   * now has the unit. The grant's signal has already fired.
+   */
   notRegranted: [grant: SteadyGrant, error: Error]
-  /** The number was issued twice, by the fallback and by the cluster. `health` and the monitor report it, too. */
+  /**
+   * Emitted when a number was issued twice: by the application's fallback during an emergency, and by the cluster.
+   * `health` and the monitor report it too.
+   */
   numberTwice: [number: EmergencyNumber]
-  /** The number could not be settled, for example because it does not fit the sequence. Its counter gives no number. */
+  /**
+   * Emitted when the cluster could not accept a number that was issued in an emergency, for example because the number
+   * does not fit the sequence. The counter of that number then issues no numbers.
+   */
   unsettled: [number: EmergencyNumber, error: Error]
-  /** Nobody answers, and there is no key that allows to go on. */
+  /**
+   * Emitted when the cluster does not respond and emergency mode cannot begin, because there is no valid emergency key.
+   * `problem` says what is wrong with the key.
+   */
   noEmergency: [problem: string]
-  /** Work in the background has failed, and is tried again: a settlement, a report of usage, the binding of a sequence. */
+  /**
+   * Emitted when background work has failed and will be retried: reporting emergency numbers or license usage to the
+   * cluster, or binding a sequence to the database.
+   */
   backgroundError: [error: unknown]
 }
 
-/** What differs between a connector and a `SteadySession`. */
+/** The hooks that differ between the two public classes with emergency mode, `Connector` and `SteadySession`. */
 interface Front {
   readonly events: Pick<EventEmitter<Omit<SteadyEvents, 'notRegranted'>>, 'emit'>
   onNotRegranted(grant: SteadyGrant, error: Error): void
   onBegan?(): void
   onSession?(session: Session): void
-  /** Limits the wait of a call for the cluster or the emergency. Without it, a refusal of the program ends everything. */
+  /**
+   * Waits, with a time limit, until the cluster responds or emergency mode begins. If this hook is absent, calls wait
+   * without that limit, and the client closes permanently when the cluster refuses to open its session.
+   */
   wait?(what: string, over: Promise<void>, signal: AbortSignal, waitedMs: number): Promise<void>
 }
 
 interface Works<T> {
   cluster(session: Session, signal: AbortSignal): Promise<T>
-  /** The signal fires when the cluster is back, or the day is over. */
+  /**
+   * Does the work without the cluster, in an emergency. The signal fires when the cluster responds again, or when the
+   * day of the emergency key is over.
+   */
   emergency(signal: AbortSignal): Promise<T>
 }
 
-/** Emergency mode of one program: it does work with the cluster or without it, and settles the latter afterwards. */
+/**
+ * The emergency mode of one client program. It runs each call on the cluster, or locally while the cluster is
+ * unreachable. When the cluster returns, it reports what was granted locally.
+ */
 export class Emergency {
   readonly namespace: string
   readonly wallMs: () => number
@@ -112,7 +157,7 @@ export class Emergency {
     const afterMs = emergencyAfterMs(options, emergency)
     const folder = emergency.journal ?? dirname(file)
     const onError = (error: unknown): void => {
-      // The next session does the work again.
+      // Do not report the error of a lost or closed session, because the next session repeats the background work.
       if (!(error instanceof SessionLostError || error instanceof ClosedError))
         this.#front.events.emit('backgroundError', error)
     }
@@ -134,11 +179,13 @@ export class Emergency {
     this.mode = new EmergencyMode(
       { clock, wallMs, memory, file, vendorPublicKey, installationId, afterMs, lookMs, hasFallback },
       {
-        // A fallback that can begin again loses nothing by an end, so each start ends it.
+        // The second argument says whether to call `end` on the application's fallback. A fallback with `begin` can be
+        // started again, so ending it does no harm, and every start of a process ends it.
         takeOver: (wasAway) => this.#takeOver(this.#session, wasAway || fallback?.begin !== undefined),
         maintain: () => this.#maintain(this.#session),
         onBegan: (until) => {
-          // At once: later, the cluster may be back and another process may have ended the fallback.
+          // Start the application's fallback at once, and not at its first use. By then the cluster may be back, and a
+          // late start would undo the `end` that another process has called.
           if (hasFallback) numbers.open('emergency', this.mode.moved).catch(onError)
           front.onBegan?.()
           this.#front.events.emit('emergencyBegan', until)
@@ -155,13 +202,19 @@ export class Emergency {
     return this.sessions.latest
   }
 
-  /** `searching`: requests wait for the cluster, or for the emergency. */
+  /**
+   * Whether requests are served by the cluster or by emergency mode at the moment. While the status is `searching`,
+   * requests wait until one of the two is ready.
+   */
   get status(): 'cluster' | 'searching' | 'emergency' {
     const { phase } = this.mode
     return phase === 'returning' ? 'searching' : phase
   }
 
-  /** Without the cluster it is granted at once, whatever the contract says. */
+  /**
+   * Checks out a license from the cluster. In an emergency, grants the license locally and at once, regardless of the
+   * contract's limits.
+   */
   async license(owner: string, wanted: Wanted, options: LicenseOptions): Promise<SteadyGrant> {
     const grant = await this.run('license.checkout', options, {
       cluster: async (session, signal) => {
@@ -180,14 +233,19 @@ export class Emergency {
     return this.keep(grant)
   }
 
-  /** From now on, the license is taken anew after each outage. */
+  /**
+   * Tracks a license grant until it ends, so that the license is checked out again after each outage of the cluster.
+   */
   keep(grant: SteadyGrant): SteadyGrant {
     this.grants.add(grant)
     grant.signal.addEventListener('abort', () => this.grants.delete(grant), { once: true })
     return grant
   }
 
-  /** A draw is repeated if the cluster comes or goes meanwhile, unless an error of the database has ended its transaction. */
+  /**
+   * Runs the draw of a number on the cluster, or locally in an emergency. Repeats the draw if the cluster disappears or
+   * returns meanwhile, except after a database error, which has ended the transaction.
+   */
   draw<T>(options: CallOptions, works: Works<T>): Promise<T> {
     let failed: Promise<never> | undefined
     const fail = (error: unknown): Promise<never> => {
@@ -210,7 +268,10 @@ export class Emergency {
     })
   }
 
-  /** A second call waits for the first one. */
+  /**
+   * Stops emergency mode, ends all license grants and closes the session. A second call returns the promise of the
+   * first call.
+   */
   close(options: CallOptions = {}): Promise<void> {
     this.#closing ??= this.#close(options)
     return this.#closing
@@ -223,7 +284,10 @@ export class Emergency {
     await this.sessions.close(options)
   }
 
-  /** Does the work where it is possible now, and again elsewhere if that place goes away in between. */
+  /**
+   * Runs `works.cluster` while the cluster is available, or `works.emergency` in an emergency, and waits while neither
+   * is possible. If the phase changes or the session is lost and the work fails, it is tried again in the next phase.
+   */
   async run<T>(what: string, { deadlineMs, signal }: CallOptions, works: Works<T>): Promise<T> {
     const sinceMs = this.#clock.now()
     const given = new AbortController()
@@ -245,12 +309,14 @@ export class Emergency {
           if (phase === 'emergency') return await works.emergency(moved)
           if (phase === 'cluster') return await works.cluster(session, until.signal)
           const over = whenAborted(until.signal)
-          // A wait in the queue of a cluster that answers uses up no patience.
+          // The part of the call's wait limit that is already used up. Only the time of the current outage counts, and
+          // not the time that the call spent in a queue while the cluster was responding.
           const waitedMs = Math.max(0, Math.min(this.#clock.now() - sinceMs, this.mode.silenceMs))
           await (this.#front.wait?.(what, over, until.signal, waitedMs) ?? over)
         } catch (error) {
           if (stop.aborted) throw reasonOf(what, stop)
-          // The place went away, and with it what was asked for. The next one is asked.
+          // If the emergency mode's phase has changed or the session was lost, the request was lost too, and the loop
+          // retries it in the next phase. Throw any other error.
           if (!moved.aborted && !(error instanceof SessionLostError && session.signal.aborted)) throw error
           if (!moved.aborted) await whenAborted(until.signal)
         } finally {
@@ -273,7 +339,8 @@ export class Emergency {
       if (session.status === 'live') this.mode.answered()
     }
     session.opened().then(answered, (error: unknown) => {
-      // The cluster refuses this program: it is there, and no emergency.
+      // If the cluster refuses to open the session, then the cluster is reachable, so no emergency may begin. Other
+      // errors need no handling in this callback.
       if (!(error instanceof RefusedError)) return
       if (this.#front.wait !== undefined) {
         for (const grant of this.grants) grant.end(error)
@@ -290,7 +357,10 @@ export class Emergency {
     this.#front.onSession?.(session)
   }
 
-  /** The cluster answers: first what was done without it, and then everything else. */
+  /**
+   * Resumes normal work when the cluster responds again. First reports the numbers and the license usage of the
+   * emergency, then checks out the held licenses again, and stores the installation id.
+   */
   async #takeOver(session: Session, mustEnd: boolean): Promise<void> {
     await this.journals.takeOver(session, mustEnd)
     await this.database?.takeOver(session)
@@ -300,7 +370,7 @@ export class Emergency {
 
   async #maintain(session: Session): Promise<void> {
     await Promise.all([this.journals.maintain(session), this.database?.maintain(session)])
-    // The cluster may get its first key later.
+    // Ask for the installation id again while it is unknown, because the cluster may get its first license key later.
     if (this.#memory.installationId === undefined) await this.#rememberInstallation(session)
   }
 
@@ -334,10 +404,11 @@ export class Emergency {
 }
 
 /**
- * Sessions of other programs hold their locks until their time to live is over. If the emergency began before that, two could
- * have the same lock: one from the cluster, and one from the fallback.
+ * Returns the validated option `emergency.afterMs`, the time without a response after which emergency mode begins. It
+ * must be at least `ttlMs`, because the sessions of other programs keep their locks for that long. With a shorter time,
+ * two programs could hold the same lock: one from the cluster, and one from the application's fallback.
  *
- * @throws RangeError
+ * @throws RangeError if the option is out of range
  */
 export function emergencyAfterMs(
   { ttlMs = TTL_DEFAULT_MS }: SessionOptions,

@@ -9,11 +9,17 @@ import type { Memory } from './memory.ts'
 import { asDefined, isPeriodOf, normalize, periodAt } from './number-form.ts'
 import { settleNumbers } from './settle.ts'
 
-/** A number that is used once, whoever gave it. */
+/**
+ * A sequence number for one document. It comes from the cluster or, in an emergency, from the application's fallback,
+ * and is used in the same way in both cases.
+ */
 export interface SteadyNumber {
   readonly text: string
   readonly value: string
-  /** It came from the fallback. If it is rolled back, it becomes a gap. */
+  /**
+   * True if the number came from the application's fallback and not from the cluster. Such a number becomes a gap if it
+   * is rolled back.
+   */
   readonly isEmergency: boolean
   confirm(): Promise<void>
   rollback(): Promise<void>
@@ -28,19 +34,31 @@ export interface FallbackParts {
   onUnsettled(number: EmergencyNumber, error: Error): void
 }
 
-/** The cluster takes a report about such a counter all the same. */
+/**
+ * The refusal codes that mean that the cluster does not have a sequence. They are ignored, because the cluster still
+ * accepts a report of emergency numbers for such a sequence.
+ */
 const absent: ReadonlySet<string> = new Set(['unknownSequence', 'sequenceRemoved'])
 
 type Counter = Omit<EmergencyNumber, 'value'>
 
-/** Numbers from the application's fallback: it gives them the form of their sequence, and settles them afterwards. */
+/**
+ * Manages the numbers that the application's fallback issues in an emergency. It formats them as their sequence
+ * requires, and reports them to the cluster afterwards.
+ */
 export class FallbackNumbers {
   readonly #parts: FallbackParts
-  /** Sequences whose definitions this session has asked for. */
+  /** For each session, the names of the sequences whose definitions it has already requested from the cluster. */
   readonly #asked = new WeakMap<Session, Set<string>>()
-  /** What the cluster has refused to take, by company and branch. This process draws nothing from these counters. */
+  /**
+   * The records of emergency numbers whose report the cluster has refused, by sequence, company and branch. This
+   * process draws no number of those counters from the cluster until the report succeeds.
+   */
   readonly #refused = new Map<string, readonly Mention[]>()
-  /** `fallback.begin` of an emergency, by the signal that ends it. */
+  /**
+   * The promise of the call `fallback.begin()` for each emergency, so that it is called only once. The key is the
+   * signal that fires when that emergency ends.
+   */
   readonly #begun = new WeakMap<AbortSignal, Promise<void>>()
 
   constructor(parts: FallbackParts) {
@@ -51,7 +69,10 @@ export class FallbackNumbers {
     return this.#refused.size === 0
   }
 
-  /** The fallback, ready for the emergency that `until` ends. */
+  /**
+   * Returns the application's fallback, after calling its `begin` once for the current emergency. `until` fires when
+   * that emergency ends.
+   */
   async open(operation: string, until: AbortSignal): Promise<Fallback> {
     const { fallback } = this.#parts
     if (fallback === undefined) throw new RefusedError(operation, 'emergencyOnly', {})
@@ -67,18 +88,26 @@ export class FallbackNumbers {
     return fallback
   }
 
-  /** @throws RefusedError `unsettled` */
+  /**
+   * Checks that the counter has no emergency numbers whose report the cluster has refused.
+   *
+   * @throws RefusedError `unsettled` if it has such numbers
+   */
   mustBeSettled(counter: Counter): void {
     const value = this.isSettled ? undefined : this.#refused.get(branchKey(counter))?.at(-1)?.number.value
     if (value !== undefined)
       throw new RefusedError('sequence.reserve', 'unsettled', { name: counter.name, value })
   }
 
-  /** Remembers the form of a number that the cluster gave. */
+  /**
+   * Caches the prefix and the sequence definition of a number from the cluster, so that numbers from the application's
+   * fallback can get the same format in an emergency.
+   */
   learn(session: Session, counter: Counter, { sequence, text, value, reissued }: Reservation): void {
     const { fallback, memory, namespace } = this.#parts
     if (fallback === undefined) return
-    // A number that came back may be of an earlier range.
+    // Cache the prefix only from a new number. A reissued number may belong to an earlier authorized range, which can
+    // have another prefix.
     if (!reissued) memory.write(['prefix', namespace, branchKey(counter)], text.slice(0, -value.length))
     const asked = this.#asked.get(session) ?? new Set()
     if (asked.has(counter.name)) return
@@ -89,7 +118,10 @@ export class FallbackNumbers {
     )
   }
 
-  /** `write` puts a line into the journal. */
+  /**
+   * Gets the next number from the application's fallback, and formats it as the sequence requires. The callback `write`
+   * appends a record of the number to the emergency journal file.
+   */
   async issue(
     fallback: Fallback,
     name: string,
@@ -116,7 +148,7 @@ export class FallbackNumbers {
       throw new TrancaError('invalid', `fallback.number: ${JSON.stringify(given)}: expected ${expected}`)
     }
     const line = { number: { ...counter, value }, namespace, ...(options.spec && { spec: options.spec }) }
-    // On the disk before anybody uses it.
+    // Write the number to the journal on disk before the application can use it.
     write({ what: 'number', ...line })
     let isOpen = true
     return {
@@ -133,19 +165,24 @@ export class FallbackNumbers {
     }
   }
 
-  /** Ends the fallback in all processes, and returns its last numbers. */
+  /**
+   * Makes the application's fallback stop issuing numbers in all processes, and returns the last number that it issued
+   * for each counter.
+   */
   async end(): Promise<Mention[]> {
     const { fallback, wallMs } = this.#parts
     return ((await fallback?.end()) ?? []).map((number) => ({ number, what: 'last', atMs: wallMs() }))
   }
 
   /**
-   * Reports the numbers to the cluster. A counter whose report is refused holds up no other one.
+   * Reports to the cluster the numbers that the application's fallback issued in an emergency. If the report of one
+   * counter is refused, the other counters are still reported.
    *
-   * @param mentions all that the journals say, and then what {@link end} returned
+   * @param mentions all number records from the journal files, followed by the last numbers that {@link end} returned
    */
   async settle(session: Session, mentions: readonly Mention[]): Promise<void> {
-    // The journals of what was refused are still there, but the last numbers are not.
+    // Keep the fallback's last numbers from reports that were refused earlier, to send them again. The other records of
+    // those reports are read again from the journal files, but the last numbers are in no file.
     const earlier = [...this.#refused.values()].flat().filter(({ what }) => what === 'last')
     const groups = new Map<string, Mention[]>()
     for (const mention of [...mentions, ...earlier]) {
@@ -154,7 +191,7 @@ export class FallbackNumbers {
       group.push(mention)
       groups.set(key, group)
     }
-    // Another process has settled these.
+    // Forget a refused report if no record of its numbers is left, because another process has then reported them.
     for (const key of this.#refused.keys()) if (!groups.has(key)) this.#refused.delete(key)
     for (const [key, group] of groups) {
       try {

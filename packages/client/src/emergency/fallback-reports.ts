@@ -4,10 +4,16 @@ import type { EmergencyNumber } from './journal.ts'
 import { normalize, periodAt } from './number-form.ts'
 import type { NumberReport } from './settle.ts'
 
-/** One thing that a journal or a fallback says about a number. */
+/**
+ * One record about a number that was issued in an emergency. It comes from a journal file or from the application's
+ * fallback.
+ */
 export interface Mention {
   readonly number: EmergencyNumber
-  /** `last`: from `fallback.end`, which does not say what became of it. */
+  /**
+   * The kind of record: the number was issued (`number`), was rolled back (`rolledBack`), or is a counter's last number
+   * as returned by `fallback.end` (`last`). `last` does not say whether a document has the number.
+   */
   readonly what: 'number' | 'rolledBack' | 'last'
   readonly atMs: number
   readonly spec?: SequenceSpec | undefined
@@ -15,21 +21,22 @@ export interface Mention {
 
 interface Known {
   last: string
-  /** How often each number was issued, less how often it was rolled back. */
+  /** For each number, how often it was issued minus how often it was rolled back. */
   readonly uses: Map<string, number>
 }
 
-/** Tells the counters of all companies and branches apart, whatever their periods are. */
+/** Returns a map key for a sequence, company and branch. The key is the same for all periods. */
 export function branchKey({ name, company, branch }: Omit<EmergencyNumber, 'value'>): string {
   return JSON.stringify([name, withoutBlankEnds(company), withoutBlankEnds(branch)])
 }
 
 /**
- * The reports about one company and branch, one for each period. A value that is no number of the sequence has a report of its
- * own, which comes first: it stops the counter.
+ * Builds the reports for the cluster about the emergency numbers of one sequence, company and branch, one report for
+ * each period. A value that does not fit the sequence gets a separate report, which comes first and makes the cluster
+ * stop the counter.
  *
- * @param mentions those of the journals first
- * @param form undefined: nobody knows the sequence
+ * @param mentions the records of the numbers, with the records from the journal files first
+ * @param form the sequence's definition and prefix, or undefined if the definition is unknown
  */
 export function reportsOf(
   mentions: readonly Mention[],
@@ -45,7 +52,8 @@ export function reportsOf(
       misfit = given
       continue
     }
-    // A fallback that ignores periods means the counter for which a journal has the number.
+    // True if this record is a counter's last number from `fallback.end`, and a journal file has the same number. If
+    // the record names no period, it is skipped, because the journal's record already gives the right period.
     const isListed = what === 'last' && [...periods.values()].some(({ uses }) => uses.has(value))
     if (isListed && !number.period) continue
     const period = number.period || periodAt(form.spec, atMs)

@@ -14,24 +14,36 @@ export interface JournalParts {
   readonly onError: (error: unknown) => void
 }
 
-/** A journal as it was read. */
+/** The number records that were read from one emergency journal file, and the size of the file at that time. */
 interface Read {
   readonly file: string
   readonly size: number | undefined
   readonly mentions: readonly Mention[]
-  /** It has numbers of another namespace, which only a program of that namespace can settle. */
+  /**
+   * True if the journal file has numbers of another namespace. Only a program of that namespace can report those
+   * numbers to the cluster.
+   */
   readonly isForeign: boolean
 }
 
-/** Writes the journal of this process, and settles all journals of its folder, also those of processes that crashed. */
+/**
+ * Writes this process's journal, the file that records what was granted without the cluster. Reports all journals in
+ * the same folder to the cluster, including the journals of processes that crashed.
+ */
 export class JournalSettler {
   readonly #parts: JournalParts
   readonly #journal: Journal
-  /** Something was written or has failed since the last settlement. */
+  /**
+   * True if the journals must be reported to the cluster again, because a line was written or a step has failed since
+   * the last report.
+   */
   #isDue = false
-  /** When this process stopped granting licenses. */
+  /** The wall-clock time at which the cluster came back, and this process stopped granting licenses locally. */
   #endMs = 0
-  /** Settlements run one after the other. */
+  /**
+   * The promise of the latest run that reports the journals to the cluster. The next run waits for it, so that runs
+   * never overlap.
+   */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(parts: JournalParts) {
@@ -48,16 +60,20 @@ export class JournalSettler {
   }
 
   /**
-   * Before this process draws from the cluster again.
+   * Reports the emergency journals to the cluster. Call it after an outage, before this process draws numbers from the
+   * cluster again.
    *
-   * @param mustEnd the fallback is ended even if this machine has no journal
+   * @param mustEnd true to call `end` on the application's fallback even if this machine has no journal
    */
   takeOver(session: Session, mustEnd: boolean): Promise<void> {
     this.#endMs = this.#parts.wallMs()
     return this.#enqueue(session, mustEnd)
   }
 
-  /** Settles what came late, and tries again what failed. */
+  /**
+   * Reports the emergency journals to the cluster again if a line was written after the last report, or if that report
+   * failed.
+   */
   async maintain(session: Session): Promise<void> {
     if (this.#isDue) await this.#enqueue(session, false)
   }
@@ -73,7 +89,8 @@ export class JournalSettler {
   async #settle(session: Session, mustEnd: boolean): Promise<void> {
     const { folder, numbers, wallMs } = this.#parts
     this.#isDue = false
-    // The fallback ends first, so that no number comes after the journals were read.
+    // Stop the application's fallback before reading the journals, so that it cannot issue a number after they were
+    // read.
     const ended = mustEnd || unsettledJournals(folder).length > 0 ? await numbers.end() : []
     const journals = unsettledJournals(folder).flatMap((file) => this.#read(file))
     await numbers.settle(session, [...journals.flatMap(({ mentions }) => mentions), ...ended])
@@ -82,7 +99,8 @@ export class JournalSettler {
       if (isForeign || (mentions.length > 0 && !numbers.isSettled)) continue
       try {
         await settleUse(session, file, file === this.#journal.path ? this.#endMs : undefined)
-        // A process that is still in its emergency may have added a number.
+        // Mark the journal as reported only if its size has not changed. A process that is still in emergency mode may
+        // have appended a number meanwhile.
         if (sizeOf(file) === size) markSettled(file, wallMs())
         else this.#isDue = true
       } catch (error) {
@@ -105,7 +123,8 @@ export class JournalSettler {
       }
       return [{ file, size, mentions, isForeign }]
     } catch (error) {
-      // The end of the fallback has covered its numbers.
+      // Report the unreadable journal as an error, and continue without it. Its numbers are not issued again, because
+      // the last numbers from `fallback.end` cover them.
       this.#fail(error)
       return []
     }

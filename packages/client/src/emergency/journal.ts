@@ -22,7 +22,7 @@ export interface EmergencyNumber {
   readonly name: string
   readonly company: string
   readonly branch: string
-  /** Only of a sequence that begins again each period, such as `2026`. */
+  /** The period of the number, such as `2026`. It is present only if the sequence restarts in each period. */
   readonly period?: string
   readonly value: string
 }
@@ -31,31 +31,42 @@ export type Given =
   | {
       readonly what: 'number' | 'rolledBack'
       readonly number: EmergencyNumber
-      /** Older journals have none. */
+      /** The namespace of the number's sequence. It is absent in journals that older releases wrote. */
       readonly namespace?: string
-      /** For a sequence that the cluster does not know yet. */
+      /** The definition of the sequence, in case the cluster does not have the sequence yet. */
       readonly spec?: SequenceSpec
     }
   | {
-      /** `returned`: a license that was given without the cluster. */
+      /**
+       * The event that this journal line records: a license or a lock was granted without the cluster, or such a
+       * license was released (`returned`).
+       */
       readonly what: 'license' | 'lock' | 'returned'
-      /** A feature, the number of a product, or `{"module":7}`. */
+      /**
+       * The name of the lock, or the requested license as text: a feature name, a product number, or a module such as
+       * `{"module":7}`.
+       */
       readonly wanted: string
       readonly user?: string | undefined
-      /** Default: 1. */
+      /** The number of license units. Default: 1. */
       readonly units?: number
     }
 
 export type Line = { readonly at: string; readonly owner: string } & Given
 
-/** What was given out without the cluster, one line of JSON each. A number is on the disk before anybody gets it. */
+/**
+ * An append-only file that records the numbers, licenses and locks that a process granted without the cluster, as one
+ * line of JSON each. A number is synced to disk before the application gets it.
+ */
 export class Journal {
   readonly #folder: string
-  /** With its folder. */
+  /** The path of the journal file, including its folder. */
   readonly path: string
   #hasWritten = false
 
-  /** @param name differs between the processes of a machine */
+  /**
+   * @param name the name of the journal file without its suffix. It must be unique among the processes of a machine.
+   */
   constructor(folder: string, name: string) {
     this.#folder = folder
     this.path = join(folder, `${name.replace(/[^A-Za-z0-9._-]/g, '_')}${SUFFIX}`)
@@ -63,10 +74,12 @@ export class Journal {
 
   write(line: Line): void {
     mkdirSync(this.#folder, { recursive: true })
-    // It is not kept open. Whoever settles a journal renames it, and nobody would read there what comes later.
+    // Open the journal file for each line, and do not keep it open. A process that reports the journal to the cluster
+    // renames the file, and lines appended to the renamed file would never be read.
     const file = openSync(this.path, 'a', 0o600)
     try {
-      // An earlier process with the same number may have left half a line.
+      // Start with a line break if the file exists already, because an earlier process with the same process id may
+      // have left an incomplete line.
       const before = !this.#hasWritten && fstatSync(file).size > 0 ? '\n' : ''
       writeSync(file, `${before}${JSON.stringify(line)}\n`)
       this.#hasWritten = true
@@ -77,7 +90,10 @@ export class Journal {
   }
 }
 
-/** Journals that nobody has settled, also of processes that crashed. */
+/**
+ * Returns the paths of the emergency journals in the folder that are not yet reported to the cluster, including the
+ * journals of processes that crashed.
+ */
 export function unsettledJournals(folder: string): readonly string[] {
   try {
     return readdirSync(folder)
@@ -88,7 +104,10 @@ export function unsettledJournals(folder: string): readonly string[] {
   }
 }
 
-/** It stays for people, under another name. Another process may have been quicker. */
+/**
+ * Marks an emergency journal as reported to the cluster by renaming it. The file is kept for people to read. A missing
+ * file is no error, because another process may have renamed it first.
+ */
 export function markSettled(file: string, wallMs: number): void {
   try {
     renameSync(file, `${file}.${wallMs}${SETTLED}`)
@@ -98,9 +117,10 @@ export function markSettled(file: string, wallMs: number): void {
 }
 
 /**
- * The lines of a journal of any size. One that another process has settled meanwhile has none.
+ * Yields the valid lines of an emergency journal. It reads in chunks, so the file may have any size. Yields nothing if
+ * the file is gone because another process has reported and renamed it.
  *
- * @throws what the file system says
+ * @throws any other error of the file system
  */
 export function* readLines(path: string): Generator<Line> {
   let file: number
@@ -130,12 +150,16 @@ function parse(text: string): Line[] {
     const line = JSON.parse(text) as Line | null
     return line !== null && isWhole(line) ? [line] : []
   } catch {
-    // A line that a power cut has cut off was given to nobody.
+    // Skip a journal line that is not valid JSON. A power failure has cut it off during the write, so the application
+    // never got its number.
     return []
   }
 }
 
-/** A changed byte can leave valid JSON. Such a line must not stop the settlement of all others. */
+/**
+ * Returns true if a parsed journal line has the fields that its kind needs. A corrupted byte can leave valid JSON, and
+ * such a line must not prevent the other lines from being reported to the cluster.
+ */
 function isWhole(line: Line): boolean {
   if (line.what === 'number' || line.what === 'rolledBack') {
     const { name, company, branch } = line.number ?? {}

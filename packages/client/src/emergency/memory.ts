@@ -6,28 +6,32 @@ const CACHED_MAX = 100_000
 const INSTALLATION = ['installation']
 
 /**
- * What the cluster has said, for the time without it. Each fact is a small file beside the journals, so the processes of a
- * machine share it, also those that start during the outage.
+ * A cache on disk of facts from the cluster, such as sequence definitions, for use while the cluster is unreachable.
+ * Each fact is a small file in a subfolder of the emergency journals' folder. So all processes of a machine share the
+ * cache, including those that start during the outage.
  */
 export class Memory {
   readonly #folder: string | undefined
   readonly #onError: (error: unknown) => void
-  /** What this process has written last, as JSON. */
+  /** The value that this process last wrote for each cache key, as JSON. */
   readonly #written = new Map<string, string>()
 
-  /** @param folder undefined: only this process remembers */
+  /**
+   * @param folder the folder in which the cache's subfolder is created, or undefined to keep the cache only in this
+   *   process's memory
+   */
   constructor(folder: string | undefined, onError: (error: unknown) => void) {
     this.#folder = folder === undefined ? undefined : join(folder, 'remembered')
     this.#onError = onError
   }
 
-  /** That of the cluster's license key. */
+  /** The cached installation id of the cluster's license key, or undefined if none is cached. */
   get installationId(): string | undefined {
     const id = this.read(INSTALLATION)
     return typeof id === 'string' ? id : undefined
   }
 
-  /** A cluster without a key has none. */
+  /** Caches the installation id. An empty or undefined id is ignored: a cluster without a license key has no id. */
   set installationId(id: string | undefined) {
     if (id !== undefined && id !== '') this.write(INSTALLATION, id)
   }
@@ -37,13 +41,17 @@ export class Memory {
     try {
       return JSON.parse(readFileSync(this.#fileOf(name), 'utf8'))
     } catch {
-      // There is no folder, or nobody could write the file.
+      // The cache file cannot be read, because no folder is configured or the file could not be written. Use the value
+      // in this process's memory instead.
       const text = this.#written.get(name)
       return text === undefined ? undefined : JSON.parse(text)
     }
   }
 
-  /** Costs nothing if this process wrote the same before. */
+  /**
+   * Stores a value in the cache and in its file. Does no disk I/O if this process last wrote the same value for the
+   * key.
+   */
   write(key: readonly string[], value: unknown): void {
     const [name, text] = [JSON.stringify(key), JSON.stringify(value)]
     if (this.#written.get(name) === text) return

@@ -5,8 +5,11 @@ import { type FoundEmergency, findEmergency } from './emergency-file.ts'
 import type { Memory } from './memory.ts'
 
 /**
- * `searching`: nobody answers, and there is no emergency. `returning`: the cluster answers, and does not know yet what was done
- * without it.
+ * The phase of a client with emergency mode.
+ * - `cluster`: the cluster serves the requests.
+ * - `searching`: the cluster does not respond, and no emergency is active.
+ * - `emergency`: the client serves requests without the cluster.
+ * - `returning`: the cluster responds again, but the client has not yet reported what it granted without the cluster.
  */
 export type EmergencyPhase = 'cluster' | 'searching' | 'emergency' | 'returning'
 
@@ -16,28 +19,32 @@ export interface ModeSettings {
   readonly memory: Memory
   readonly file: string
   readonly vendorPublicKey: string
-  /** Default: the one that the memory has from the cluster. */
+  /**
+   * The installation whose emergency keys are accepted. If undefined, the id that was cached from the cluster is used.
+   */
   readonly installationId: string | undefined
-  /** The emergency begins after this silence. */
+  /** The time without a response from the cluster after which emergency mode begins. */
   readonly afterMs: number
-  /** Time between two looks for the key, and between two attempts of what failed. */
+  /** The interval between two checks for the emergency key file, and between two attempts of failed background work. */
   readonly lookMs: number
   /**
-   * Numbers come from a source that does not know what the cluster issues. Then a silence that may have begun an emergency
-   * elsewhere counts as a loss, and a key file is good for one outage.
+   * True if emergency numbers come from the application's fallback, which cannot see the numbers that the cluster
+   * issues. Two stricter rules then apply. An outage so long that another process may have begun an emergency is
+   * treated like a lost session. And an unchanged emergency key file is valid for only one outage.
    */
   readonly hasFallback: boolean
 }
 
-/** What differs between a program and a gateway. */
+/** The callbacks of `EmergencyMode`. The client library and the HTTP gateway implement them differently. */
 export interface ModeHandlers {
   /**
-   * Tells the cluster what was done without it. It never runs twice at a time, and is repeated until it succeeds.
+   * Reports to the cluster what was granted without it. Calls never overlap, and a failed call is retried until it
+   * succeeds.
    *
-   * @param wasAway this process, or another one, may have had an emergency
+   * @param wasAway true if this process or another one may have had an emergency
    */
   takeOver(wasAway: boolean): Promise<void>
-  /** Work that holds up nothing. It runs at each look while the cluster is there. */
+  /** Does background work that no request waits for. It is called every `lookMs` while the cluster is available. */
   maintain(): Promise<void>
   onBegan(until: Date): void
   onEnded(reason: 'cluster' | 'midnight'): void
@@ -45,19 +52,23 @@ export interface ModeHandlers {
   onError(error: unknown): void
 }
 
-/** Half of the default silence before an emergency. */
+/**
+ * The length of an outage from which a client with a fallback (the application's own source of numbers) assumes that
+ * another process may have begun an emergency. It is half of the default wait before emergency mode begins.
+ */
 const AWAY_MS = 30_000
 const PAUSE_MIN_MS = 10
 
 /**
- * When an emergency begins and ends, for the client library and the gateway alike.
+ * The state machine that decides when an emergency (work without the cluster) begins and ends. The client library and
+ * the HTTP gateway both use it.
  *
  * ```
- * cluster --lost--> searching --silence and a key--> emergency --midnight--> searching
- * searching, emergency --answered--> returning --takeOver--> cluster
+ * cluster --session lost--> searching --no response, and a valid key--> emergency --midnight--> searching
+ * searching, emergency --leader responds--> returning --takeOver--> cluster
  * ```
  *
- * Every way back to `cluster` leads through `takeOver`.
+ * Every transition back to `cluster` calls `takeOver`, which reports to the cluster what was granted without it.
  */
 export class EmergencyMode {
   readonly #settings: ModeSettings
@@ -66,17 +77,17 @@ export class EmergencyMode {
   #moved = new AbortController()
   #silentSinceMs: number | undefined
   #endMs = 0
-  /** The begin of an emergency was reported, and its end was not. */
+  /** True after the handler `onBegan` was called for an emergency, until `onEnded` is called. */
   #isReported = false
   #wasAway = false
   #hasArrived = false
-  /** The key was looked for in this silence. */
+  /** True if the emergency key file has already been checked during the current outage of the cluster. */
   #wasLookedFor = false
   #isTakingOver = false
   #isMaintaining = false
   #isClosed = false
   #timer: Timer | undefined
-  /** @internal Why the last look of this silence found no key. */
+  /** @internal The reason why the last check during the current outage found no valid emergency key. */
   problem: string | undefined
 
   constructor(settings: ModeSettings, handlers: ModeHandlers) {
@@ -88,19 +99,22 @@ export class EmergencyMode {
     return this.#phase
   }
 
-  /** Fires when the phase changes. */
+  /** A signal that fires at the next change of the emergency mode's phase. */
   get moved(): AbortSignal {
-    // Each waiting call listens.
+    // Allow any number of listeners on the signal, because each waiting call adds one.
     setMaxListeners(Number.POSITIVE_INFINITY, this.#moved.signal)
     return this.#moved.signal
   }
 
-  /** There is an emergency, and the day of its key is not over. */
+  /** True while emergency mode is on and the day of the emergency key is not over. */
   get isActive(): boolean {
     return this.#phase === 'emergency' && this.#settings.wallMs() < this.#endMs
   }
 
-  /** Nobody has answered since this time of the clock. */
+  /**
+   * Records that the cluster has not responded since `sinceMs`, a time of the monotonic clock. Does nothing if an
+   * outage is already recorded.
+   */
   silent(sinceMs = this.#settings.clock.now()): void {
     if (this.#silentSinceMs !== undefined) return
     this.#silentSinceMs = sinceMs
@@ -109,24 +123,30 @@ export class EmergencyMode {
     this.#schedule()
   }
 
-  /** The session is gone, with all that it held. */
+  /** Records that the session with the cluster is lost, together with everything that it held. */
   lost(): void {
     this.silent()
     this.#wasAway = true
     if (this.#phase !== 'emergency') this.#move('searching')
   }
 
-  /** @internal The cluster refuses this program. So it is there, and this is no emergency. */
+  /**
+   * @internal Records that the cluster has refused this program's session. A refusal shows that the cluster is
+   *   reachable, so any emergency ends and none begins.
+   */
   refused(): void {
     this.#silentSinceMs = undefined
     this.#move('searching')
     this.#reportEnd('cluster')
   }
 
-  /** A leader answers. */
+  /**
+   * Records that a leader has responded. After a lost session or an emergency, this starts the return to the cluster.
+   */
   answered(): void {
     const wasSilent = this.#silentSinceMs !== undefined
-    // A process that stood still has missed its looks.
+    // Treat a long outage as a lost session. The timer normally does that, but it has not run if the process was
+    // paused.
     if (this.silenceMs >= this.#awayMs()) this.lost()
     this.#silentSinceMs = undefined
     if (this.#phase === 'searching' || this.#phase === 'emergency') {
@@ -191,7 +211,8 @@ export class EmergencyMode {
     const { moved } = this
     let isDone = false
     try {
-      // A process that starts beside today's key may start at the end of an emergency.
+      // The argument of `takeOver` says whether an emergency may have happened. A starting process that finds today's
+      // emergency key passes true too, because other processes may just be ending an emergency.
       await this.#handlers.takeOver(this.#wasAway || (!this.#hasArrived && this.#findKey().ok))
       isDone = true
     } catch (error) {
@@ -199,7 +220,7 @@ export class EmergencyMode {
     }
     this.#isTakingOver = false
     if (isDone && !moved.aborted && !this.#isClosed) this.#arrive()
-    // The cluster went and came again meanwhile.
+    // The cluster disappeared and came back while the handler `takeOver` ran, so run the handler again.
     else if (moved.aborted && this.#phase === 'returning') await this.#takeOver()
   }
 
@@ -236,7 +257,10 @@ export class EmergencyMode {
     return { ok: false, problem: `${file} is of an outage that is settled: ${advice}` }
   }
 
-  /** Changes whenever somebody writes the key file. */
+  /**
+   * Returns the modification time of the emergency key file, which changes whenever the file is written. Returns
+   * undefined if the file is not accessible.
+   */
   #stamp(): string | undefined {
     try {
       return String(statSync(this.#settings.file, { bigint: true }).mtimeNs)
@@ -251,13 +275,16 @@ export class EmergencyMode {
     this.#handlers.onEnded(reason)
   }
 
-  /** @internal How long nobody has answered; negative while somebody does. */
+  /** @internal The time for which the cluster has not responded, or negative infinity while it responds. */
   get silenceMs(): number {
     if (this.#silentSinceMs === undefined) return Number.NEGATIVE_INFINITY
     return this.#settings.clock.now() - this.#silentSinceMs
   }
 
-  /** After this silence, another process may be near its emergency. */
+  /**
+   * Returns the length of an outage after which another process may be about to begin its emergency. Such an outage is
+   * treated like a lost session. The result is infinite if the application has no fallback (its own source of numbers).
+   */
   #awayMs(): number {
     const { afterMs, hasFallback } = this.#settings
     return hasFallback ? Math.min(afterMs / 2, AWAY_MS) : Number.POSITIVE_INFINITY

@@ -4,31 +4,44 @@ import { namesPeriod, splitPeriodPrefix } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../sequence.ts'
 
 const periodLengths = { never: 0, year: 4, month: 7, day: 10 } as const
-/** As in the protocol's definition of a sequence. */
+/**
+ * The default time zone of a sequence, in minutes from UTC. It must equal the default in the protocol's sequence
+ * definition.
+ */
 const UTC_OFFSET_DEFAULT = -180
 
-/** The period of a sequence at a moment; empty if its numbers never begin again. */
+/**
+ * Returns the period of a sequence at a wall-clock time, such as `2026` or `2026-11`. Returns an empty string if the
+ * sequence never restarts.
+ */
 export function periodAt(spec: SequenceSpec, wallMs: number): string {
   const { reset = 'never', utcOffsetMinutes = UTC_OFFSET_DEFAULT } = spec
   return reset === 'never' ? '' : dayOf(wallMs, utcOffsetMinutes).slice(0, periodLengths[reset])
 }
 
-/** A definition that the cluster has not seen yet, as the cluster would take it. */
+/**
+ * Completes a sequence definition that the cluster has not received yet, as the cluster would: sets `hasPeriodPrefix`
+ * if the prefix has a placeholder for the period.
+ */
 export function asDefined(spec: SequenceSpec): SequenceSpec {
   const { prefix = '', reset = 'never' } = spec
   return namesPeriod(prefix, reset !== 'never') ? { ...spec, hasPeriodPrefix: true } : spec
 }
 
-/** Whether the sequence has such a period. */
+/**
+ * Returns true if the text is a valid period for the sequence, such as `2026-11` for a sequence that restarts each
+ * month.
+ */
 export function isPeriodOf(spec: SequenceSpec, period: string): boolean {
   const startMs = Date.parse(period)
   return Number.isFinite(startMs) && periodAt({ ...spec, utcOffsetMinutes: 0 }, startMs) === period
 }
 
 /**
- * The number as the cluster writes it. A column may have dropped its zeros, or added blanks or the prefix.
+ * Converts a number to the cluster's format, with the full width and without the prefix. The given text may come from a
+ * database column that dropped the leading zeros, or added blanks or the prefix.
  *
- * @returns undefined if the sequence has no such number
+ * @returns undefined if the text is not a valid number of the sequence
  */
 export function normalize(given: string, spec: SequenceSpec, prefix = spec.prefix ?? ''): string | undefined {
   const { digits, width } = spec
@@ -40,7 +53,10 @@ export function normalize(given: string, spec: SequenceSpec, prefix = spec.prefi
   return bare !== '' && isValue(value, digits, width) ? value : undefined
 }
 
-/** Only the length tells a prefix of digits from a number without its zeros. */
+/**
+ * Returns the number without its period prefix, or undefined if it has none. A text of only digits has a prefix only if
+ * it is longer than the sequence's width, because a shorter text may be a number without its leading zeros.
+ */
 function withoutPeriodPrefix(text: string, spec: SequenceSpec): string | undefined {
   return text.length > spec.width || /\D/.test(text) ? splitPeriodPrefix(spec, text)?.rest : undefined
 }

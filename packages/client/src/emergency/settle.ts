@@ -4,30 +4,30 @@ import type { ResultOf } from '../operations.ts'
 import type { Sequence, SequenceSpec } from '../sequence.ts'
 import type { Session } from '../session.ts'
 
-/** What is known about the numbers of one counter that were issued without the cluster. */
+/** The report for the cluster about the numbers that one counter issued while the cluster was unreachable. */
 export interface NumberReport {
   readonly name: string
   readonly scope: { readonly company: string; readonly branch: string; readonly period?: string }
-  /** For a sequence that the cluster does not know yet. */
+  /** The definition of the sequence, in case the cluster does not have the sequence yet. */
   readonly spec?: SequenceSpec | undefined
-  /** The largest number that any process has issued. */
+  /** The largest number that any process has issued for this counter during the emergency. */
   readonly last: string
-  /** In ascending order. */
+  /** The emergency numbers that are on documents, in ascending order. */
   readonly used: readonly string[]
   readonly unused: readonly string[]
-  /** The table `tranca_numbers` has them. */
+  /** True if the reported numbers are rows of the table `tranca_numbers`, so that no other document can have them. */
   readonly isRecorded: boolean
 }
 
 export type Settled = ResultOf<'sequence.emergencyUse'>
 
-/** Who settles, as lists of the cluster show it. */
+/** The owner name for the requests that report emergency numbers. The cluster's lists show this name. */
 const SETTLER = 'emergency'
 const REASON = 'used, not a gap: issued in an emergency'
 const LOOKS_MAX = 3
 const tooOld: ReadonlySet<string> = new Set(['levelTooLow', 'unknownOperation'])
 
-/** Makes sure that the cluster never issues these numbers. */
+/** Reports the emergency numbers of one counter to the cluster, so that the cluster never issues them. */
 export async function settleNumbers(session: Session, report: NumberReport): Promise<Settled> {
   const { name, scope, spec, last, used, unused, isRecorded } = report
   const counter = { name, scope, last, isRecorded, ...(spec && { spec }) }
@@ -48,7 +48,10 @@ export async function settleNumbers(session: Session, report: NumberReport): Pro
   return { twice, isSettled }
 }
 
-/** A cluster before feature level 4 knows only jumps. Their records stay open gaps. */
+/**
+ * Reports emergency numbers to a cluster below feature level 4, which has no `sequence.emergencyUse`. Makes the counter
+ * jump past the numbers instead. The skipped numbers stay recorded as open gaps.
+ */
 async function settleByJumps(
   session: Session,
   { name, scope, spec, last, used }: NumberReport,
@@ -77,12 +80,15 @@ async function settleByJumps(
 }
 
 /**
- * The number may have come back to the cluster, or belong to a process that the outage has ended.
+ * Makes sure that the cluster does not reissue an emergency number that its counter had already passed. The number may
+ * be free after a rollback, and then becomes a gap. Or it may be reserved by a process that the outage has ended, and
+ * then is confirmed.
  *
- * @returns false if the cluster has issued it: then two documents may have it
+ * @returns false if the cluster has issued the number too, so that two documents may have it
  */
 async function takeAway(session: Session, sequence: Sequence, value: string): Promise<boolean> {
-  // Every process settles, so another one may be quicker: then the next look sees what it did.
+  // Retry after a refusal. Every process reports emergency numbers, so another process may have changed this number
+  // first, and the next lookup shows the new state.
   for (let look = 1; ; look += 1) {
     const { state, name, scope, id, owner } = await sequence.lookup(value)
     if (state === 'gap') return true

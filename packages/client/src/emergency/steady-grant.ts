@@ -3,10 +3,16 @@ import { type HeldLossReason, isRevocation, lossError, reasonOf } from '../holdi
 import type { Grant, GrantStatus, LicenseOptions, Wanted } from '../license.ts'
 import type { Session } from '../session.ts'
 
-/** A license that outlives the cluster: after an outage it is taken anew. */
+/**
+ * A license grant that stays held while the cluster is unreachable. After each outage, the license is checked out from
+ * the cluster again.
+ */
 export class SteadyGrant {
   readonly owner: string
-  /** @internal What the owner of a connector has. Its fields follow each new grant of the cluster. */
+  /**
+   * @internal The `Grant` object that the application holds if it uses a `Connector`. Its fields are updated each time
+   *   that the license is checked out from the cluster again.
+   */
   view: Grant | undefined
   readonly #wanted: Wanted
   readonly #options: LicenseOptions
@@ -16,7 +22,8 @@ export class SteadyGrant {
   #lossReason: HeldLossReason | undefined
 
   /**
-   * @param asked `grant` undefined: granted without the cluster; `returned` is told if it is returned before the cluster is back
+   * @param asked the license request and its result. `grant` is undefined if the license was granted without the
+   *   cluster. `returned` is called if such a license is released before the cluster is back.
    */
   constructor(
     owner: string,
@@ -25,33 +32,40 @@ export class SteadyGrant {
     this.#returned = asked.returned
     this.owner = owner
     this.#wanted = asked.wanted
-    // After an outage it is not waited for: the whole program would stand still until somebody returns a unit.
+    // Drop the wait options from the stored request. The check-out after an outage must not wait for a free unit,
+    // because the whole program would be blocked until another user releases one.
     const { deadlineMs: _, signal: __, waitMs: ___, ...options } = asked.options
     this.#options = options
     if (asked.grant !== undefined) this.#hold(asked.grant)
   }
 
-  /** `emergency`: granted without the cluster. */
+  /** The status of the cluster's grant, or `emergency` if the license was granted without the cluster. */
   get status(): GrantStatus | 'emergency' {
     return this.#grant?.status ?? 'emergency'
   }
 
-  /** The product that was taken; undefined in an emergency. */
+  /** The product that the cluster granted, or undefined if the license was granted without the cluster. */
   get product(): number | undefined {
     return this.#grant?.product
   }
 
-  /** @internal The grant of the cluster, while its session lives. */
+  /**
+   * @internal The cluster's current grant for this license. It is undefined if the cluster has granted none yet, or if
+   *   that grant or its session has ended.
+   */
   get live(): Grant | undefined {
     return this.#grant?.signal.aborted ? undefined : this.#grant
   }
 
-  /** It stays true through an outage. */
+  /** True until the license is released or lost. It stays true during an outage of the cluster. */
   get isHeld(): boolean {
     return !this.#ended.signal.aborted
   }
 
-  /** Why it was lost; undefined if it was not. `expired`: the day of the emergency key is over. */
+  /**
+   * The reason why the license was lost, or undefined if it was not lost. `expired` means that the day of the emergency
+   * key is over.
+   */
   get lossReason(): HeldLossReason | undefined {
     return this.#lossReason
   }
@@ -61,7 +75,10 @@ export class SteadyGrant {
     return this.#ended.signal
   }
 
-  /** Returns the license. During an outage there is nobody to tell: the cluster forgets it by itself. */
+  /**
+   * Releases the license. If the session was lost in an outage, no request is sent, because the cluster frees the units
+   * of a lost session by itself.
+   */
   async release(options: CallOptions = {}): Promise<void> {
     if (this.#ended.signal.aborted) return
     this.#ended.abort()
@@ -69,13 +86,19 @@ export class SteadyGrant {
     await this.live?.release(options)
   }
 
-  /** @internal Its owner releases everything, and tells the cluster itself. */
+  /**
+   * @internal Ends this grant locally, because its owner is releasing all that it holds. Sends no request: the owner
+   *   sends one for everything.
+   */
   endWithOwner(): void {
     this.end(lossError('license', this.#grant?.grant ?? 0, 'ownerReleased'))
     if (this.#grant === undefined) this.#returned?.()
   }
 
-  /** The session of before is gone, or there was none. */
+  /**
+   * Checks the license out again in `session`, after the previous session was lost or the license was granted without
+   * the cluster. Does nothing if the cluster's grant is still valid.
+   */
   async takeAnew(session: Session): Promise<void> {
     if (this.live !== undefined) return
     const grant = await session.owner(this.owner).license(this.#wanted, this.#options)
@@ -83,7 +106,10 @@ export class SteadyGrant {
     else this.#hold(grant)
   }
 
-  /** A license that the cluster took back is not taken anew. */
+  /**
+   * Stores the cluster's grant for this license. If the cluster later revokes that grant, the license ends and is not
+   * checked out again.
+   */
   #hold(grant: Grant): void {
     this.#grant = grant
     if (this.view !== undefined) Object.assign(this.view, grant)
@@ -100,7 +126,7 @@ export class SteadyGrant {
     this.#ended.abort(reason)
   }
 
-  /** For `await using`: as {@link release}. */
+  /** Calls {@link release} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.release()
   }

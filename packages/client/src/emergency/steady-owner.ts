@@ -22,12 +22,13 @@ export type SteadyDraw = (
 ) => Promise<SequenceNumber & { readonly isEmergency: boolean }>
 
 /**
- * Waits until no other transaction of the database has the name, and keeps it until this one ends. The database alone decides,
- * with and without the cluster. So it does not exclude a lock of the cluster with the same name.
+ * A function that takes a named lock in the application's database. It waits until no other transaction holds the lock,
+ * and holds it until the current transaction ends. Only the database enforces the lock, with or without the cluster. So
+ * the lock does not exclude a cluster lock with the same name.
  */
 export type SteadyLock = (name: string, scope?: NameScope) => Promise<void>
 
-/** A user or thread that goes on without the cluster. */
+/** An owner (a user or thread) that can keep working in emergency mode, while the cluster is unreachable. */
 export class SteadyOwner {
   readonly name: string
   readonly #emergency: Emergency
@@ -37,14 +38,18 @@ export class SteadyOwner {
     this.#emergency = emergency
   }
 
-  /** Takes a license. Without the cluster it is granted at once, whatever the contract says. */
+  /**
+   * Checks out a license. In an emergency, the license is granted locally and at once, regardless of the contract's
+   * limits.
+   */
   license(wanted: Wanted, options: LicenseOptions = {}): Promise<SteadyGrant> {
     return this.#emergency.license(this.name, wanted, options)
   }
 
   /**
-   * Runs `work` while nobody else has the lock. Its signal fires when that can no longer be guaranteed: the cluster went away, or
-   * came back. In an emergency it is refused, unless there is a `fallback`, whose lock has no fencing token.
+   * Runs `work` while holding the named lock. The signal passed to `work` fires when the lock is no longer guaranteed,
+   * because the cluster was lost or has returned. In an emergency, the call is refused unless the option `fallback` is
+   * set. A lock from the fallback has no fencing token.
    */
   async withLock<T>(
     name: string,
@@ -55,7 +60,7 @@ export class SteadyOwner {
     const lock = await this.#emergency.run('lock.acquire', options, {
       cluster: async (session, signal) => {
         const held = await session.owner(this.name).lock(name, { ...asked, signal })
-        // A lost session has lost the lock already.
+        // Send no release if the session is lost, because the lock was lost with it.
         const release = async () => (session.signal.aborted ? undefined : held.release())
         return { signal: held.signal, release, held: held as Lock | undefined }
       },
@@ -65,7 +70,8 @@ export class SteadyOwner {
         this.#write({ what: 'lock', wanted: scoped })
         await fallback.lock(scoped, this.name)
         if (signal.aborted) {
-          // The cluster came back during the wait, and decides again.
+          // The emergency ended during the wait for the fallback's lock. Release that lock and throw, so that the call
+          // is retried on the cluster.
           await fallback.unlock(scoped, this.name)
           signal.throwIfAborted()
         }
@@ -76,13 +82,16 @@ export class SteadyOwner {
     return whileHeld(lock, ({ held }) => (held && asked.reentrant === false ? runWithin(held, run) : run()))
   }
 
-  /** As the form below, for any driver: `query` runs a statement on one connection, which nothing else uses meanwhile. */
+  /**
+   * Runs `work` in a database transaction whose numbers and locks are safe with and without the cluster. This overload
+   * works with any driver: `query` must run each statement on the same connection, which nothing else uses meanwhile.
+   */
   transaction<T>(query: Query, work: (draw: SteadyDraw, lock: SteadyLock) => Promise<T>): Promise<T>
   /**
-   * Takes a connection from the pool of `emergency.database`, and runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws.
-   * Its numbers and locks are safe with and without the cluster.
+   * Takes a connection from the pool of `emergency.database`, and runs `work` between BEGIN and COMMIT, or ROLLBACK if
+   * `work` throws. The numbers and locks of the transaction are safe with and without the cluster.
    *
-   * @param options of the transaction, for Knex and Sequelize
+   * @param options the transaction options for Knex or Sequelize
    */
   transaction<T, Handle = unknown>(
     work: (connection: Handle, draw: SteadyDraw, lock: SteadyLock) => Promise<T>,
@@ -108,8 +117,8 @@ export class SteadyOwner {
   }
 
   /**
-   * The next number of a sequence. Confirm it after the document is stored. In an emergency it is refused, unless there is a
-   * `fallback`.
+   * Reserves the next number of a sequence. Confirm the number after the document is stored. In an emergency, the call
+   * is refused unless the option `fallback` is set.
    */
   number(name: string, options: SequenceOptions & CallOptions = {}): Promise<SteadyNumber> {
     const { numbers } = this.#emergency

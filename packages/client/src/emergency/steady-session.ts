@@ -6,7 +6,10 @@ import { Emergency, type EmergencyOptions, type SteadyEvents } from './emergency
 import type { SteadyGrant } from './steady-grant.ts'
 import { SteadyOwner } from './steady-owner.ts'
 
-/** What `connect` gives with `emergency`. Only a program with a `fallback` needs it: others use a `Connector`. */
+/**
+ * The client that `connect` returns if the option `emergency` is set. Only a program with its own `fallback` for
+ * numbers and locks needs this class. Other programs use a `Connector`.
+ */
 export class SteadySession extends EventEmitter<SteadyEvents> {
   readonly #emergency: Emergency
 
@@ -20,7 +23,10 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     return this.#emergency.status
   }
 
-  /** The session of the moment, for everything else; it ends with the next outage. */
+  /**
+   * The current session with the cluster, for the calls that emergency mode does not support. The session ends with the
+   * next outage, and is undefined while the cluster is unavailable.
+   */
   get session(): Session | undefined {
     return this.status === 'cluster' ? this.#emergency.sessions.latest : undefined
   }
@@ -33,7 +39,7 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     return this.#emergency.unbind(name, options)
   }
 
-  /** Resolves when requests are answered, by the cluster or without it. */
+  /** Resolves when the client can serve requests, either through the cluster or in emergency mode. */
   ready(options: CallOptions = {}): Promise<void> {
     return this.#emergency.run('connect', options, { cluster: async () => {}, emergency: async () => {} })
   }
@@ -42,7 +48,7 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     return this.#emergency.close(options)
   }
 
-  /** For `await using`: as {@link close}. */
+  /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }

@@ -7,7 +7,7 @@ import { type Line, readLines } from './journal.ts'
 type Hour = RequestOf<'license.emergencyUse'>['hours'][number]
 type Wanted = Pick<Hour, 'feature' | 'product' | 'module'>
 
-/** A license that was given without the cluster, from its begin to its end. */
+/** The time interval during which one license was held without the cluster. */
 interface Span {
   readonly wanted: string
   readonly units: number
@@ -16,14 +16,19 @@ interface Span {
 }
 
 const HOUR_MS = 3_600_000
-/** A license that seems to have been held for longer comes from a clock that was set. */
+/**
+ * The upper limit on the reported duration of one emergency license. A longer duration can only result from a change of
+ * the wall clock.
+ */
 const SPAN_MAX_MS = 31 * 24 * HOUR_MS
 const NAME_LENGTH_MAX = 200
 
 /**
- * What a journal says about licenses becomes usage at the cluster, and goes to the vendor from there. Sent twice, it counts once.
+ * Reports the license usage in an emergency journal to the cluster, which passes it on to the vendor. If the same
+ * journal is reported twice, its usage counts once.
  *
- * @param endMs when the program stopped giving; default: with the last line of the journal
+ * @param endMs the end time for licenses that the journal does not show as released: the time at which the program
+ *   stopped granting licenses locally. Default: the time of the journal's last line.
  */
 export async function settleUse(
   session: Pick<Session, 'request'>,
@@ -72,7 +77,7 @@ function end(span: Span, atMs: number): void {
   span.toMs = Math.min(Math.max(span.fromMs, atMs), span.fromMs + SPAN_MAX_MS)
 }
 
-/** For each hour in which there was something. */
+/** Sums up the license usage by hour and by requested feature or product. Hours without usage are left out. */
 function hoursOf(spans: readonly Span[]): readonly Hour[] {
   const groups = new Map<string, { wanted: string; hourMs: number; inHour: Span[] }>()
   for (const span of spans) {
@@ -93,13 +98,14 @@ function hoursOf(spans: readonly Span[]): readonly Hour[] {
   })
 }
 
-/** The most units at a time. */
+/** Returns the largest number of license units that were in use at the same time in one hour. */
 function peakOf(spans: readonly Span[], hourMs: number): number {
   const changes = spans.flatMap(({ fromMs, toMs, units }) => [
     { atMs: Math.max(fromMs, hourMs), by: units },
     { atMs: toMs, by: -units },
   ])
-  // A unit that goes in the moment in which another one comes was there with it.
+  // At equal times, sort check-outs before releases. So a unit that is released at the moment when another is checked
+  // out counts as in use together with it.
   changes.sort((a, b) => a.atMs - b.atMs || b.by - a.by)
   let now = 0
   return changes.reduce((most, { by }) => {
@@ -108,13 +114,16 @@ function peakOf(spans: readonly Span[], hourMs: number): number {
   }, 0)
 }
 
-/** It is JSON, except that older gateways wrote the name of a feature as it is. */
+/**
+ * Parses the requested feature, product or module of a journal line. The text is JSON, except that older gateways wrote
+ * a feature name without quotes.
+ */
 function wantedOf(text: string): Wanted {
   let value: unknown = text
   try {
     value = JSON.parse(text)
   } catch {
-    // The name of a feature.
+    // A text that is not JSON is a plain feature name, so keep it as it is.
   }
   if (typeof value === 'number') return { feature: '', product: value }
   if (typeof value === 'string') return { feature: value, product: 0 }
