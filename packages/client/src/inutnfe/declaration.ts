@@ -3,7 +3,10 @@ import { type ResultOf, TrancaError, wireLimits } from '../index.ts'
 
 type Rule = 'state' | 'cnpj' | 'model' | 'series' | 'branches' | 'number' | 'character' | 'reason'
 
-/** The tax authority would refuse this. `rule` says why, and `values` has what a message needs. */
+/**
+ * The error for a declaration of unused invoice numbers (inutilização) that the tax authority would refuse. `rule`
+ * names the violated rule, and `values` has the values for the error message.
+ */
 export class DeclarationError extends TrancaError {
   readonly rule: Rule
   readonly values: Readonly<Record<string, string | number>>
@@ -17,31 +20,37 @@ export class DeclarationError extends TrancaError {
 
 export type GapSeen = ResultOf<'sequence.gaps'>['gaps'][number]
 
-/** Who declares, and for which series. */
+/**
+ * The company that declares unused invoice numbers to the tax authority, and the invoice model and series of those
+ * numbers.
+ */
 export interface Issuer {
-  /** Code of the state (IBGE). */
+  /** The IBGE code of the issuer's Brazilian state, such as 35 for SP. */
   readonly uf: number
   readonly cnpj: string
-  /** 55: NF-e, 65: NFC-e. */
+  /** The invoice model: 55 for NF-e, or 65 for NFC-e. */
   readonly model: number
   readonly series: number
   readonly environment: 'production' | 'homologation'
 }
 
-/** One declaration (inutilização) of numbers that lie side by side. */
+/** One declaration (inutilização) to the tax authority that a range of consecutive invoice numbers is unused. */
 export interface Declaration extends Issuer {
   readonly id: string
-  /** Of the numbers, such as 2026. */
+  /** The year that the unused numbers belong to, such as 2026. */
   readonly year: number
   readonly from: number
   readonly to: number
   readonly reason: string
-  /** The gap records in it. */
+  /** The ids of the gap records whose numbers this declaration covers. */
   readonly gaps: readonly number[]
 }
 
 const NUMBER_MAX = 999_999_999
-/** Gap records keep the English reasons of Tranca's own tools, and the authority reads Portuguese. */
+/**
+ * Matches the English reasons that Tranca's own tools write into gap records. A declaration replaces them with a
+ * Portuguese text, because it is for Brazil's tax authority.
+ */
 const OWN_REASON =
   /^(?:settled by a (?:reconciliation|comparison with the documents)|number not used(?: before its (?:period|range) ended|, and no later document took it))(?=$|: .{0,14}$)/
 const UNUSED = 'Numeração não utilizada por quebra de sequência no sistema emissor'
@@ -52,7 +61,7 @@ const STATES: Readonly<Record<string, number>> = {
   ...{ MG: 31, ES: 32, RJ: 33, SP: 35, PR: 41, SC: 42, RS: 43, MS: 50, MT: 51, GO: 52, DF: 53 },
 }
 
-/** A state as people write it: `35` or `SP`. */
+/** Returns the IBGE code of a Brazilian state that is given as a code or an abbreviation, such as `35` or `SP`. */
 export function stateCode(text: string): number {
   const letters = text.trim().toUpperCase()
   const code = Object.hasOwn(STATES, letters) ? STATES[letters] : Number(text)
@@ -67,10 +76,11 @@ export function checkIssuer({ cnpj, model, series }: Omit<Issuer, 'uf'>): void {
 }
 
 /**
- * Neighbors of one year and reason are declared together, and no declaration has more than `max` numbers. All gaps are of one
- * company and branch: the tax id in the declarations is theirs.
+ * Turns gap records into declarations of unused invoice numbers (inutilização). Adjacent gaps with the same year and
+ * reason are declared together, and no declaration has more than `max` numbers. All gaps must be of one company and
+ * branch, because the declarations carry the tax id of that branch.
  *
- * @param reason in place of the reasons in the gap records
+ * @param reason a text that replaces the reasons in the gap records
  */
 export function declarationsOf(
   gaps: readonly GapSeen[],
@@ -110,7 +120,8 @@ function pieceOf(
   if (!/^\d+$/.test(first + last) || from < 1 || to > NUMBER_MAX) {
     throw new DeclarationError('number', { gap: `${first}..${last}`, max: NUMBER_MAX })
   }
-  // That of the numbers' period. Without one, that of the record, in Brazil, where it is three hours earlier.
+  // The year for the declaration is the year of the numbers' period. If the sequence has no periods, it is the year in
+  // which the gap was recorded, in Brazilian time (UTC-3).
   const year = Number(/^\d{4}\b/.exec(scope.period)?.[0]) || new Date(wallMs - 3 * 3_600_000).getUTCFullYear()
   return {
     year,

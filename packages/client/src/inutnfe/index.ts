@@ -1,4 +1,7 @@
-/** Turns gaps of a sequence into declarations of unused invoice numbers for Brazil's tax authority. */
+/**
+ * This module turns the gaps of a sequence into declarations of unused invoice numbers (inutilização) for Brazil's tax
+ * authority.
+ */
 export {
   checkIssuer,
   type Declaration,

@@ -1,6 +1,9 @@
 import type { Declaration } from './declaration.ts'
 
-/** Layout 4.00 of `inutNFe`, without a signature: the ERP signs it with the certificate of the company. */
+/**
+ * Returns the XML of a declaration of unused invoice numbers, in layout 4.00 of `inutNFe`. The XML has no signature:
+ * the ERP signs it with the company's certificate.
+ */
 export function xmlOf({
   id,
   uf,

@@ -2,14 +2,20 @@ import { isValue } from '@tranca/protocol'
 import { periodAt } from '../emergency/number-form.ts'
 import type { ResultOf } from '../operations.ts'
 
-// The ways in which databases and spreadsheets write a number or a period.
+// This file parses document numbers and periods in the various formats that databases and spreadsheets write.
 
 export type Spec = ResultOf<'sequence.get'>['spec']
 
-/** `000.000.001`, as an invoice prints it, or `1,234`. One group of zeros, as in `17.000`, may be a fraction. */
+/**
+ * Matches a number with thousands separators, such as `000.000.001` on a printed invoice, or `1,234`. It does not match
+ * a text like `17.000`, whose single group of zeros may be a decimal fraction.
+ */
 const GROUPED = /^(?![1-9]\d*[.,]000$)\d{1,3}([., \u00a0])\d{3}(?:\1\d{3})*$/
 
-/** The value with its full width; undefined: the text is no number of the sequence. */
+/**
+ * Parses a document number, and returns it with the sequence's full width and without its prefix. Returns undefined if
+ * the text is not a valid number of the sequence.
+ */
 export function valueIn(
   text: string,
   { digits, width }: Spec,
@@ -24,7 +30,8 @@ export function valueIn(
   if (isValue(plain, digits, width)) return plain
   for (const prefix of prefixes) {
     if (/^\d+$/.test(prefix)) {
-      // Only the length tells such a prefix from the number. In a numeric column it has lost its own zeros.
+      // A prefix of only digits can be recognized only by the total length of the text. A numeric column drops the
+      // prefix's leading zeros, so add them again first.
       const whole = plain.padStart(prefix.length + width, '0')
       const isPrefixed =
         plain.length > width && whole.length === prefix.length + width && whole.startsWith(prefix)
@@ -40,14 +47,20 @@ export function valueIn(
 const periodLengths = { never: 0, year: 4, month: 7, day: 10 } as const
 
 const ISO_DAY = /^(\d{4})(?:[-/]?(0[1-9]|1[0-2])(?:[-/]?([0-2]\d|3[01])(?:[ T](.*))?)?)?$/
-/** Which of the first two numbers is the month is not known. */
+/**
+ * Matches a date with the year at the end, such as `21/11/2026`. It is unknown which of the first two numbers is the
+ * month.
+ */
 const OTHER_DAY = /^(\d\d?)[-/.](\d\d?)[-/.](\d{4})(?: (.*))?$/
 const TIME = /^(\d\d?)(?::?(\d\d))?(?::?\d\d(?:[.,]\d+)?)? *(?:([AP])M)? *(.*)$/i
 const OFFSET = /^(?:Z|UTC|GMT)?(?:([-+])(\d\d?)(?::?(\d\d))?)?$/i
 const YEAR_EDGES: Readonly<Record<string, string>> = { '1 1': '01-01', '31 12': '12-31', '12 31': '12-31' }
 const DAY_MS = 86_400_000
 
-/** The period of a period, day or moment; undefined: it is none, says too little, or has a time zone without an offset. */
+/**
+ * Returns the sequence's period for a text that is a period, a date or a timestamp. Returns undefined if the text is
+ * none of these, is not precise enough for the period, or has a time zone that is not a UTC offset.
+ */
 export function periodOf(text: string, spec: Spec): string | undefined {
   const plain = withoutFraction(text)
   const [, one, other, onlyYear, otherTime] = OTHER_DAY.exec(plain) ?? []
@@ -56,7 +69,8 @@ export function periodOf(text: string, spec: Spec): string | undefined {
   const length = periodLengths[spec.reset]
   if (whole.length < length) return undefined
   const [, hours, minutes = 0, half, zone = ''] = TIME.exec(time?.trim() ?? '') ?? []
-  // A zone changes the year only on its first or last day, and those are known in either order.
+  // For a date like `31/12/2026`, only the year is used. A time zone can change the year only on January 1 or December
+  // 31, and those two dates are recognizable in either order of day and month.
   const edge = YEAR_EDGES[`${Number(one)} ${Number(other)}`]
   if (zone === '' || (onlyYear !== undefined && edge === undefined)) return whole.slice(0, length)
   const offset = OFFSET.exec(zone)
@@ -70,7 +84,10 @@ export function periodOf(text: string, spec: Spec): string | undefined {
     : periodAt(spec, dayMs + (hour * 60 + Number(minutes) - ahead) * 60_000)
 }
 
-/** A driver gives a DATE column as midnight, local or in UTC: that is a day. Any other `Date` is a moment. */
+/**
+ * Converts a `Date` to ISO text. A `Date` at local or UTC midnight becomes a day without a time, because drivers return
+ * a DATE column that way. Any other `Date` becomes a full timestamp.
+ */
 export function textOfDate(date: Date): string {
   const ms = date.getTime()
   if (Number.isNaN(ms)) return String(date)
@@ -78,14 +95,20 @@ export function textOfDate(date: Date): string {
   return midnight === undefined ? date.toISOString() : new Date(midnight).toISOString().slice(0, 10)
 }
 
-/** Equal for codes that differ only by zeros or by case: 0101 and 101. */
+/**
+ * Normalizes a code, such as that of a company or branch, for comparison. Codes that differ only by leading zeros or by
+ * letter case, such as 0101 and 101, give the same result.
+ */
 export function looseCode(text: string): string {
   return withoutFraction(text)
     .replace(/^0+(?=.)/, '')
     .toLowerCase()
 }
 
-/** `17.00` is 17. `17.000` may be seventeen thousand, and stays. */
+/**
+ * Removes a decimal fraction of zeros, so that `17.00` becomes `17`. A text like `17.000` stays unchanged, because it
+ * may mean seventeen thousand.
+ */
 function withoutFraction(text: string): string {
   return text.endsWith('0') ? text.replace(/^(\d+)[.,]0(?:0|000+)?$/, '$1') : text
 }

@@ -4,7 +4,8 @@ import type { ResultOf } from '../operations.ts'
 import type { Spec } from './cells.ts'
 import { type Difference, REPAIR_OWNER } from './types.ts'
 
-// The comparison of one counter with its documents. Nothing here asks the cluster.
+// This file compares the state of one counter with the numbers on the ERP's documents. It sends no requests to the
+// cluster.
 
 export type Run = ResultOf<'sequence.numbers'>['runs'][number]
 export type Gap = ResultOf<'sequence.gaps'>['gaps'][number]
@@ -14,13 +15,16 @@ export interface Range {
   readonly to: string
 }
 
-/** What the cluster knows of a counter. It was read after the documents. */
+/**
+ * The state of one counter in the cluster, for a comparison with the ERP's documents. The state is read after the
+ * documents.
+ */
 export interface CounterState {
   readonly first?: string | undefined
   readonly last?: string | undefined
   readonly runs: readonly Run[]
   readonly gaps: readonly Gap[]
-  /** Ranges that other clusters issue. */
+  /** The number ranges of this counter that are assigned to other clusters (sites). */
   readonly elsewhere: readonly Range[]
 }
 
@@ -29,10 +33,10 @@ export interface Rules {
   readonly mustFile: boolean
   readonly from: string | undefined
   readonly to: string | undefined
-  /** Cluster time at which the documents were read. */
+  /** The cluster time at which the ERP's documents were read. */
   readonly readMs: number
   readonly graceMs: number
-  /** The period is from before the sequence began. */
+  /** True if the counter's period is earlier than the first period in which Tranca numbered this sequence. */
   readonly isEarlier: boolean
 }
 
@@ -40,36 +44,50 @@ export type Fault = Pick<Difference, 'kind' | 'from' | 'to' | 'count' | 'gap'>
 
 export interface Compared {
   readonly range: Range | undefined
-  /** Ascending within each kind. */
+  /**
+   * The differences between the counter and its documents. Differences of the same kind are in ascending order of their
+   * numbers.
+   */
   readonly faults: readonly Fault[]
   readonly documents: number
   readonly inFlight: number
   readonly foreign: number
 }
 
-/** A takeover needs one jump, or two. A counter that passes over documents again and again shares their column with another. */
+/**
+ * The most jumps of one counter whose skipped numbers may be on documents without being reported as a difference. A
+ * migration from an old system needs one or two such jumps. More suggest that a second counter writes to the same
+ * column.
+ */
 const JUMPS_OVER_DOCUMENTS_MAX = 2
-/** The owner of the gap records that the cluster writes for numbers of an emergency. */
+/** The owner name in the gap records that the cluster writes for numbers that were issued in emergency mode. */
 const EMERGENCY = 'emergency'
 
-/** @param values of the documents, sorted */
+/**
+ * Compares the state of one counter with the numbers on the ERP's documents, and returns the differences.
+ *
+ * @param values the numbers on the documents, sorted
+ */
 export function compare(values: readonly string[], state: CounterState, rules: Rules): Compared {
   return new Comparison(values, state, rules).result()
 }
 
-/** Neighboring numbers that are all on documents, or all on none. */
+/** A range of consecutive numbers in which either every number is on a document, or no number is. */
 export interface Part extends Range {
   readonly count: number
   readonly isOnDocument: boolean
 }
 
-/** Divides ranges of issued numbers by whether they are on documents. */
+/**
+ * Returns a function that splits a range of issued numbers into the parts that are on documents and the parts that are
+ * not.
+ */
 export function divider(values: readonly string[], rules: Rules): (part: Range, within: Range) => Part[] {
   const comparison = new Comparison(values, { runs: [], gaps: [], elsewhere: [] }, rules)
   return (part, within) => comparison.divide(part, within)
 }
 
-/** The position of the first value that is not smaller. */
+/** Returns the index of the first of the sorted `values` that is not smaller than `value`, by binary search. */
 function positionOf(values: readonly string[], value: string): number {
   let [low, high] = [0, values.length]
   while (low < high) {
@@ -85,7 +103,7 @@ export const includes = (values: readonly string[], value: string): boolean =>
 
 interface Visitor {
   onDocument?(value: string): void
-  /** Numbers without a document. */
+  /** Called for each range of consecutive numbers that are on no document. */
   onHole?(from: string, to: string, count: number): void
 }
 
@@ -152,7 +170,10 @@ class Comparison {
     return parts
   }
 
-  /** Where a counter that does not know its first number has certainly counted. */
+  /**
+   * Returns the number at which the comparison starts if the cluster has not recorded the counter's first number. That
+   * is the smallest number that a document or the cluster's state shows as issued.
+   */
   #smallestKnown(): string {
     const { runs, last = '' } = this.#state
     const smallest = this.#values[0] ?? runs[0]?.from
@@ -167,12 +188,16 @@ class Comparison {
     }
   }
 
-  /** Returns the runs that explain their numbers: the others are judged as confirmed. */
+  /**
+   * Checks the free, reserved, in-doubt and recently confirmed numbers against the documents. Returns the ranges that
+   * need no further check. All other numbers outside gap records count as confirmed, and must be on a document.
+   */
   #checkRuns(range: Range): readonly Range[] {
     const { readMs, graceMs } = this.#rules
     const { runs } = this.#state
     const values = this.#values
-    // The documents were read after this reservation was made, so they include every number that was confirmed before it.
+    // The id of the latest confirmed reservation whose number is on a document. The documents were read after that
+    // reservation was made, so they must include every number that was confirmed before it.
     const latestId = runs.reduce(
       (latest, { state, from, id = 0 }) =>
         state === 'confirmed' && id > latest && includes(values, from) ? id : latest,
@@ -212,10 +237,12 @@ class Comparison {
       })
       let visitor = fault('inGap')
       if (state === 'used' && gap.owner === EMERGENCY) {
-        // The cluster takes these for used without knowing it.
+        // The cluster records numbers from emergency mode as used without proof. So require a document for each number,
+        // once the gap record is older than the grace time.
         visitor = (gap.recordedMs ?? gap.wallMs) <= readMs - graceMs ? this.#confirmed() : {}
       } else if (state === 'used' && gap.filing?.owner === REPAIR_OWNER) {
-        // A document had each number at that moment, so every later reading must have it too.
+        // An earlier repair marked these numbers as used because each was on a document. So every list of documents
+        // that was read after that repair must have them too.
         visitor = gap.filing.wallMs <= readMs ? this.#confirmed() : this.#tooNew()
       } else if (state === 'used') visitor = foreign
       else if (gap.kind === 'unauthorized') {
@@ -230,7 +257,10 @@ class Comparison {
     }
   }
 
-  /** Every number between the explained ones is confirmed. */
+  /**
+   * Reports as `lost` each number in `range` that is on no document and in none of the `explained` ranges. Every number
+   * outside those ranges is confirmed, and so needs a document.
+   */
   #checkConfirmed(range: Range, explained: Range[]): void {
     const visitor = this.#confirmed()
     let next: string | undefined = range.from
@@ -254,7 +284,10 @@ class Comparison {
     return { onHole: (from, to, count) => this.#add('lost', from, to, count) }
   }
 
-  /** Visits the numbers of `part` that are in `range`, in ascending order. */
+  /**
+   * Visits the numbers that are in both `part` and `range`, in ascending order. Calls `onDocument` for each number that
+   * is on a document, and `onHole` for each stretch of numbers that are not.
+   */
   #walk(part: Range, range: Range, { onDocument, onHole }: Visitor): void {
     const values = this.#values
     const digits = this.#digits
@@ -265,7 +298,8 @@ class Comparison {
     for (let at = positionOf(values, next); at < values.length && values[at]! <= to; at += 1) {
       const value = values[at]!
       if (value === values[at - 1]) continue
-      // Counting with letters leaves some values out: 0099 is followed by 0100, and not by 009A.
+      // Report a document number that the counter can never reach. A sequence with letters skips some values: 0099 is
+      // followed by 0100, and not by 009A.
       if (next === undefined || (value !== next && !reaches(next, value, digits))) {
         this.#add('neverIssued', value)
         continue
@@ -277,7 +311,7 @@ class Comparison {
     if (next !== undefined && next <= to) hole(next, to)
   }
 
-  /** The last value below `limit`, counting from `from`. */
+  /** Returns the last number below `limit` that a counter reaches when it counts up from `from`. */
   #before(from: string, limit: string): string {
     const digits = this.#digits
     return advance(

@@ -5,10 +5,13 @@ import type { ResultOf } from '../operations.ts'
 
 export type ListedCounter = ResultOf<'sequence.list'>['sequences'][number] & { readonly namespace: string }
 
-/** Which counter a key of `tranca_numbers` stands for. */
+/** The full name of the counter that a counter key in the table `tranca_numbers` stands for. */
 export type CounterName = Pick<ListedCounter, 'namespace' | 'name' | 'scope'>
 
-/** All namespaces, and `own`. Credentials for one namespace, and members that cannot list them, give only `own`. */
+/**
+ * Returns the sorted names of all namespaces, always including `own`. Returns only `own` if the credentials are limited
+ * to one namespace, or if the members are too old to list namespaces.
+ */
 export async function listNamespaces(reader: Reader, own: string): Promise<string[]> {
   try {
     const { rows } = await collect(reader, { op: 'namespace.list' }, 'namespaces')
@@ -34,13 +37,17 @@ export async function listCountersOf(
 }
 
 /**
- * Finds the counters of keys, also those that the cluster does not have. A key shows its names with `_` for unusual
- * characters, and ends with their hash. So each likely spelling is tried, and the hash decides.
+ * Maps the counter keys in the table `tranca_numbers` back to counter names, even for counters that the cluster does
+ * not have. A key contains the names with `_` in place of unusual characters, and ends with a hash of the real names.
+ * So each likely spelling is tried until the hash matches.
  */
 export class CounterKeys {
   readonly #namespaces: readonly string[]
   readonly #known = new Map<string, CounterName>()
-  /** The names and codes that the cluster has, by the way in which keys show them. */
+  /**
+   * The real sequence names, companies and branches in the cluster, indexed by their simplified spelling in counter
+   * keys.
+   */
   readonly #spellings = new Map<string, Set<string>>()
 
   constructor(namespaces: readonly string[], counters: readonly CounterName[]) {
@@ -56,7 +63,10 @@ export class CounterKeys {
     }
   }
 
-  /** Undefined: the key is of another namespace, or does not show enough of its names. */
+  /**
+   * Returns the name of the counter that has this key. Returns undefined if the key belongs to another namespace, or if
+   * its readable part is not enough to recover the names.
+   */
   find(key: string): CounterName | undefined {
     const known = this.#known.get(key)
     const [names = [], companies = [], branches = [], [period] = []] = partsOf(key).map((shown) => [
@@ -74,7 +84,10 @@ export class CounterKeys {
   }
 }
 
-/** Name, company, branch and period as the key shows them. A long key lacks the last ones. */
+/**
+ * Returns the sequence name, company, branch and period from the readable part of a counter key. The last of these are
+ * missing if the key was shortened to its maximum length.
+ */
 export function partsOf(key: string): string[] {
   return key.slice(0, key.lastIndexOf('#')).split('/')
 }

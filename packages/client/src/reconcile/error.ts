@@ -23,7 +23,10 @@ const problems = {
   tooMany: 'there are more than {expected} {field}: compare one company, branch or period at a time',
 } as const
 
-/** The documents cannot be compared. Nothing was changed or recorded. */
+/**
+ * The error for documents that cannot be compared with their sequence. When it is thrown, nothing was changed or
+ * recorded in the cluster.
+ */
 export class ReconcileError extends TrancaError {
   readonly problem: keyof typeof problems
   readonly values: Readonly<Record<string, string | number>>

@@ -1,7 +1,10 @@
 import type { Reader } from '../lists.ts'
 import type { ResultOf } from '../operations.ts'
 
-/** The definition and the current period of a sequence; undefined: there is none yet, or it was removed. */
+/**
+ * Returns the definition and the current period of a sequence, or undefined if the sequence does not exist yet or was
+ * removed.
+ */
 export async function findSequence(
   reader: Reader,
   namespace: string,

@@ -5,14 +5,18 @@ import { type Database, readDatabases } from './read-databases.ts'
 import { type Pile, scopeKey } from './sorter.ts'
 import type { MissingRows, Requester, Scope } from './types.ts'
 
-// A table `tranca_numbers` that lacks a row does not prove that a document is lost. The documents decide.
+// This file checks numbers whose rows are missing from the table `tranca_numbers`. A missing row does not prove that
+// the document is lost, so the numbers are looked up in the ERP's documents.
 
 type Missing = Database['missing'][number] & { readonly database: number; readonly sinceMs: number }
 
-/** Older documents may be from before a second loss, whose time the cluster does not keep. */
+/**
+ * The maximum age of a document list that may prove that a number's document still exists. An older list may be from
+ * before a second data loss of the database, whose time the cluster does not store.
+ */
 const AGE_MAX_MS = 3_600_000
 
-/** The numbers of one sequence that the tables lack. */
+/** The numbers of one sequence whose rows are missing from the table `tranca_numbers` of any database. */
 export class MissingNumbers {
   readonly #session: Requester
   readonly #missing: readonly Missing[]
@@ -22,7 +26,10 @@ export class MissingNumbers {
     this.#missing = missing
   }
 
-  /** Call it before the query runs, so that documents from before a loss cannot answer it. */
+  /**
+   * Reads from the cluster which numbers of the sequence are missing from the tables `tranca_numbers`. Call it before
+   * the query for the documents runs, so that documents read before a data loss cannot hide that loss.
+   */
   static async read(session: Requester, name: string): Promise<MissingNumbers> {
     const databases = (await readDatabases(session, session.namespace).catch(unlessOlder)) ?? []
     const all = databases.flatMap(({ database, missing, missingSinceMs = 0, emptied }) => [
@@ -35,7 +42,10 @@ export class MissingNumbers {
     )
   }
 
-  /** Looks those of one counter up, and tells the cluster which of them are on documents. */
+  /**
+   * Looks up in the documents the numbers of one counter whose rows are missing from `tranca_numbers`. Reports to the
+   * cluster which of them are on documents, and returns the state of each range.
+   */
   async judge(
     { scope, values, range, faults }: Pile & Compared,
     rules: Rules,
@@ -46,7 +56,8 @@ export class MissingNumbers {
     const divide = divider(values, rules)
     const parts = missing
       .flatMap((one) => divide(one, range).map((part) => ({ ...one, ...part })))
-      // A repair confirms these like other doubts.
+      // Leave out the numbers that are in doubt and on a document. A repair confirms them in the same way as other
+      // numbers in doubt.
       .filter(({ inDoubt, isOnDocument }) => !(inDoubt && isOnDocument))
     const isFresh = ageMs <= AGE_MAX_MS && missing.every(({ sinceMs }) => sinceMs <= rules.readMs)
     const found = isFresh ? parts.filter(({ isOnDocument }) => isOnDocument) : []
@@ -66,7 +77,10 @@ export class MissingNumbers {
   }
 }
 
-/** Returns how many numbers this has changed. Undefined: the cluster is below feature level 7. */
+/**
+ * Reports to the cluster that the numbers in `found` are on documents. Returns how many numbers changed their state, or
+ * undefined if the cluster is below feature level 7.
+ */
 export async function reportDocumented(
   session: Requester,
   about: { readonly name: string; readonly scope: Scope; readonly repair?: boolean },

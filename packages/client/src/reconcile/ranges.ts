@@ -5,7 +5,11 @@ import type { Range } from './compare.ts'
 
 type Digits = Spec['digits']
 
-/** So many numbers can be open at once. A new counter whose first document is further from the start began with a seed. */
+/**
+ * The most numbers that are assumed to be reserved at the same time when a counter starts. If a new counter's first
+ * document is further than this from the sequence's start, the counter began after a seed (a last number that the
+ * application gave).
+ */
 export const OPEN_AT_START_MAX = 100n
 
 export const single = (value: string): Range => ({ from: value, to: value })
@@ -19,12 +23,17 @@ export function largest(...values: readonly (string | undefined)[]): string | un
   )
 }
 
-/** The number before `value`, counting from a smaller one. */
+/**
+ * Returns the number just before `value`. It is computed by counting up from `from`, which must be a smaller number.
+ */
 export function valueBefore(value: string, from: string, digits: Digits): string {
   return advance(from, countBetween(from, value, digits) - 2n, digits)!
 }
 
-/** Where a counter that the cluster has lost began, given its smallest number in use. */
+/**
+ * Estimates the first number of a counter that the cluster has lost, from the smallest number in use. Returns the
+ * sequence's start if that number is close to it, and otherwise that number itself.
+ */
 export function beginningOf(
   smallest: string,
   { start, digits, width }: Pick<Spec, 'start' | 'digits' | 'width'>,
@@ -36,7 +45,7 @@ export function beginningOf(
   return isFromStart ? start : smallest
 }
 
-/** The same numbers as ascending ranges that do not touch. */
+/** Sorts the ranges, and merges those that overlap or are adjacent. */
 export function joined(ranges: readonly Range[], digits: Digits): Range[] {
   const all: { from: string; to: string }[] = []
   for (const { from, to } of ranges.toSorted((a, b) => (a.from < b.from ? -1 : 1))) {
@@ -48,7 +57,10 @@ export function joined(ranges: readonly Range[], digits: Digits): Range[] {
   return all
 }
 
-/** Ascending numbers as ranges. There may be millions, so it makes no object for each. */
+/**
+ * Converts ascending numbers into ranges of consecutive numbers. It creates no object for each number, because there
+ * may be millions.
+ */
 export function rangesOf(values: readonly string[], digits: Digits): Range[] {
   const all: { from: string; to: string }[] = []
   for (const value of values) {
@@ -59,7 +71,7 @@ export function rangesOf(values: readonly string[], digits: Digits): Range[] {
   return all
 }
 
-/** The numbers of `ranges` that are in none of `others`. */
+/** Returns the numbers of `ranges` that are in none of `others`, as ascending ranges. */
 export function without(ranges: readonly Range[], others: readonly Range[], digits: Digits): Range[] {
   const cuts = joined(others, digits)
   const rest: Range[] = []

@@ -9,11 +9,16 @@ import type { Requester, Scope } from './types.ts'
 export type Counter = ResultOf<'sequence.list'>['sequences'][number]
 export type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
 
-/** Numbers of one counter that are looked up one by one, for each of two purposes. */
+/**
+ * The limit on numbers of one counter that are looked up one by one in a cluster below feature level 5. It applies
+ * separately to each search, such as for numbers without a document and for free numbers.
+ */
 const LOOKUPS_MAX = 5_000
 const LOOKUPS_AT_ONCE = 100
 
-/** Reads what the cluster knows of one sequence. */
+/**
+ * Reads the state of one sequence from the cluster, and compares its counters with the numbers on the ERP's documents.
+ */
 export class ClusterReader {
   readonly #session: Requester
   readonly #about: { readonly namespace: string; readonly name: string }
@@ -27,7 +32,9 @@ export class ClusterReader {
     return this.#session.request({ op: 'sequence.get', ...this.#about, scope: { company: '', branch: '' } })
   }
 
-  /** The leader's wall clock. Undefined: it is of a version below feature level 5. */
+  /**
+   * Returns the time of the leader's wall clock, or undefined if the leader's release is older than feature level 5.
+   */
   async nowMs(): Promise<number | undefined> {
     const scope = { company: '', branch: '' }
     try {
@@ -62,7 +69,11 @@ export class ClusterReader {
     return (await this.#session.request({ op: 'sequence.ranges', ...this.#about, scope })).ranges
   }
 
-  /** @param sinceMs the runs include the numbers that were confirmed since */
+  /**
+   * Reads the state of one counter: its first and last number, its open numbers (`runs`) and its gap records.
+   *
+   * @param sinceMs if given, `runs` also includes the numbers that were confirmed at this time or later
+   */
   async state(
     scope: Scope,
     sinceMs?: number,
@@ -86,7 +97,8 @@ export class ClusterReader {
   ): Promise<Outcome> {
     let state = await this.state(scope, rules.readMs - rules.graceMs)
     const knowsFirst = (state.first ?? rules.from) !== undefined || state.last === undefined
-    // Then the smallest confirmation that the cluster remembers shows where the counter has certainly counted.
+    // If the counter's first number is unknown, read all confirmations that the cluster still stores. The smallest of
+    // them is a number that the counter has certainly issued, so the comparison can start there.
     if (!knowsFirst) state = await this.state(scope, 0)
     const { gaps, forgottenMs } = state
     const compared = compare(values, { ...state, elsewhere }, rules)
@@ -95,7 +107,10 @@ export class ClusterReader {
     return { ...compared, gaps, knowsFirst, unchecked: 0 }
   }
 
-  /** Members below feature level 5 only say the state of single numbers. */
+  /**
+   * Compares one counter with its documents by looking up single numbers. This is for members below feature level 5,
+   * which cannot list the states of a counter's numbers.
+   */
   async compareByLookups(
     scope: Scope,
     values: readonly string[],
@@ -133,7 +148,10 @@ export class ClusterReader {
     }
   }
 
-  /** The numbers just below the smallest document that this counter has certainly issued. */
+  /**
+   * Returns the states of the numbers just below the smallest document number, as far down as the cluster can confirm
+   * that this counter has issued them.
+   */
   async #rememberedBelow(
     scope: Scope,
     smallest: string | undefined,

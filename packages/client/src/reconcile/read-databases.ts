@@ -3,7 +3,10 @@ import type { ResultOf } from '../operations.ts'
 
 export type Database = ResultOf<'sequence.databases'>['databases'][number]
 
-/** The databases of a namespace, each with its whole list of missing numbers. */
+/**
+ * Returns the ERP databases that draw numbers in a namespace. It reads all pages, so each database has the full list of
+ * the numbers that are missing from its table `tranca_numbers`.
+ */
 export async function readDatabases(reader: Reader, namespace: string): Promise<Database[]> {
   const request = { op: 'sequence.databases', namespace } as const
   const all: Database[] = []
@@ -27,7 +30,10 @@ export async function readDatabases(reader: Reader, namespace: string): Promise<
   return all
 }
 
-/** Then a number that was open may be on a lost document, and never returns. */
+/**
+ * Returns true if the database has lost committed numbers. A number that was open at the time of the loss may then be
+ * on a lost document, so it must never be issued again.
+ */
 export function hasLostCommits({ missing, missingSinceMs }: Database): boolean {
   return missing.some(({ inDoubt }) => !inDoubt || missingSinceMs !== undefined)
 }

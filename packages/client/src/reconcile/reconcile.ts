@@ -27,14 +27,15 @@ const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliatio
 type Repairs = (scope: Scope) => CounterRelease
 
 /**
- * Compares a sequence with the numbers that the application's documents have, and records the result for `tranca doctor`.
- * The application may go on working meanwhile.
+ * Compares a sequence with the numbers on the application's documents, and records the result in the cluster for
+ * `tranca doctor`. The application may keep working meanwhile.
  *
  * @example
- * const result = await reconcile(session, 'nf', async () => (await pool.query('SELECT number, company FROM invoice')).rows)
+ * const readInvoices = async () => (await pool.query('SELECT number, company FROM invoice')).rows
+ * const result = await reconcile(session, 'nf', readInvoices)
  * if (!result.isClean) console.error(result.differences)
  *
- * @throws ReconcileError if there are no documents, or one of them cannot be read
+ * @throws ReconcileError if there are no documents, or if a document cannot be parsed
  */
 export async function reconcile(
   session: Requester,
@@ -112,7 +113,11 @@ export async function reconcile(
   }
 }
 
-/** @param more counters that the cluster does not have yet */
+/**
+ * Reads the definition, counters and ranges of a sequence, and creates the `Sorter` that groups documents by counter.
+ *
+ * @param more the scopes (company, branch and period) of further counters, which the cluster does not have yet
+ */
 export async function openSorter(
   reader: ClusterReader,
   options: ReconcileOptions,
@@ -135,7 +140,10 @@ export async function openSorter(
   return { spec, counters, ranges, sorter }
 }
 
-/** Whether a period is from before the first counter of its company and branch, or of the sequence if they have none. */
+/**
+ * Returns a function that tests whether a scope's period is earlier than the first counter of the same company and
+ * branch. If that company and branch have no counter, the first counter of the whole sequence is used.
+ */
 export function earlierThan(counters: readonly Counter[]): (scope: Pile['scope']) => boolean {
   const firsts = new Map<string, string>()
   for (const { scope } of counters) {

@@ -4,7 +4,7 @@ import type { Fault } from './compare.ts'
 import { scopeKey } from './sorter.ts'
 import type { ComparedCounter, ReconcileOptions, Requester } from './types.ts'
 
-/** Positions of the form `period/value`. */
+/** An interval of a sequence's numbers, which may cross periods. Each end is a text of the form `period/value`. */
 interface Span {
   readonly from: string
   readonly to: string
@@ -12,7 +12,7 @@ interface Span {
 
 export interface CounterResult {
   readonly counter: ComparedCounter
-  /** Those that are not repaired. */
+  /** The counter's differences from its documents that were not repaired. */
   readonly faults: readonly Fault[]
 }
 
@@ -25,13 +25,14 @@ interface Sum {
   span?: Span
 }
 
-/** Sorts after every period and value. */
+/** An upper bound for text comparisons: it sorts after every period and every number. */
 const END = '~'
 
 /**
- * Undefined: all periods and numbers.
+ * Returns the interval of periods and numbers to which the options limit a comparison, or undefined if all are
+ * compared.
  *
- * @param own the period of the only counter, if there is `from` or `to`
+ * @param own the period of the only compared counter. It is used if the option `from` or `to` is set.
  */
 export function spanCompared({ period, since, from, to }: ReconcileOptions, own: string): Span | undefined {
   if ((from ?? to) !== undefined) return { from: `${own}/${from ?? ''}`, to: `${own}/${to ?? END}` }
@@ -39,7 +40,12 @@ export function spanCompared({ period, since, from, to }: ReconcileOptions, own:
   return { from: [period ?? '', since ?? ''].sort()[1]!, to: (period ?? '') + END }
 }
 
-/** @returns how many earlier results keep their differences; undefined: the cluster is below feature level 5 */
+/**
+ * Stores the result of a comparison with the ERP's documents in the cluster, summed by company and branch.
+ *
+ * @returns how many earlier results the cluster keeps because their differences were not compared again, or undefined
+ *   if the cluster is below feature level 5
+ */
 export async function record(
   session: Requester,
   about: {

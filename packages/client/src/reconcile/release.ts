@@ -9,7 +9,10 @@ import { overlap, valueBefore, without } from './ranges.ts'
 import { REPAIR_OWNER, type Requester, type Scope } from './types.ts'
 
 const USED_REASON = 'used, not a gap: found on a document by a reconciliation'
-/** Somebody else has changed the number meanwhile, or it needs the hash of its document. */
+/**
+ * The refusal codes for which a repair is skipped without an error. They mean that another client has changed the
+ * number meanwhile, or that the number needs the hash of its document.
+ */
 const OVERTAKEN = ['notFree', 'notReserved', 'reservationLost', 'badFiling', 'needsHash']
 
 export interface Author {
@@ -17,7 +20,10 @@ export interface Author {
   readonly reason: string
 }
 
-/** Brings one counter to what is known of its numbers. Each method can be repeated, so an interrupted run can be too. */
+/**
+ * Sends the requests that correct one counter in the cluster, so that it matches the numbers that are known to be in
+ * use. Each method is safe to repeat, so an interrupted run can be started again.
+ */
 export class CounterRelease {
   readonly #session: Requester
   readonly #about: { readonly name: string; readonly scope: Scope }
@@ -40,30 +46,36 @@ export class CounterRelease {
   }
 
   /**
-   * Moves the counter to its last number. A held one stays held, unless only an administrator may jump so far.
+   * Moves the counter forward, so that `value` is its last number. A counter that is held (stopped after a restore)
+   * stays held, unless the jump is so large that it needs the administrator's `sequence.set`.
    *
-   * @param first of a held counter that does not exist: the numbers from this one on get a gap record
+   * @param first for a held counter that does not exist yet: the first of the skipped numbers that get a gap record
    */
   async advance(value: string, first?: string): Promise<void> {
     const { digits, width } = this.#spec
     const jump = (to: string) =>
       this.#session.request({ op: 'sequence.ensureAtLeast', ...this.#author, ...this.#about, value: to })
     if (first !== undefined) {
-      // The jump that makes a counter leaves no record, so it ends before the first number.
+      // The jump that creates a counter writes no gap record. So create the counter just before `first`, and let a
+      // second jump record the numbers from `first` on.
       const zeros = '0'.repeat(width)
       await jump(first !== zeros && reaches(zeros, first, digits) ? valueBefore(first, zeros, digits) : first)
     }
     if (await jump(value).then(() => false, passing('jumpTooFar'))) await this.set(value)
   }
 
-  /** Ends the hold, and the reports of clients. */
+  /**
+   * Sets the counter's last number. This also lets a counter that is held after a restore issue numbers again, and
+   * clears the clients' reports of numbers that the cluster had lost.
+   */
   async set(value: string): Promise<void> {
     const set = (to: string) =>
       this.#session
         .request({ op: 'sequence.set', ...this.#author, ...this.#about, value: to })
         .then(() => undefined, passing('backwards'))
     const refusal = await set(value)
-    // A client has moved the counter further meanwhile, for example with its emergency numbers.
+    // If the counter is already past the value, set it to its current last number instead. A client has moved it
+    // meanwhile, for example by reporting its emergency numbers.
     if (refusal !== undefined && refusal.detail.committed === undefined)
       await set(String(refusal.detail.last))
   }
@@ -75,9 +87,9 @@ export class CounterRelease {
   }
 
   /**
-   * Keeps numbers in open gap records from being declared as unused.
+   * Marks numbers in open gap records as used, so that they are not declared to the tax authority as unused.
    *
-   * @param emergency those of them that emergency mode has issued
+   * @param emergency the ranges within `used` that were issued in emergency mode
    */
   async markUsed(used: readonly Range[], emergency: readonly Range[] = []): Promise<void> {
     const { digits } = this.#spec
@@ -92,7 +104,11 @@ export class CounterRelease {
     await this.#divide(without(others, whole, digits))
   }
 
-  /** Records free numbers that are on documents as used. If this is interrupted, the next run finds them in a gap. */
+  /**
+   * Records as used a range of numbers that are free in the cluster but are on documents. It creates a gap record, and
+   * then marks that record as used. If it is interrupted in between, the next comparison finds the numbers in an open
+   * gap.
+   */
   async useFree({ from, to }: Range, known: readonly Gap[]): Promise<void> {
     const owner = REPAIR_OWNER
     await this.#session.request({ op: 'sequence.gap', owner, ...this.#about, from, to, reason: USED_REASON })
@@ -113,7 +129,10 @@ export class CounterRelease {
       : this.#session.request({ op: 'sequence.rollback', ...number, evidence: this.#author.reason })
   }
 
-  /** Mends a difference that needs no question, and says whether it has. Only a person divides what a person has declared. */
+  /**
+   * Repairs a difference between the counter and its documents if that needs no decision by a person, and returns true
+   * if it did. A gap that a person has declared is not split automatically.
+   */
   async repair(fault: Fault, gaps: readonly Gap[]): Promise<boolean> {
     if (fault.kind !== 'inGap') return fault.kind === 'free' && attempt(this.useFree(fault, gaps))
     const gap = gaps.find(({ id }) => id === fault.gap)!
@@ -138,7 +157,10 @@ export class CounterRelease {
     }
   }
 
-  /** Below feature level 7, only the report of an emergency divides a record. Clients can repeat it without an alarm. */
+  /**
+   * Marks numbers inside a gap record as used, by reporting them as emergency numbers. Below feature level 7, only that
+   * request can split a gap record. If a client later reports the same numbers, no alarm is raised.
+   */
   async #divide(ranges: readonly Range[]): Promise<void> {
     const page: string[] = []
     const send = () =>
@@ -158,7 +180,10 @@ export class CounterRelease {
   }
 }
 
-/** Returns a refusal with one of the codes, and throws every other error. */
+/**
+ * Returns a `catch` handler that returns the error if it is a refusal with one of the given codes, and throws any other
+ * error.
+ */
 export function passing(...codes: readonly string[]): (error: unknown) => RefusedError {
   return (error) => {
     if (error instanceof RefusedError && codes.includes(error.code)) return error
@@ -166,7 +191,10 @@ export function passing(...codes: readonly string[]): (error: unknown) => Refuse
   }
 }
 
-/** Whether the change was made. */
+/**
+ * Waits for a repair request. Returns true if it succeeded, and false if it was refused with a code in `OVERTAKEN`, for
+ * example because another client changed the number first.
+ */
 export async function attempt(change: Promise<unknown>): Promise<boolean> {
   return !((await change.catch(passing(...OVERTAKEN))) instanceof Error)
 }

@@ -9,7 +9,10 @@ const LOOKUPS_MAX = 10_000
 
 type NameState = 'known' | 'removed' | 'unknown'
 
-/** Tells the names of a list apart. One request answers for all names that were removed with one pattern. */
+/**
+ * Finds out whether each sequence name in a document list is known to the cluster, removed or unknown, and caches the
+ * result. One request is enough for all names that were removed with the same pattern.
+ */
 export class SequenceNames {
   readonly #session: Requester
   readonly #states = new Map<string, NameState>()
@@ -37,7 +40,7 @@ export class SequenceNames {
   }
 }
 
-/** Whether the counter is gone with its sequence or its period. */
+/** Returns true if the counter no longer exists because its sequence was removed or its period was closed. */
 export async function isRemovedCounter(
   reader: Reader,
   { namespace, name, scope }: CounterName,

@@ -11,7 +11,10 @@ import { ReconcileError } from './error.ts'
 import { copyOf, documentsMax } from './memory.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 
-/** Some ERPs give the amendment of a document the number of the original with such a suffix. */
+/**
+ * Matches the suffix of an amended document, as in `00001-1`. Some ERPs give an amendment the number of the original
+ * document plus such a suffix.
+ */
 const AMENDMENT = /-\d{1,2}$/
 export const PERIOD = /^\d{4}(-\d\d){0,2}$/
 const COUNTERS_MAX = 100_000
@@ -27,41 +30,61 @@ export interface Pile {
 export const scopeKey = ({ company, branch, period }: Scope): string =>
   `${company.trim()}\0${branch.trim()}\0${period}`
 
-/** Sorts documents by their counters. It refuses a document that can be read in two ways. */
+/**
+ * Groups the ERP's documents of one sequence by counter (company, branch and period). It throws a `ReconcileError` for
+ * a document that is ambiguous.
+ */
 export class Sorter {
-  /** By `scopeKey`. Each counter that is compared has one, also without documents. */
+  /**
+   * The document numbers of each counter, by `scopeKey`. Every compared counter has an entry, even if it has no
+   * documents.
+   */
   readonly piles = new Map<string, Pile>()
-  /** The company and branch that the options name, as the counters spell them. */
+  /** The company and branch that the options select, in the spelling that the cluster's counters use. */
   readonly asked: { readonly company?: string; readonly branch?: string }
   documents = 0
   drafts = 0
   amendments = 0
-  /** Documents of counters and series that are not compared. */
+  /** The number of documents that were skipped because the options do not select their counter or series. */
   others = 0
-  /** Documents whose counters were removed with their periods. */
+  /** The number of documents that were skipped because their period is closed and its counters were removed. */
   closed = 0
   readonly #closedBefore: string | undefined
-  /** Those that have a counter. A closed one has until its removal is finished. */
+  /**
+   * The periods that have a counter in the cluster. A closed period is included until the removal of its counters has
+   * finished.
+   */
   readonly #periods: ReadonlySet<string>
   readonly #spec: Spec
   readonly #prefixes: readonly string[]
-  /** Those of the prefixes that name their period, such as `INV/{year}/`. */
+  /** The sequence's prefixes that have a placeholder for the period, such as `INV/{year}/`. */
   readonly #periodPrefixes: readonly { readonly prefix: string; readonly hasPeriodPrefix: true }[]
-  /** Only the length tells `F{yy}` from an earlier `F` or `F{year}`. */
+  /**
+   * True if the digits after a period prefix must have exactly the sequence's width. Only the length distinguishes a
+   * number with the prefix `F{yy}` from one with an earlier prefix `F` or `F{year}`.
+   */
   readonly #needsWidth: boolean
   readonly #documentsMax = documentsMax()
-  /** The series of each counter's first document. */
+  /**
+   * For each counter, the series of its first document. All other documents of that counter must have the same series.
+   */
   readonly #series = new Map<Pile, string>()
-  /** Why the first amendment is no number. */
+  /**
+   * The parse error of the first document that was skipped as an amendment (a number with a suffix such as `-1`). It is
+   * thrown if no document has a plain number.
+   */
   #firstAmendment: ReconcileError | undefined
   readonly #options: ReconcileOptions
   readonly #scopes: readonly Scope[]
   readonly #codes: Readonly<Record<'company' | 'branch', readonly string[]>>
-  /** By the cells as they are written. Null: not compared. */
+  /**
+   * A cache from the company, branch and period of a document, as written, to the document list of its counter. Null
+   * means that the counter is not compared, and `closed` that its period is closed.
+   */
   readonly #found = new Map<string, Pile | null | 'closed'>()
   #position = 0
 
-  /** @param scopes of all counters of the sequence */
+  /** @param scopes the company, branch and period of every counter of the sequence */
   constructor(
     spec: Spec,
     prefixes: readonly string[],
@@ -115,7 +138,8 @@ export class Sorter {
     if (series !== undefined) this.#checkSeries(pile, series, line)
     const number = prefixed?.rest ?? text ?? ''
     const value = valueIn(number, this.#spec, this.#prefixes)
-    // A double has lost the last digits of such a number.
+    // Refuse a document number that does not fit the sequence. Also refuse a JavaScript number that is not a safe
+    // integer, because it may have lost its last digits.
     if (
       value === undefined ||
       (typeof document.number === 'number' && !Number.isSafeInteger(document.number))
@@ -135,12 +159,15 @@ export class Sorter {
     pile.values.push(copyOf(value))
   }
 
-  /** Call it after the last document. If all numbers have a suffix, it is part of their form, and no sign of an amendment. */
+  /**
+   * Throws if every document number has a suffix such as `-1`, because the suffix is then part of the number format and
+   * does not mark amendments. Call it after the last document.
+   */
   finish(): void {
     if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment
   }
 
-  /** The value of the option `from` or `to`. */
+  /** Parses the option `from` or `to` as a number of the sequence. Returns undefined if the option is not set. */
   bound(field: 'from' | 'to'): string | undefined {
     const text = this.#options[field]
     if (text === undefined) return undefined
@@ -149,11 +176,16 @@ export class Sorter {
     throw new ReconcileError('option', { field, value: quoted(text), expected: this.#example() })
   }
 
-  /** Undefined: the text has no prefix with a period. Its `period` is undefined if the prefix names too little of it. */
+  /**
+   * Splits a document number into the period that its prefix names, and the rest. Returns undefined if the text has no
+   * prefix with a period. `period` is undefined if the prefix names only a part of the period, such as the year of a
+   * monthly sequence.
+   */
   #split(text: string): { readonly period: string | undefined; readonly rest: string } | undefined {
     for (const form of this.#periodPrefixes) {
       const found = splitPeriodPrefix(form, text)
-      // Only the length tells a prefix of digits from a bare number.
+      // A text of only digits has a period prefix only if exactly the sequence's width remains after the prefix.
+      // Otherwise it is a number without a prefix.
       if (found === undefined || (/^\d+$/.test(text) && found.rest.length !== this.#spec.width)) continue
       if (
         this.#needsWidth &&
@@ -184,11 +216,18 @@ export class Sorter {
       throw new ReconcileError('series', { line, value: quoted(series), expected: quoted(first) })
   }
 
-  /** @param named the period in the number's prefix: it tells the counter better than the date of the document */
+  /**
+   * Returns the document list of the counter that a document belongs to. Returns null if that counter is not compared,
+   * and `closed` if its period is closed.
+   *
+   * @param named the period in the prefix of the document's number. It identifies the counter more reliably than the
+   *   document's date.
+   */
   #find(document: DocumentNumber, line: number, named: string | undefined): Pile | null | 'closed' {
     const [company, branch] = [textOf(document.company), textOf(document.branch)]
     const period = named ?? this.#period(textOf(document.period), line)
-    // There may be more of them than counters are allowed here.
+    // Skip a document of a closed period before its counter is cached, because the closed periods alone could exceed
+    // the limit `COUNTERS_MAX`.
     if (period !== undefined && endsBefore(period, this.#closedBefore) && !this.#periods.has(period))
       return 'closed'
     const key = `${company}\0${branch}\0${period}`
@@ -218,11 +257,12 @@ export class Sorter {
 
   #code(field: 'company' | 'branch', text: string, line: number, isCell = false): string {
     const codes = this.#codes[field]
-    // The sequence does not count by this field, although the table has it.
+    // Ignore the document's company or branch if no counter of the sequence has one. The ERP's table has the column,
+    // but the sequence does not count by it.
     if (isCell && codes.length === 1 && codes[0] === '') return ''
     if (codes.includes(text)) return text
     const alike = codes.filter((code) => looseCode(code) === looseCode(text))
-    // It goes to the cluster, which has limits for it.
+    // Check the company or branch code against the protocol's limits, because the code is sent to the cluster.
     if (!/^\P{Cc}*$/u.test(text) || Buffer.byteLength(text) > limits.valueSizeMax) {
       throw new ReconcileError('code', { line, field, value: quoted(text), expected: limits.valueSizeMax })
     }
@@ -230,7 +270,10 @@ export class Sorter {
     throw new ReconcileError('ambiguous', { line, field, value: quoted(text), expected: alike.join(', ') })
   }
 
-  /** What stands for a field that the documents lack. */
+  /**
+   * Returns the company, branch or period for documents that lack this field: the value from the options, or else the
+   * only value that the compared counters have. Throws if there are several candidates.
+   */
   #only(field: keyof Scope): string {
     const { period } = this.#options
     const isWhole = period?.length === periodExamples[this.#spec.reset].length
@@ -240,7 +283,8 @@ export class Sorter {
       this.#scopes.filter((scope) => this.#isCompared(scope)),
       field,
     )
-    // A document without a period may be of a closed one.
+    // If the sequence has closed periods, a document without a period may belong to one of them, so its period cannot
+    // be assumed.
     const mayBeClosed = field === 'period' && this.#closedBefore !== undefined
     if (all.length <= 1 && !mayBeClosed) return all[0] ?? ''
     throw new ReconcileError('field', {

@@ -4,28 +4,41 @@ import type { Session } from '../session.ts'
 export type Requester = Pick<Session, 'request' | 'namespace'>
 export type Scope = ResultOf<'sequence.list'>['sequences'][number]['scope']
 
-/** The owner that marks a gap as used because a document has its numbers. That document must stay. */
+/**
+ * The owner name with which a repair marks a gap record as used because documents have its numbers. Later comparisons
+ * require that those documents still exist.
+ */
 export const REPAIR_OWNER = 'reconcile'
 
-/** The key with which the cluster holds a number in doubt, because its database went back in time. */
+/**
+ * The `document` value of a number that the cluster keeps in doubt because the ERP's database went back in time, for
+ * example by a restore.
+ */
 export const DATABASE_BEHIND = 'databaseBehind'
 
 type Cell = string | number | bigint | null
 
-/** One document. Its number may have the prefix, and may have lost its zeros; so may company and branch. */
+/**
+ * One document of the ERP, as input for the comparison with a sequence. The number may include the sequence's prefix.
+ * The number, company and branch may lack their leading zeros.
+ */
 export interface DocumentNumber {
-  /** Null or empty: a draft, which is passed over. */
+  /** The document's number. Null or an empty string marks a draft, which is skipped. */
   readonly number: Cell
   readonly company?: Cell | undefined
   readonly branch?: Cell | undefined
   /**
-   * The period, or a day or moment in it: `2026-11-21`, `20261121`. A moment with a time zone is converted to the offset of the
-   * sequence, and so is a `Date`. A `Date` at midnight, local or in UTC, is that day: drivers give a DATE column so.
+   * The document's period, or a date or timestamp in that period, such as `2026-11-21` or `20261121`. A timestamp with
+   * a time zone, or a `Date`, is converted to the sequence's UTC offset. But a `Date` at local or UTC midnight means
+   * that day, because drivers return a DATE column that way.
    */
   readonly period?: Cell | Date | undefined
-  /** Each series has its own numbers, so the documents of one counter must have the same one. */
+  /**
+   * The document's invoice series. Each series has its own numbering, so all documents of one counter must have the
+   * same series.
+   */
   readonly series?: Cell | undefined
-  /** Where it is in the input, for errors. Default: its position. */
+  /** The document's line in the input, for error messages. Default: its position in the list. */
   readonly line?: number
 }
 
@@ -33,65 +46,89 @@ type Document = DocumentNumber | string | number | bigint
 
 export type Documents = Iterable<Document> | AsyncIterable<Document>
 
-/** Runs the query. It must see committed documents only, in all databases that use the sequence. */
+/**
+ * A function that runs the query for the ERP's documents. It must return only committed documents, from all databases
+ * that use the sequence.
+ */
 export type DocumentSource = () => Documents | Promise<Documents>
 
 export interface ReconcileOptions {
-  /** Only these counters are compared. They also stand for a field that the documents lack. A year includes its months. */
+  /**
+   * The options `company`, `branch` and `period` limit the comparison to the matching counters. Each also supplies the
+   * value for documents that lack that field. A period that is a year includes its months.
+   */
   readonly company?: string | undefined
   readonly branch?: string | undefined
   readonly period?: string | undefined
   /** Only the documents of this series are compared. */
   readonly series?: string | undefined
-  /** Earlier periods are not compared: their documents were archived. */
+  /** The first period to compare. Earlier periods are left out, because their documents were archived. */
   readonly since?: string | undefined
-  /** Only these numbers of one counter are compared. */
+  /**
+   * The options `from` and `to` limit the comparison to this range of numbers. They require that only one counter is
+   * compared.
+   */
   readonly from?: string | undefined
   readonly to?: string | undefined
-  /** Also drops the recorded differences in periods and numbers that are not compared: their documents were archived. */
+  /**
+   * If true, the cluster also deletes the differences that earlier comparisons recorded for periods and numbers outside
+   * this comparison. Use it when those documents were archived.
+   */
   readonly forget?: boolean | undefined
-  /** Prefixes that the sequence had in the past. One may name its period, such as `INV/{year}/`. */
+  /**
+   * The prefixes that the sequence had in the past, so that older document numbers can be parsed. A prefix may have a
+   * placeholder for the period, such as `INV/{year}/`.
+   */
   readonly prefix?: string | readonly string[] | undefined
-  /** How long before this call the documents were read. Default 0. */
+  /** The age of the document list: how long before this call the documents were read. Default: 0. */
   readonly ageMs?: number | undefined
   /**
-   * A number that was confirmed this shortly before the documents were read may be in flight, unless a later document proves
-   * otherwise. Default 5,000. Give 0 only while the application stands still: it also makes every doubt an old one.
+   * The grace time for new documents. A number that was confirmed within this time before the documents were read is
+   * not reported as lost, unless a later document proves the loss. Default: 5,000. Use 0 only while the application is
+   * stopped, because every number in doubt then counts as old enough for a repair.
    */
   readonly graceMs?: number | undefined
-  /** Also makes the safe repairs. The documents must be complete. */
+  /**
+   * If true, the comparison also makes the repairs that are safe without a person's decision. The list of documents
+   * must then be complete.
+   */
   readonly repair?: boolean | undefined
 }
 
 export const differenceKinds = ['twice', 'lost', 'free', 'inGap', 'neverIssued', 'missing'] as const
 
-/** Neighboring numbers of one counter with the same fault. */
+/** A range of consecutive numbers of one counter that differ from the ERP's documents in the same way. */
 export interface Difference {
   /**
-   * - `twice`: on more than one document.
-   * - `lost`: confirmed, and on no document.
-   * - `free`: on a document, and the sequence would issue it again.
-   * - `inGap`: on a document, and recorded as unused.
-   * - `neverIssued`: on a document, and not from this sequence.
-   * - `missing`: on no document, in no gap record, and no document will get it.
+   * The kind of difference between the sequence and the ERP's documents:
+   * - `twice`: the number is on more than one document.
+   * - `lost`: the number is confirmed, but is on no document.
+   * - `free`: the number is on a document, but the sequence would issue it again.
+   * - `inGap`: the number is on a document, but is recorded as unused.
+   * - `neverIssued`: the number is on a document, but this sequence did not issue it.
+   * - `missing`: the number is on no document and in no gap record, and no document will get it.
    */
   readonly kind: (typeof differenceKinds)[number]
   readonly scope: Scope
   readonly from: string
   readonly to: string
   readonly count: number
-  /** Of `inGap`: the id of the gap record. */
+  /** The id of the gap record that contains the numbers. It is present only for the kind `inGap`. */
   readonly gap?: number
   readonly isRepaired: boolean
 }
 
-/** Neighboring numbers that the table `tranca_numbers` of a database lacks, and what the documents say of them. */
+/**
+ * A range of consecutive numbers whose rows are missing from a database's table `tranca_numbers`, and the result of
+ * looking them up in the ERP's documents.
+ */
 export interface MissingRows {
   /**
-   * - `onDocument`: confirmed, and on documents. The cluster no longer reports them.
-   * - `lost`: confirmed, and on no document.
-   * - `held`: open when the database changed, and on no document.
-   * - `undecided`: the documents were read too early or too long ago, or the cluster is below feature level 7.
+   * The result of looking up numbers without a row in `tranca_numbers` in the ERP's documents:
+   * - `onDocument`: the numbers are confirmed and on documents. The cluster stops reporting them as missing.
+   * - `lost`: the numbers are confirmed, but on no document.
+   * - `held`: the numbers were open when the database's server or table changed, and are on no document.
+   * - `undecided`: the documents were read before the loss or too long ago, or the cluster is below feature level 7.
    */
   readonly state: 'onDocument' | 'lost' | 'held' | 'undecided'
   readonly database: number
@@ -101,54 +138,89 @@ export interface MissingRows {
   readonly count: number
 }
 
-/** A number that has been in doubt for more than an hour, or is held because its database went back. */
+/**
+ * A number that has been in doubt (it is unknown whether a document has it) for more than an hour, or that is kept in
+ * doubt because the ERP's database went back in time.
+ */
 export interface OldDoubt {
   readonly id: number
   readonly scope: Scope
   readonly value: string
-  /** The key that it departed with. */
+  /**
+   * The document key that was recorded for the number in doubt, for example by the call `depart` before the document
+   * was sent.
+   */
   readonly document: string
   readonly isOnDocument: boolean
-  /** What `repair` does with it. Absent: the documents alone cannot decide. */
+  /**
+   * The action that the option `repair` takes for this number in doubt. It is absent if the documents alone are not
+   * enough to decide.
+   */
   readonly verdict?: 'confirm' | 'rollback'
   readonly isRepaired: boolean
 }
 
 export interface ComparedCounter {
   readonly scope: Scope
-  /** The numbers that were compared; absent: none. */
+  /** `from` and `to` are the range of numbers that were compared. Both are absent if no number was compared. */
   readonly from?: string
   readonly to?: string
-  /** False: the counter is older than feature level 5, so the comparison began at its smallest document or remembered number. */
+  /**
+   * False if the counter's first number is unknown because the counter was created before feature level 5. The
+   * comparison then began at the smallest number that a document has or that the cluster still stores.
+   */
   readonly knowsFirst: boolean
   readonly documents: number
-  /** Numbers with a fault that is not repaired. */
+  /** How many of the counter's numbers differ from the documents and were not repaired. */
   readonly differences: number
-  /** Numbers without a document that are reserved, in doubt, or were confirmed too late for the documents. */
+  /**
+   * How many numbers are on no document but are not errors yet: they are reserved, in doubt, or were confirmed too
+   * recently to be in the document list.
+   */
   readonly inFlight: number
-  /** Documents whose numbers are from before the counter began, or from a jump. */
+  /**
+   * How many documents have a number that this counter did not issue, for an accepted reason. For example, the number
+   * is from before the counter began, or a jump skipped it.
+   */
   readonly foreign: number
-  /** Free numbers that members below feature level 5 could not name. A document may have one. */
+  /**
+   * How many free numbers could not be checked, because members below feature level 5 cannot list them. A document may
+   * have such a number.
+   */
   readonly unchecked: number
 }
 
 export interface Reconciliation {
   readonly name: string
-  /** No fault is left. Numbers in flight were not checked. */
+  /**
+   * True if no difference between the sequence and the documents is left. Numbers that are reserved, in doubt or very
+   * recently confirmed were not checked.
+   */
   readonly isClean: boolean
   readonly counters: readonly ComparedCounter[]
-  /** Up to 10,000 of each kind. The counters have the full counts. */
+  /**
+   * The differences between the sequence and the documents, up to 10,000 of each kind. `counters` has the full counts.
+   */
   readonly differences: readonly Difference[]
   readonly doubts: readonly OldDoubt[]
   readonly missingRows: readonly MissingRows[]
-  /** Documents without a number. */
+  /** How many documents were skipped because they have no number. */
   readonly drafts: number
-  /** Documents whose number is that of another one with a suffix, such as `00001-1`. They are passed over. */
+  /**
+   * How many documents were skipped as amendments, because they have the number of another document plus a suffix, such
+   * as `00001-1`.
+   */
   readonly amendments: number
-  /** Documents of closed periods. They are not compared. Absent: there is none. */
+  /** How many documents were not compared because their period is closed. It is absent if there are none. */
   readonly closed?: number
-  /** False: the cluster is below feature level 5, and `doctor` does not know of this result. */
+  /**
+   * True if the cluster has stored the result of this comparison for `tranca doctor`. False if the cluster is below
+   * feature level 5.
+   */
   readonly isRecorded: boolean
-  /** `doctor` still reports an earlier result, because some of its differences are outside of what was compared. */
+  /**
+   * True if `tranca doctor` still reports the result of an earlier comparison, because some of its differences are
+   * outside the numbers that were compared this time.
+   */
   readonly hasEarlierDifferences: boolean
 }

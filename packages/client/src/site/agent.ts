@@ -12,9 +12,15 @@ import { type SiteCluster, type TakenNumbers, takeNumbers } from './numbers.ts'
 import { type Issued, StoredTerms, type Terms } from './terms.ts'
 
 const HOUR_MS = 3_600_000
-/** A unit is renewed when a third of its time is over. */
+/**
+ * A leased license unit is renewed when less than this fraction of its lease time is left, which is after a third of
+ * the lease.
+ */
 const RENEW_BELOW = 2 / 3
-/** The center has no unit to give now. Everything else is a mistake that people must hear of; other products go on. */
+/**
+ * The refusal codes that mean that the center (the cluster that lends license units to sites) has no unit to lend at
+ * the moment. Any other refusal is an error that must be reported to people, but the other products are still fetched.
+ */
 const SHORT: readonly string[] = [
   'exhausted',
   'overMax',
@@ -24,25 +30,28 @@ const SHORT: readonly string[] = [
 ] satisfies readonly Cause[]
 
 export interface SiteAgentOptions {
-  /** The cluster of the site. */
+  /** The connection to the site's own cluster (a site leases its license units from a central cluster). */
   readonly site: Pick<Admin, 'request'>
-  /** Opens a session of the same cluster: one from before may have ended, as after a power cut. */
+  /**
+   * Opens a new session in the site's own cluster. No session is reused, because an earlier one may have ended, for
+   * example after a power failure.
+   */
   readonly local: () => Promise<Session>
-  /** Opens another one, in any namespace. */
+  /** Opens a session in the site's own cluster, in the given namespace. */
   readonly inNamespace: SiteCluster['inNamespace']
-  /** Opens a session at the center. */
+  /** Opens a session at the center, the cluster that lends license units to this site. */
   readonly center: () => Promise<Session>
   readonly leaseMs: number
-  /** Monotonic. */
+  /** Returns the time of a monotonic clock, in milliseconds. */
   readonly nowMs: () => number
 }
 
 export interface Looked {
-  /** Units that were lent or renewed in this look. */
+  /** The number of license units that the center lent to the site, or renewed, in this round. */
   readonly lent: number
-  /** Units that went back to the center. */
+  /** The number of license units that the site returned to the center in this round. */
   readonly returned: number
-  /** Products of which the center has no more units now. */
+  /** The products for which the center (the lending cluster) had no more license units to lend in this round. */
   readonly short: readonly number[]
   readonly numbers: TakenNumbers
 }
@@ -53,9 +62,12 @@ type Reported = ResultOf<'site.report'>
 type Share = Reported['shares'][number]
 type Unit = RequestOf<'site.giveBack'>['units'][number]
 
-/** How the center lends now. */
+/** The duration and end time of the leases that the site requests from the center in one round. */
 interface Lease {
-  /** The time of units counts from here, so it ends at the site before it ends at the center. */
+  /**
+   * The monotonic time just before the site contacted the center. The site counts the lease from this time, so the
+   * lease ends at the site before it ends at the center.
+   */
   readonly askedMs: number
   readonly durationMs: number
   readonly until: Date
@@ -64,19 +76,24 @@ interface Lease {
 interface Fetched {
   readonly units: readonly Unit[]
   readonly short: readonly number[]
-  /** Why the center refused a product that it should lend. */
+  /** The first refusal from the center that is not a mere shortage of license units, or undefined if there was none. */
   readonly mistake: RefusedError | undefined
 }
 
-/** What the cluster of the site has and needs. */
+/**
+ * The license state of the site's own cluster: the units that it has leased from the center, its unmet demand, and the
+ * usage of its pools.
+ */
 interface Own {
   readonly lent: Lent
   readonly pools: readonly Pool[]
 }
 
 /**
- * Fetches units for a site before its users need them, and gives back what nobody has used for an hour. The center says how many
- * the site may have, and which numbers of documents are its own. If the link to the center is down, the site goes on with what it has until its time is over.
+ * Supplies a site (a cluster at a remote place) with license units from the center (the cluster that has the contract).
+ * It leases units before the site's users need them, and returns units that were not needed for an hour. The center
+ * decides how many units the site may have, and which ranges of document numbers belong to the site. If the link to the
+ * center is down, the site keeps using its units until their lease ends.
  */
 export class SiteAgent {
   readonly #options: SiteAgentOptions
@@ -93,7 +110,8 @@ export class SiteAgent {
       const { shares, numbers, sequences = [] } = await this.#report(center, own)
       const lease = await this.#leaseAt(center)
       const { plans, fetched } = await this.#supply(center, shares, own, lease)
-      // What the center does not count for this site any more may be in use elsewhere.
+      // The site's units that the center no longer records as lent to this site, and that were not leased again just
+      // now. They must be given up, because they may be in use elsewhere.
       const lost = plans.flatMap((plan) => plan.unknown).filter((one) => !has(fetched.units, one))
       const returned = await this.#giveBack(center, [...plans.flatMap(({ surplus }) => surplus), ...lost])
       const taken = await takeNumbers(this.#options, numbers)
@@ -103,7 +121,8 @@ export class SiteAgent {
       if (mistake !== undefined) throw mistake
       return { lent: units.length, returned, short, numbers: taken }
     } catch (error) {
-      // The center has removed this site, so no renewal is expected any more.
+      // If the center has removed this site, clear the site's stored products and conflicts, so that no lease renewal
+      // is expected any more.
       if (error instanceof RefusedError && error.code === 'unknownSite')
         await (await this.#storedTerms())?.change({ products: [], conflicts: [] })
       throw error
@@ -112,7 +131,10 @@ export class SiteAgent {
     }
   }
 
-  /** Lets the center compare the numbers of both places, and stores what the site must know without the center. */
+  /**
+   * Sends the site's issued document numbers to the center, which compares them with its own. Stores the lease terms,
+   * the number ranges and the conflicts in the site's cluster, which needs them when the center is unreachable.
+   */
   async #compare(
     center: Session,
     numbers: Reported['numbers'],
@@ -137,13 +159,18 @@ export class SiteAgent {
   async #own(): Promise<Own> {
     const { site } = this.#options
     const lent = await site.request({ op: 'site.units' })
-    // Before the center lends units that nobody could use.
+    // Fail early if the cluster's license key names no site. Otherwise the center would lend units that this cluster
+    // could not use.
     if (lent.site === '') throw new RefusedError('site.lend', 'noDelegation', {})
     const { products: pools } = await site.request({ op: 'license.list', installation: 'production' })
     return { lent, pools }
   }
 
-  /** @returns what the site may have */
+  /**
+   * Reports the site's used and returned license units to the center (the cluster that lends them).
+   *
+   * @returns the center's response, with the units and the number ranges that the site may have
+   */
   async #report(center: Session, own: Own, issued?: Issued): Promise<Reported> {
     const { leaseMs } = this.#options
     const { site, cluster, returns, units } = own.lent
@@ -168,12 +195,14 @@ export class SiteAgent {
     const [first = [], ...more] = inSteps(returned)
     try {
       let reported = await report(first)
-      // New numbers are in the first answer.
+      // Send the remaining batches of returned units. Keep the ranges of document numbers from the first response,
+      // because new ranges are in that response.
       for (const some of more) reported = { ...(await report(some)), numbers: reported.numbers }
       return reported
     } catch (error) {
       if (!(error instanceof RefusedError) || error.code !== 'siteOlder') throw error
-      // This cluster came back from an old copy, and had given some of its units back since then.
+      // The site's cluster was started from an old copy of its data, which still has units that the site has since
+      // returned to the center. Give up all units, and report again.
       const [returns, calendarMs] = [Number(error.detail.returns), Number(error.detail.calendarMs)]
       await this.#giveUp({ op: 'site.giveBack', units: [], all: true, returns, calendarMs })
       return this.#report(center, await this.#own(), issued)
@@ -184,12 +213,15 @@ export class SiteAgent {
     const { leaseMs, nowMs } = this.#options
     const askedMs = nowMs()
     const { calendarMs, endMs } = await center.request({ op: 'license.validity' })
-    // The center lends nothing beyond the end of its license.
+    // Shorten the lease if the center's license key ends earlier, because the center lends no unit beyond that time.
     const durationMs = endMs > calendarMs ? Math.min(leaseMs, endMs - calendarMs) : leaseMs
     return { askedMs, durationMs, until: new Date(calendarMs + durationMs) }
   }
 
-  /** Plans and fetches. If the center runs out of a product, it plans again, because another product may serve the same users. */
+  /**
+   * Plans how many license units of each product the site needs, and leases them from the center. If the center runs
+   * out of a product, plans again, because another product may serve the same users.
+   */
   async #supply(center: Session, shares: readonly Share[], own: Own, lease: Lease) {
     const ceilings = new Map(shares.map(({ product, max }) => [product, max]))
     const roomOf = (product: number): number => {
@@ -197,7 +229,8 @@ export class SiteAgent {
       return total - aliveOf(own.lent, product).length + (ceilings.get(product) ?? 0) - used
     }
     let fetched: Fetched = { units: [], short: [], mistake: undefined }
-    // Each further round has one product less to ask for.
+    // This loop always terminates: it repeats only after the center (the lending cluster) has run out of a product, and
+    // that product is not requested again.
     for (;;) {
       const demand = divideDemand(own.lent, roomOf)
       const plans = shares.map((share) => this.#planFor(share, own, lease, demand.get(share.product) ?? 0))
@@ -229,20 +262,26 @@ export class SiteAgent {
       wanted: { product, units: count },
       due: wanted.filter(({ unit }) => !isFresh(unit) || !share.units.includes(unit)),
       unknown: alive.filter(({ unit }) => !share.units.includes(unit)),
-      // The highest numbers go first, so that those that stay are the first ones.
+      // The leased units that the site no longer needs. The highest unit numbers are returned first, so that the site
+      // keeps the units that are numbered from 1.
       surplus: alive.filter(({ unit }) => unit > count).sort((a, b) => b.unit - a.unit),
     }
   }
 
-  /** One more than are in use or asked for, by the busiest moment of the last hour. */
+  /**
+   * Returns how many units of a product the site should lease, within the center's `min` and `max`. The goal is one
+   * unit more than were in use or requested at the busiest moment of the last hour.
+   */
   #countFor({ product, min, max }: Share, pool: Pool | undefined, alive: number, refused: number): number {
     const nowMs = this.#options.nowMs()
     const own = (pool?.total ?? 0) - alive
     const units = (pool?.used ?? 0) + (pool?.queued ?? 0) + refused + 1 - own
-    // What was before this program began is not known: so the site keeps what it has for an hour.
+    // The demand from before this process started is unknown. So the first sample is the current number of leased
+    // units, and the site keeps them for an hour.
     const before = this.#needs.get(product) ?? [{ atMs: nowMs, units: alive }]
     const recent = before.filter(({ atMs }) => nowMs - atMs < HOUR_MS)
-    // What was needed less before can never be the largest again.
+    // Drop the older demand samples that are not larger than the new one, because they can never be the maximum again.
+    // The first sample is then the maximum of the last hour.
     const needs = [...recent.filter((each) => each.units > units), { atMs: nowMs, units }]
     this.#needs.set(product, needs)
     return Math.min(max, Math.max(min, needs[0]!.units))
@@ -279,7 +318,8 @@ export class SiteAgent {
         if (tokens.length === wireLimits.siteUnitsMax) await bring()
       }
     } finally {
-      // Also if the line to the center has just broken: the center counts what has arrived.
+      // Install the received units in the site's cluster even if the connection to the center has just broken, because
+      // the center already counts them as lent.
       await bring()
     }
     return { units, short: [...short], mistake }
@@ -290,7 +330,7 @@ export class SiteAgent {
     try {
       await this.#options.site.request({ op: 'site.lend', tokens, ageMs })
     } catch (error) {
-      // Nobody can use them here, so they are free at the center.
+      // If the site's cluster refuses the leased units, no user can use them, so return them to the center.
       if (error instanceof RefusedError) await this.#returnUnused(center, tokens)
       throw error
     }
@@ -310,7 +350,8 @@ export class SiteAgent {
     let count = 0
     for (const some of inSteps(units.map(({ product, unit }) => ({ product, unit }))))
       count += (await this.#giveUp({ op: 'site.giveBack', units: some })).count
-    // So that they are free at the center now, and not only after the next look.
+    // Report the returned units to the center at once, so that they are free there now and not only after the next
+    // round.
     if (count > 0) await this.#report(center, await this.#own())
     return count
   }
@@ -325,7 +366,10 @@ export class SiteAgent {
   }
 }
 
-/** A request takes so many units; a site with several products may have more. */
+/**
+ * Splits a list of license units into batches that each fit into one request. A site with several products may have
+ * more units than one request allows.
+ */
 function inSteps<T>(all: readonly T[]): T[][] {
   const size = wireLimits.siteUnitsMax
   return Array.from({ length: Math.ceil(all.length / size) }, (_, at) =>
@@ -345,7 +389,10 @@ function has(units: readonly Unit[], { product, unit }: Unit): boolean {
   return units.some((each) => each.product === product && each.unit === unit)
 }
 
-/** If the center has this unit only until an earlier day, the site gets it until then. */
+/**
+ * Borrows one license unit from the center, and returns its signed token. If the center's license for the unit ends
+ * before `until`, borrows the unit only until that earlier time.
+ */
 async function borrowUnit(center: Session, product: number, user: string, until: Date): Promise<string> {
   const owner = center.owner('site')
   try {

@@ -1,20 +1,21 @@
 import type { ResultOf } from '../index.ts'
 
 /**
- * Divides the units that refused users need among the products that would serve them. Each product takes what it has room
- * for, in the order of the feature.
+ * Distributes the license units that refused users need among the products that could serve those users. The products
+ * are filled in the order that the feature lists them, each up to its free capacity.
  *
- * @param roomOf how many more units of a product can be in use at this site
- * @returns units by product
+ * @param roomOf returns how many more units of a product can be in use at this site
+ * @returns the number of needed units, by product
  */
 export function divideDemand(
   { refused = [], demand }: Pick<ResultOf<'site.units'>, 'refused' | 'demand'>,
   roomOf: (product: number) => number,
 ): ReadonlyMap<number, number> {
-  // A cluster of release 0.4.0 names one product for each refusal.
+  // The unmet demand for license units, grouped by the products that could serve it. A cluster of release 0.4.0 sends
+  // no `demand`, and names only one product for each refusal.
   const groups = demand ?? refused.map(({ product, units }) => ({ products: [product], units }))
   const divided = new Map<number, number>()
-  // Users with fewer choices come first.
+  // First serve the groups of users that have the fewest products to choose from.
   for (const { products, units } of [...groups].sort((a, b) => a.products.length - b.products.length)) {
     let left = units
     for (const product of products) {

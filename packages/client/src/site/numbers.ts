@@ -4,21 +4,27 @@ type Numbers = ResultOf<'site.report'>['numbers'][number]
 type Range = RequestOf<'sequence.authorize'>['ranges'][number]
 
 export interface TakenNumbers {
-  /** Such as `nf 500000001..600000000`: from now on this cluster issues them. */
+  /**
+   * The number ranges from the center that the site's cluster has just added, and issues from now on. Each is a text
+   * such as `nf 500000001..600000000`.
+   */
   readonly taken: readonly string[]
-  /** Ranges that do not fit the sequence of this cluster, and why. Somebody must change something. */
+  /**
+   * The number ranges from the center that the site's cluster has refused because they do not fit its sequence, each
+   * with the reason. An administrator must resolve the conflict.
+   */
   readonly refused: readonly string[]
 }
 
 export interface SiteCluster {
   readonly site: Pick<Admin, 'request'>
-  /** Opens a session of the same cluster. */
+  /** Opens a session in the site's own cluster, in the given namespace. */
   readonly inNamespace: (namespace: string) => Promise<Session>
 }
 
 /**
- * Makes the numbers that belong to this site the authorized ranges of its own sequences, so that no number is issued at two
- * places. Those that it has already stay as they are.
+ * Adds the number ranges that the center has assigned to this site to the authorized ranges of the site's own
+ * sequences, so that no number is issued by two clusters. Ranges that the site already has stay unchanged.
  */
 export async function takeNumbers(cluster: SiteCluster, all: readonly Numbers[]): Promise<TakenNumbers> {
   const taken: string[] = []
@@ -35,7 +41,11 @@ export async function takeNumbers(cluster: SiteCluster, all: readonly Numbers[])
   return { taken, refused }
 }
 
-/** @returns whether they are new */
+/**
+ * Authorizes one number range from the center in the site's cluster.
+ *
+ * @returns true if the range was added, or false if the site already had it
+ */
 async function take(
   { site, inNamespace }: SiteCluster,
   { namespace, name, scope, spec, ...range }: Numbers,
@@ -46,7 +56,8 @@ async function take(
   try {
     const ranges = [...(known ?? []), range].sort((a, b) => (a.from < b.from ? -1 : 1))
     const request = { op: 'sequence.authorize', owner: 'site', name, scope, ranges } as const
-    // A sequence that exists keeps its own definition.
+    // Send the center's sequence definition only if the site does not have the sequence yet. An existing sequence keeps
+    // its own definition.
     const definition = known === undefined ? { spec } : {}
     await session.request({ ...request, ...definition, reason: 'numbers that the center gave to this site' })
     return true
@@ -55,14 +66,18 @@ async function take(
   }
 }
 
-/** The authorized ranges, as `sequence.authorize` takes them. Undefined: there is no such sequence yet. */
+/**
+ * Returns the authorized number ranges of a counter, in the format that `sequence.authorize` accepts. Returns undefined
+ * if the sequence does not exist yet.
+ */
 export async function rangesOf(
   cluster: Pick<Admin, 'request'>,
   counter: Omit<RequestOf<'sequence.ranges'>, 'op'>,
 ): Promise<Range[] | undefined> {
   try {
     const { ranges } = await cluster.request({ op: 'sequence.ranges', ...counter })
-    // An expired range stays until its rest is in the gap ledger.
+    // Return all ranges, without their status fields. Expired ranges are included, because a range must stay until its
+    // unused numbers are recorded as gaps.
     return ranges.map(({ state: _state, left: _left, runsOutOn: _runsOutOn, ...range }) => range)
   } catch (error) {
     if (error instanceof RefusedError && error.code === 'unknownSequence') return undefined

@@ -11,12 +11,17 @@ export type Terms = Omit<RequestOf<'site.terms'>, 'op'>
 export type Issued = NonNullable<RequestOf<'site.report'>['issued']>
 type Numbers = ResultOf<'site.report'>['numbers']
 
-/** The result of the last contact with the center, as the cluster of the site stores it for `tranca doctor`. */
+/**
+ * The lease terms, number ranges and conflicts from a site's last contact with the center (the cluster that lends it
+ * license units). The site's cluster stores them for `tranca doctor`.
+ */
 export class StoredTerms {
   readonly #site: Pick<Admin, 'request'>
   readonly #local: () => Promise<Session>
   #terms: Terms | undefined
-  /** What the site has issued of the sequences that it has a range of. */
+  /**
+   * The numbers that the site has issued, by counter, for the sequences in which the center has assigned it a range.
+   */
   counters: Issued['counters'] = []
 
   private constructor(site: Pick<Admin, 'request'>, local: () => Promise<Session>) {
@@ -24,7 +29,11 @@ export class StoredTerms {
     this.#local = local
   }
 
-  /** @returns undefined while the cluster is below feature level 7 */
+  /**
+   * Reads the stored result of the last contact with the center from the site's cluster.
+   *
+   * @returns undefined while the site's cluster is below feature level 7
+   */
   static async read(
     site: Pick<Admin, 'request'>,
     local: () => Promise<Session>,
@@ -39,7 +48,10 @@ export class StoredTerms {
     }
   }
 
-  /** The stored ranges and these new ones. A center that was restored from a backup may have forgotten some. */
+  /**
+   * Returns the site's stored number ranges, merged with the ranges that the center has just reported. The stored
+   * ranges are kept because a center that was restored from a backup may have lost some of them.
+   */
   rangesWith(numbers: Numbers): Terms['ranges'] {
     const given = numbers.map(({ namespace, name, scope: { company, branch }, from, to }) => {
       return { namespace, name, company, branch, from, to }
@@ -50,7 +62,10 @@ export class StoredTerms {
     return [...all.values()].slice(-wireLimits.siteRangesMax)
   }
 
-  /** It writes only if something has changed, so an idle site stays idle. */
+  /**
+   * Updates the lease terms and number ranges that the site's cluster stores from its last contact with the center.
+   * Sends no write if nothing has changed, so that an idle cluster stays idle.
+   */
   async change(changes: Partial<Terms>): Promise<void> {
     const before = this.#terms
     const terms = {

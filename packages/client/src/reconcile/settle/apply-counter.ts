@@ -15,7 +15,10 @@ interface Work {
   readonly author: Author
 }
 
-/** Takes the steps in their order. Returns those that no program has overtaken. */
+/**
+ * Executes the planned correction steps of one counter in order, and returns the steps that were done. A step is
+ * skipped if another program has changed its numbers meanwhile.
+ */
 export async function applyToCounter(work: Work, steps: readonly Step[]): Promise<Step[]> {
   const release = new CounterRelease(work.session, work.counter, work.author)
   const done: Step[] = []
@@ -30,7 +33,10 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
   return done
 }
 
-/** Resolves to false if the step was not taken. */
+/**
+ * Executes one step of a plan that corrects a counter. Resolves to false if the step was skipped, and to any other
+ * value if it was done.
+ */
 async function take(work: Work, release: CounterRelease, step: Step): Promise<unknown> {
   const { session, facts, counter, author } = work
   const { name, scope, spec, gaps } = counter
@@ -39,7 +45,8 @@ async function take(work: Work, release: CounterRelease, step: Step): Promise<un
     case 'advance':
       return release.advance(step.value, step.first)
     case 'release':
-      // Nobody declares the unused numbers of a fast counter.
+      // For a fast sequence (one that may have gaps), mark the gap records of the numbers lost in a restore as used,
+      // because the unused numbers of such a sequence are never declared to the tax authority.
       if (spec.kind === 'fast')
         await release.file(
           (await release.gaps()).filter(({ kind, filing }) => kind === 'lost' && !filing),
@@ -75,7 +82,8 @@ async function take(work: Work, release: CounterRelease, step: Step): Promise<un
     }
     case 'gapDoubt': {
       const { value } = step
-      // The request has no id, and the number may be another reservation's by now.
+      // Check that the number is still in doubt under the same reservation. The request `sequence.gap` takes no
+      // reservation id, and another reservation may have the number by now.
       const now = await session.request({
         op: 'sequence.lookup',
         namespace: facts.namespace,

@@ -11,20 +11,23 @@ import type { Answers, SettlementFacts, SettlementPlan, Step } from './types.ts'
 
 export interface Applied {
   readonly done: readonly Step[]
-  /** Steps that were shown, and are no longer right or needed. */
+  /**
+   * The steps of the plan that were shown to the user but not executed, because they had become wrong or unnecessary.
+   */
   readonly skipped: readonly Step[]
-  /** The result of comparing again. */
+  /** A new plan, made after the steps were executed. It shows what still needs correction. */
   readonly after: SettlementPlan
 }
 
 const REASON = 'settled by a reconciliation'
-/** A tax authority takes reasons of these lengths. */
+/** The minimum and maximum length that the tax authority accepts for the reason of a gap. */
 const REASON_LENGTH = { min: 15, max: 255 }
 const COUNTERS_AT_ONCE = 50
 
 /**
- * Takes the steps of a plan that a person has seen. The ERP may have worked since, so it plans again, and leaves a counter
- * alone if that gives a step that was not shown. It can be interrupted after any request.
+ * Executes a plan that corrects the numbers of a namespace, after a person has seen the plan. The ERP may have worked
+ * since then, so the plan is made again. A counter stays unchanged if its new plan has a step that the person has not
+ * seen. It is safe to interrupt this function after any request.
  */
 export async function applySettlement(
   session: Requester,
@@ -40,7 +43,8 @@ export async function applySettlement(
   const facts = await gatherFacts(session, shown.facts)
   const seen = new Set(plan.steps.map((step) => JSON.stringify(step)))
   const isShown = (step: Step) => seen.has(JSON.stringify(step))
-  // The answers were about the incident of that time.
+  // Plan again with the user's answers, but take no steps if the cluster was restored again since the plan was shown.
+  // The answers were about the earlier incident.
   const steps =
     facts.evidence.heldMs === shown.facts.evidence.heldMs ? planSettlement(facts, answers).steps : []
   const groups = groupBy(steps, ({ code, name, scope }) =>
@@ -65,7 +69,8 @@ export async function applySettlement(
   const taken = new Set(done.map((step) => JSON.stringify(step)))
   const skipped = plan.steps.filter((step) => !taken.has(JSON.stringify(step)))
   const after = planSettlement(await gatherFacts(session, shown.facts), answers)
-  // The steps may have ended the only sign that a database went back.
+  // Keep the `mayHaveLost` warnings of the original plan, because the executed steps may have removed the only evidence
+  // that a database went back in time.
   const notes = [
     ...plan.notes.filter(({ code }) => code === 'mayHaveLost'),
     ...after.notes.filter(({ code }) => code !== 'mayHaveLost'),
@@ -73,7 +78,10 @@ export async function applySettlement(
   return { done, skipped, after: { ...after, notes } }
 }
 
-/** All counters of a sequence go into one request, because its first draw begins them all. */
+/**
+ * Tells the cluster the last numbers of the sequences that it lost in a restore. All counters of a sequence are sent in
+ * one request, because the first draw from the sequence creates them all.
+ */
 async function expectSequences(
   session: Requester,
   steps: readonly Step[],
@@ -86,7 +94,10 @@ async function expectSequences(
   }
 }
 
-/** Returns whether the step was taken. */
+/**
+ * Executes one of the final steps of a correction plan: stores a comparison result, accepts a database, or allows new
+ * counters again. Returns false if the step was skipped.
+ */
 async function finish(
   session: Requester,
   step: Step,
@@ -105,12 +116,14 @@ async function finish(
   } else if (step.code === 'acceptDatabase') {
     const { database } = step
     const now = (await readDatabases(session, namespace)).find((one) => one.database === database)
-    // The request would accept these too.
+    // Skip the step if the database still has missing confirmed numbers, or clients report numbers that the cluster has
+    // lost. The request `sequence.acceptDatabase` would accept those unchecked too.
     if (now === undefined || now.committed !== undefined || now.missing.some(({ inDoubt }) => !inDoubt))
       return false
     await session.request({ op: 'sequence.acceptDatabase', database, reason: author.reason })
   } else if (step.code === 'open') {
-    // The request would release them unchanged.
+    // Skip the step while any counter is still held (stopped after a restore). The request `sequence.accept` would let
+    // such counters continue without a correction.
     if ((await listCountersOf(session, [namespace], { only: 'held' })).length > 0) return false
     const request = { op: 'sequence.accept', name: '', ...author } as const
     const isOnlyHere =

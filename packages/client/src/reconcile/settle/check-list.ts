@@ -6,24 +6,31 @@ import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
 import type { Refusal, SortedDocuments, Step } from './types.ts'
 
-// Whether a list can be the ERP's documents of today. Each sign against it has an innocent cause too, which a person can name.
+// This file checks whether a list of the ERP's documents is complete and current. Each sign of an incomplete list can
+// also have a harmless cause, which a person can confirm by answering a question.
 
-/** What the list says of the numbers that it lacks. */
+/** The explanation for the numbers of one counter that are absent from the list of the ERP's documents. */
 export interface Coverage {
-  /** Smaller numbers are archived, so their absence means nothing. */
+  /**
+   * The first number that the document list covers. The documents with smaller numbers are archived, so their absence
+   * from the list means nothing.
+   */
   readonly from: string
-  /** Numbers that were in use, and whose documents a person has said to be gone. */
+  /** The numbers that were in use, but whose documents no longer exist according to a person's answer. */
   readonly gone: readonly Range[]
 }
 
-/** Sorts after every number. */
+/** An upper bound for text comparisons: it sorts after every document number. */
 export const END = '~'
 
 const UNUSED: ReadonlySet<Step['code']> = new Set(['gap', 'gapFree', 'gapDoubt', 'free'] as const)
 
 type RowCounts = Pick<SortedDocuments, 'rows' | 'emptyRows'>
 
-/** Whether a query with this many rows can have given the list. */
+/**
+ * Returns true if the document list is consistent with a query that returned `count` rows. Empty rows of the list may
+ * or may not come from the query.
+ */
 export function hasRows({ rows, emptyRows = 0 }: RowCounts, count: number): boolean {
   return rows - emptyRows <= count && count <= rows
 }
@@ -42,7 +49,10 @@ export function checkList(draft: Draft, documents: SortedDocuments): void {
   if (readMs < draft.incidentMs) draft.refusals.push({ code: 'madeBefore', atMs: draft.incidentMs })
 }
 
-/** Call it last. A list that may be cut off shows which numbers are used, but never that one is not. */
+/**
+ * Asks a person to confirm the numbers that the plan treats as unused, if the document list may be truncated. Such a
+ * list proves that a number is used, but never that a number is unused. Call this after all steps are planned.
+ */
 export function checkAbsences(draft: Draft): void {
   if (!draft.mayBeCut || draft.refusals.length > 0) return
   const about = draft.steps
@@ -52,9 +62,11 @@ export function checkAbsences(draft: Draft): void {
 }
 
 /**
- * Undefined: invoices are missing, so they show only which numbers are used. Nobody can make them again, as one can a list.
+ * Works out why numbers that a counter has used are absent from the document list: their documents are archived, or
+ * gone. Returns undefined if the list consists of invoice files and some are missing. The files then only prove which
+ * numbers are used. Such files are not refused, because they cannot be produced again like the output of a query.
  *
- * @param listed the counters of the same sequence that have documents
+ * @param listed the counters of the same sequence that have documents in the list
  */
 export function coverageOf(
   draft: Draft,
@@ -82,7 +94,8 @@ export function coverageOf(
     result.count = Math.max(result.count, result.recorded)
     return undefined
   }
-  // Nobody has archived the very last document, if it is from after the backup.
+  // True if the list has no document of this counter, although numbers were used after the cluster's backup. Such
+  // recent documents cannot have been archived.
   const isRecent =
     values.length === 0 &&
     overlap(oldest, usedInLostTime(view), digits).length > 0 &&
@@ -100,7 +113,8 @@ function checkGone(draft: Draft, view: CounterView, gone: readonly Range[]): voi
   const cause = causeOf(view, gone)
   if (!mayBeGone(view)) draft.refusals.push(cause)
   else if (committed.length > 0) {
-    // A yes is given too easily, so only naming the numbers lifts this.
+    // Refuse the document list, because it lacks numbers that a database has committed. A "yes" is given too easily, so
+    // the user can override this refusal only by typing those numbers.
     draft.firmRefusals.push(
       cause.code === 'lacksDatabase' ? cause : view.summary('lacksCommitted', committed)[0]!,
     )
@@ -109,12 +123,20 @@ function checkGone(draft: Draft, view: CounterView, gone: readonly Range[]): voi
     draft.refusals.push(cause)
 }
 
-/** While two tables answer, the documents may be in the other one. A fast counter has no gaps. */
+/**
+ * Returns true if numbers that are absent from the document list may become gaps. That is false while two copies of the
+ * database are in use, because the documents may be in the other copy. It is also false for a fast sequence, whose
+ * unused numbers are not tracked as gaps.
+ */
 function mayBeGone({ facts, lacked }: CounterView): boolean {
   return facts.spec.kind === 'gapless' && lacked.every(({ of }) => of.twinMs === undefined)
 }
 
-/** What the tables show after the backup, or what an earlier run has recorded of that time while the namespace is still closed. */
+/**
+ * Returns the numbers that were used after the backup from which the cluster was restored. These are the rows of
+ * `tranca_numbers` above the counter's last number. Until the correction after the restore is complete, they include
+ * the numbers that an earlier run recorded as used.
+ */
 function usedInLostTime({ facts: { last = '', gaps }, rows, isRecovering }: CounterView): Range[] {
   return [
     ...rows.filter(({ to }) => to > last),
@@ -151,7 +173,10 @@ export function startingAt(ranges: readonly Range[], from: string): Range[] {
   return ranges.filter(({ to }) => to >= from).map((one) => (one.from < from ? { from, to: one.to } : one))
 }
 
-/** The oldest documents are often archived. That needs a person's word only where something open depends on it. */
+/**
+ * Returns true if the counter's oldest numbers, which are absent from the document list, count as archived. Archiving
+ * is common, so a person is asked only if an unresolved problem depends on the answer.
+ */
 function areArchived(
   draft: Draft,
   view: CounterView,

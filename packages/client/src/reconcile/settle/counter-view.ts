@@ -8,35 +8,67 @@ import type { CounterFacts, SortedDocuments } from './types.ts'
 
 const ALL: Range = { from: '', to: '~' }
 
-/** One counter beside its tables and its documents. */
+/**
+ * All evidence about one counter, for planning its correction: its state in the cluster, its rows in the tables
+ * `tranca_numbers`, and the numbers on the ERP's documents.
+ */
 export class CounterView {
   readonly facts: CounterFacts
   readonly about: CounterName
   readonly digits: CounterFacts['spec']['digits']
-  /** The list has its sequence. A held counter also needs evidence, or a number from a person. */
+  /**
+   * True if the list of the ERP's documents covers this counter's sequence. A counter that is held (stopped after a
+   * restore) also needs evidence of its last number, or a last number from a person.
+   */
   readonly isListed: boolean
-  /** Every database has answered, and the counter is one whose numbers go into their tables. */
+  /**
+   * True if this counter's numbers are recorded in the tables `tranca_numbers`, and clients have finished counting its
+   * rows in every database.
+   */
   readonly isCounted: boolean
-  /** A document, a table or a client tells how far it has come at least. */
+  /**
+   * True if a document, a table `tranca_numbers` or a client's report gives a lower bound for the counter's last used
+   * number.
+   */
   readonly hasEvidence: boolean
-  /** Says whose invoices were read for it, and how far they reach. */
+  /**
+   * A label for the invoice files that were read for this counter. It names their issuer, and says where their numbers
+   * end.
+   */
   readonly invoices: string | undefined
-  /** The last number that a person has given. */
+  /** The counter's last number as a person has entered it, or undefined if there is no valid answer. */
   readonly answered: string | undefined
   readonly values: readonly string[]
-  /** What clients have found in the tables, and what their files have. */
+  /**
+   * The counter's numbers that have a row in a table `tranca_numbers`, as found by clients or in exported files of
+   * those tables.
+   */
   readonly rows: readonly Range[]
-  /** Confirmed numbers that a table lacks. */
+  /** The counter's confirmed numbers whose rows are missing from a table `tranca_numbers`. */
   readonly lacked: readonly Lacked[]
-  /** Numbers that the cluster may have issued in a time that it has lost. */
+  /**
+   * The numbers that the cluster may have issued in the time that a restore has lost. It is not yet known whether
+   * documents have them.
+   */
   readonly unknown: readonly Range[]
-  /** One of several databases, of whose numbers the list has none. */
+  /**
+   * The id of a database whose documents seem to be missing from the list: several databases draw from this counter,
+   * and the list has none of this database's oldest known numbers.
+   */
   readonly absentDatabase: number | undefined
-  /** Tables record its numbers, and their clients would report a loss. */
+  /**
+   * True if the counter's numbers are recorded in a table `tranca_numbers`, so that clients would report it if the
+   * database lost some.
+   */
   readonly usesTable: boolean
-  /** A database went back, and only the list can show what this counter has lost. */
+  /**
+   * True if a database has gone back in time, and no table `tranca_numbers` records this counter's numbers. Only the
+   * list of the ERP's documents can then show whether the counter has lost documents.
+   */
   readonly mayHaveLost: boolean
-  /** The restore of the cluster is not settled yet, and no database has lost anything. */
+  /**
+   * True if the numbers have not been corrected yet after a restore of the cluster, and no ERP database has lost data.
+   */
   readonly isRecovering: boolean
   readonly compared: Compared | undefined
   readonly #divide: ReturnType<typeof divider>
@@ -60,7 +92,8 @@ export class CounterView {
       tables.every(({ isCounted }) => isCounted) &&
       without(anchors, this.rows, spec.digits).length === 0 &&
       (this.rows.length > 0 || evidence.uses.some((one) => one.name === name))
-    // Invoices of a new counter, or of one branch, may be among those that the person has left out.
+    // True if the counter has no known number. This matters if the documents are invoice files: the user may have left
+    // out the invoices of a new counter, or of one branch, so finding none does not prove that none exist.
     const isNew = facts.last === undefined && this.rows.length === 0
     const mayBeLeftOut = documents?.isInvoices && (isNew || piles !== undefined)
     this.invoices = documents?.groups?.find(
@@ -96,7 +129,8 @@ export class CounterView {
     this.mayHaveLost =
       draft.hasGoneBack && spec.kind === 'gapless' && !this.usesTable && this.lacked.length === 0
     if (documents === undefined || !this.isListed) return
-    // What was confirmed before a lost number is too old to be in flight.
+    // The counter's first confirmed number that the database has lost. Confirmed numbers below it must be in the
+    // document list, because they are too old to be in a transaction that is still running.
     const lostFrom = this.lacked[0]?.from ?? ''
     const runs = facts.runs.filter(
       ({ state, from, atMs = 0 }) => state !== 'confirmed' || from >= lostFrom || atMs > rules.readMs,
@@ -108,7 +142,11 @@ export class CounterView {
     )
   }
 
-  /** A list that is newer than the incident has all that was confirmed before it. */
+  /**
+   * Returns the grace time in which a newly confirmed number may still be absent from the document list. The grace time
+   * never reaches back before the incident (a restore or data loss), because a newer list must have all numbers
+   * confirmed before then.
+   */
   #graceMs({ readMs, graceMs }: SortedDocuments, incidentMs: number): number {
     return this.absentDatabase === undefined ? Math.max(0, Math.min(graceMs, readMs - incidentMs)) : 0
   }
@@ -146,7 +184,7 @@ export class CounterView {
     }))
   }
 
-  /** One line for all the ranges, or none. */
+  /** Returns one output line that spans all the ranges and has their total count, or no line if there are no ranges. */
   summary<Code extends string>(code: Code, ranges: readonly Range[]) {
     const all = joined(ranges, this.digits)
     return all

@@ -14,7 +14,10 @@ import { groupBy } from './names.ts'
 import { looseName, NewSpellings } from './spellings.ts'
 import type { Evidence, Selection, SequenceDocuments, SortedDocuments } from './types.ts'
 
-/** The outputs of queries. The counts are known after `read`. */
+/**
+ * A source of the ERP's documents, such as the output files of queries. Its counts are valid only after `read` has
+ * finished.
+ */
 export interface DocumentRows
   extends Pick<SortedDocuments, 'emptyRows' | 'totals' | 'isInvoices' | 'groups'> {
   readonly files: number
@@ -29,9 +32,10 @@ const GRACE_MS = 60_000
 const SEQUENCES_MAX = 10_000
 
 /**
- * Sorts a list by sequences and counters. It changes nothing.
+ * Reads a list of the ERP's documents, and groups their numbers by sequence and counter. It changes nothing in the
+ * cluster.
  *
- * @throws ReconcileError if a document cannot be read
+ * @throws ReconcileError if a document cannot be parsed
  */
 export async function readDocuments(
   session: Requester,
@@ -46,7 +50,8 @@ export async function readDocuments(
   const readMs = evidence.nowMs - (Date.now() - startMs) - ageMs
   const takers = new Map<string, Sorter | FloorFinder>()
   const names = new SequenceNames(session)
-  // Its refusal names the removal.
+  // If the requested sequence was removed, ask for its definition only to throw the cluster's refusal, which describes
+  // the removal.
   if (name !== undefined && (await names.stateOf(name)) === 'removed')
     await new ClusterReader(session, name).definition()
   if (name !== undefined) takers.set(name, await takerOf(session, name, evidence, options))
@@ -55,12 +60,16 @@ export async function readDocuments(
   const meant = new Map(name === undefined ? [] : [[name, name]])
   const spellings = new NewSpellings()
   const noteSpelling = (own: string, taker: Sorter | FloorFinder, line: number) => {
-    // Only after a restore do the documents of a new sequence become a plan.
+    // True for a sequence that the cluster does not have, after a restore of the cluster. Only then do the documents of
+    // an unknown sequence lead to plan steps, so only then must its spelling be checked.
     const isNew = taker instanceof FloorFinder && evidence.heldMs !== undefined && !known.has(looseName(own))
     if (isNew) spellings.add(own, taker, line)
   }
   if (name !== undefined) noteSpelling(name, takers.get(name)!, 0)
-  /** With one name: the other new sequences that may be the same one. They are only compared with it. */
+  /**
+   * The sequences in the document list whose names may be other spellings of the requested sequence. They are collected
+   * only if the cluster has none of these names, and only to detect one sequence with two spellings.
+   */
   const alike = new Map<string, FloorFinder>()
   const max = documentsMax()
   let count = 0
@@ -69,7 +78,7 @@ export async function readDocuments(
     for (const row of rows) {
       const cell = row.sequence ?? name
       if (cell === undefined) throw new ReconcileError('noSequence')
-      // A spreadsheet writes an empty line as a row of empty cells.
+      // Skip a row without a sequence and a number, because a spreadsheet writes an empty line as a row of empty cells.
       if (cell === '' && row.number === '') continue
       if (!meant.has(cell)) {
         checkName(cell, row.line ?? 0, meant.size)
@@ -99,7 +108,8 @@ export async function readDocuments(
       takers.get(own)!.add(row)
     }
     count += rows.length
-    // With one name, its sorter has the limit, and counts only the rows that it keeps.
+    // Limit the total number of documents if all sequences are read. If the options name one sequence, its `Sorter`
+    // enforces the limit, and counts only the rows that it keeps.
     if (name === undefined && count - removed > max)
       throw new ReconcileError('tooMany', { field: 'documents', expected: max })
   }
@@ -129,7 +139,11 @@ export async function readDocuments(
   }
 }
 
-/** A spreadsheet makes `Nf` of `nf`, and 1 of 001. Taken for a new sequence, such a row would be missing from its own. */
+/**
+ * Returns the name of the existing sequence that a cell of the document list means. A spreadsheet may change `nf` to
+ * `Nf`, or 001 to 1. If such a name were treated as a new sequence, the document would be missing from its real
+ * sequence.
+ */
 async function nameMeantBy(
   session: Requester,
   cell: string,
@@ -158,15 +172,18 @@ async function takerOf(
   { heldMs, refused, isClosed }: Evidence,
   options: ListOptions,
 ): Promise<Sorter | FloorFinder> {
-  // Only a restore can have lost the sequence that a person names.
+  // True if the documents may belong to a sequence that the cluster does not have. A sequence that the user names
+  // explicitly must exist, unless a restore of the cluster may have lost it.
   const mayBeUnknown = options.name === undefined || heldMs !== undefined
   if (mayBeUnknown && (await findSequence(session, session.namespace, name)) === undefined)
     return new FloorFinder(name, options)
   const asked = refused.filter((one) => one.name === name).map(({ scope }) => scope)
   const reader = new ClusterReader(session, name)
-  // One list may have sequences with periods and without.
+  // True if the option `since` (the first period to compare) applies to this sequence. One document list may mix
+  // sequences with and without periods.
   const hasPeriods = options.name !== undefined || (await reader.definition()).spec.reset !== 'never'
-  // A held counter needs its largest document, also if its period is said to be archived.
+  // Ignore the option `since` while counters are held (stopped after a restore). A held counter needs its largest
+  // document number, even if the user says that its period is archived.
   return (
     await openSorter(reader, hasPeriods && !isClosed ? options : { ...options, since: undefined }, asked)
   ).sorter

@@ -15,31 +15,48 @@ import type {
 type About = Question['about']
 type Asked = Line<Question['code']> & Partial<Pick<Question, 'id' | 'isOptional' | 'about'>>
 
-/** Numbers that a table lacks. `isLoss`: it went back, and was not just emptied or is one of two. */
+/**
+ * A range of numbers whose rows are missing from the table `tranca_numbers` of the database `of`. `isLoss` is true if
+ * the database went back in time, and false if the table was only emptied or is one of two copies.
+ */
 export type Lacked = Database['missing'][number] & { readonly of: Database; readonly isLoss: boolean }
 
-/** A plan while it is made. */
+/**
+ * The mutable state from which a plan that corrects the numbers of a namespace is built. The planning functions add
+ * steps, questions and refusals to it.
+ */
 export class Draft {
   readonly facts: SettlementFacts
   readonly refusals: Refusal[] = []
-  /** No yes or no lifts these. */
+  /** The reasons for rejecting the document list that no yes-or-no answer from the user can override. */
   readonly firmRefusals: Refusal[] = []
   readonly steps: Step[] = []
   readonly open: OpenItem[] = []
   readonly notes: Note[] = []
   readonly held: HeldCounter[] = []
   readonly questions = new Map<string, Question & { about: About[number][] }>()
-  /** Sequences that must be in one list together. */
+  /** The names of the sequences whose documents the user must supply together, in one list. */
   readonly together = new Set<string>()
-  /** By `branchKeyOf`: the list was compared with them. */
+  /**
+   * The counters that were compared with the document list, as keys of `branchKeyOf` (sequence, company and branch).
+   */
   readonly compared = new Set<string>()
-  /** A table has lost commits, and so its database may have lost documents of any sequence. */
+  /**
+   * True if a table `tranca_numbers` has lost committed rows. Its database may then have lost documents of any
+   * sequence.
+   */
   readonly hasGoneBack: boolean
-  /** A list must be newer than this time. 0: nothing has happened. */
+  /**
+   * The time of the latest incident, such as a restore of the cluster or a data loss in a database, or 0 if there was
+   * none. The document list must be newer than this time.
+   */
   readonly incidentMs: number
-  /** By `keyOf`. */
+  /** The numbers whose rows are missing from a table `tranca_numbers`, grouped by the counter's key from `keyOf`. */
   readonly lacked: ReadonlyMap<string, readonly Lacked[]>
-  /** By `branchKeyOf`: the differences that `doctor` reports, and those that the steps leave. */
+  /**
+   * The counts of differences from the documents, for each sequence, company and branch (`branchKeyOf`). `recorded` is
+   * the count that `tranca doctor` reports now, and `count` is the count that remains after the plan's steps.
+   */
   readonly results = new Map<string, CounterName & { recorded: number; count: number; documents: number }>()
   readonly #answers: Answers
 
@@ -60,13 +77,16 @@ export class Draft {
     const losing = new Set(lacked.filter((one) => isSelected(one, selection)).map(({ of }) => of))
     const times = [
       evidence.heldMs,
-      // An unsettled restore explains a table that is ahead. A late check of that table is no new incident.
+      // Count it as an incident if a table `tranca_numbers` shows a state that the cluster has forgotten. Skip this
+      // while the numbers are not yet corrected after a restore of the cluster: the restore explains such a table, even
+      // if the table was checked much later.
       ...(evidence.isClosed ? [] : databases.map(({ aheadMs }) => aheadMs)),
       ...[...losing].flatMap(({ missingSinceMs, emptied }) => [missingSinceMs, emptied?.sinceMs]),
     ]
-    // Clocks may have been set back with the members.
+    // Ignore incident times that are in the future. The clocks may have been set back together with the members' data.
     this.incidentMs = Math.max(0, ...times.map((ms = 0) => (ms > evidence.nowMs ? 0 : ms)))
-    // Invoices are often zipped while the cluster is being restored. A person says whether later ones exist.
+    // Accept invoice files that are older than the incident, because they are often zipped while the cluster is being
+    // restored. Mark them as possibly incomplete, so that a person is asked whether later invoices exist.
     const { documents } = facts
     if (documents?.isInvoices && documents.readMs < this.incidentMs)
       this.facts = { ...facts, documents: { ...documents, readMs: this.incidentMs, isCounted: false } }
@@ -85,7 +105,7 @@ export class Draft {
     return this.results.get(key)!
   }
 
-  /** The id of a question about one counter. */
+  /** Returns the id of a question to the user about one counter, such as `last:production/nf/01`. */
   idOf(word: 'last' | 'gone', counter: CounterName): string {
     return `${word}:${this.facts.namespace}/${labelOf(counter)}`
   }
@@ -94,7 +114,10 @@ export class Draft {
     return Object.hasOwn(this.#answers, id) ? this.#answers[id] : undefined
   }
 
-  /** Undefined: there is no answer yet, and the plan has the question. */
+  /**
+   * Returns the user's answer to a yes-or-no question. If there is no valid answer yet, adds the question to the plan
+   * and returns undefined.
+   */
   ask(question: Asked): boolean | undefined {
     const value = this.answerTo(question.id ?? question.code)
     if (value === 'yes' || value === 'no') return value === 'yes'
@@ -103,7 +126,10 @@ export class Draft {
     return undefined
   }
 
-  /** Counters share a question, and each adds its numbers. */
+  /**
+   * Adds a question for the user to the plan. Several counters can share one question id, and each adds its own numbers
+   * to that question.
+   */
   put({ id: given, about = [], isOptional = false, ...line }: Asked, takes: Question['takes']): void {
     const id = given ?? line.code
     const before = this.questions.get(id)
@@ -118,7 +144,11 @@ export class Draft {
     })
   }
 
-  /** Whether the plan may go on after `value`. Evidence is only a lower bound, and without any, a person must give the number. */
+  /**
+   * Asks the user whether `value` is the counter's last number, and returns true if the plan may continue the counter
+   * after `value`. Documents, tables and clients give only a lower bound. Without any such evidence, the user must
+   * enter the number.
+   */
   askLast(
     counter: CounterName,
     value: string | undefined,
@@ -134,16 +164,21 @@ export class Draft {
     ]
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
-    // Scripts of release 0.4.0 answer both questions with `complete`.
+    // Accept the answer to the question `complete` for the question `latest` too, because scripts written for release
+    // 0.4.0 answer only `complete`.
     if (isListed && !this.mayBeCut && (this.answerTo('latest') ?? this.answerTo('complete')) === 'yes')
       return true
     const isLast = this.ask({ code: 'latest', about })
-    // A list changes nothing before the answer, but its plan shows the questions that follow.
+    // If the user gave a document list but has not yet confirmed the counter's last number, add a refusal, so that the
+    // plan changes nothing. Planning still continues, so that the plan shows the questions that come next.
     if (isLast === undefined && isListed) this.refusals.push({ code: 'unproven' })
     return isLast ?? isListed
   }
 
-  /** Nothing but a person can tell that the list is new and whole, and these numbers depend on it. */
+  /**
+   * Asks the user to confirm that the document list is current and complete, and rejects the list until the answer is
+   * yes. Only a person can know that, and the steps for the numbers in `about` depend on it.
+   */
   relyOnList(about: About): void {
     if (this.ask({ code: 'complete', about }) !== true) this.refusals.push({ code: 'unproven' })
   }

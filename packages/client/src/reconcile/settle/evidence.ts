@@ -4,27 +4,40 @@ import { passing } from '../release.ts'
 import type { Requester } from '../types.ts'
 import type { Evidence } from './types.ts'
 
-/** From this feature level on, a plan can be made. */
+/** The lowest feature level at which a plan that corrects the numbers (`reconcile --settle`) can be made. */
 export const SETTLE_LEVEL = 6
-/** From this one on, the cluster collects what tables and programs know. */
+/**
+ * The lowest feature level at which the cluster collects evidence about lost numbers from the tables `tranca_numbers`
+ * and from clients.
+ */
 export const EVIDENCE_LEVEL = 7
 
-/** No counter has it, so it shows whether a new one may begin. */
+/**
+ * A company and branch that no real counter has. A lookup with this scope shows whether the cluster currently allows
+ * new counters.
+ */
 const UNUSED_SCOPE = { company: '#new', branch: '#new' }
 
-/** The cluster holds, copies or releases a million counters in about a minute. */
+/**
+ * The number of polls, and the pause between them, while waiting for a job that the cluster runs on all counters of a
+ * namespace, as after a restore. The total is five minutes; such a job handles a million counters in about one minute.
+ */
 const JOB_WAIT = { times: 1_200, ms: 250 }
 
-/** It waits while the cluster works on the counters of the namespace. */
+/**
+ * Reads the cluster's evidence about the numbers that a restore has lost in the session's namespace. Waits first if the
+ * cluster is running a job on the counters of that namespace.
+ */
 export async function readEvidence(session: Requester): Promise<Evidence> {
   return (await whenIdle(session)) ?? fromOlderMembers(session)
 }
 
 /**
- * Waits until the cluster has held, copied or released all counters of the namespace. Undefined: its members are too old to do
- * that in steps.
+ * Waits until the cluster has finished any job that stops, copies or releases all counters of the namespace, as after a
+ * restore. Then returns the result of `sequence.evidence`. Returns undefined if the members are too old to have that
+ * operation and such jobs.
  *
- * @throws RefusedError `namespaceBusy` after five minutes
+ * @throws RefusedError `namespaceBusy` if the job has not finished after five minutes
  */
 export async function whenIdle(session: Requester): Promise<Evidence | undefined> {
   const { namespace } = session

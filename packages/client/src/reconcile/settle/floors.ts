@@ -7,10 +7,16 @@ import type { Floor, ListedFloor, Selection } from './types.ts'
 const COUNTERS_MAX = 100
 const PLAIN = /^(\D*)(\d+)$/
 
-/** The digits of a number that a floor can have. */
+/**
+ * Returns the numeric value of a document number that consists of an optional prefix and decimal digits, or -1 for any
+ * other text.
+ */
 export const magnitudeOf = (text: string): bigint => BigInt(PLAIN.exec(text)?.[2] ?? -1)
 
-/** Finds the largest numbers of a sequence without its definition. That needs plain numbers, all with the same prefix. */
+/**
+ * Finds the largest document number (the floor) of each counter of a sequence whose definition the cluster does not
+ * have. This works only for decimal numbers that all have the same prefix.
+ */
 export class FloorFinder {
   readonly #name: string
   readonly #selection: Selection
@@ -24,7 +30,10 @@ export class FloorFinder {
     this.#selection = selection
   }
 
-  /** If the documents are unclear, the only floor has an empty value. */
+  /**
+   * The largest document number of each counter. If the documents cannot be interpreted without the sequence's
+   * definition, the result is one entry with an empty value.
+   */
   get floors(): ListedFloor[] {
     const scope = { company: '', branch: '', period: '' }
     if (this.#isUnclear) return [{ name: this.#name, scope, value: '', absent: 0 }]
@@ -35,7 +44,10 @@ export class FloorFinder {
     })
   }
 
-  /** Whether a counter of both has the same smallest number. */
+  /**
+   * Returns true if some counter (company, branch and period) has the same smallest document number in this sequence
+   * and in `other`.
+   */
   beginsLike(other: FloorFinder): boolean {
     return [...this.#seen].some(([key, { smallest }]) => other.#seen.get(key)?.smallest === smallest)
   }

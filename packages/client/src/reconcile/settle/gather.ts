@@ -13,13 +13,16 @@ import type { CounterFacts, Evidence, Selection, SettlementFacts, SortedDocument
 
 const COUNTERS_AT_ONCE = 50
 
-/** Reads what cluster, tables and clients know of a namespace. It changes nothing. Call it after the documents were read. */
+/**
+ * Reads all facts that are needed to plan the correction of a namespace's numbers: the cluster's state, and the reports
+ * about tables and clients. It changes nothing. Call it after the ERP's documents were read.
+ */
 export async function gatherFacts(
   session: Requester,
   given: {
     readonly documents?: SortedDocuments | undefined
     readonly selection?: Selection
-    /** The counters that the files of the tables have. */
+    /** The counters that occur in the exported files of the tables `tranca_numbers`. */
     readonly inFiles?: readonly CounterName[]
   } = {},
 ): Promise<SettlementFacts> {
@@ -97,7 +100,10 @@ export async function gatherFacts(
   }
 }
 
-/** The query for a list of many sequences may have asked for one that has no documents. */
+/**
+ * Returns true if the document list may cover the sequence, even without a row for it. The query for a list of many
+ * sequences may have included a sequence that has no documents.
+ */
 function mayCover(documents: SortedDocuments | undefined, name: string): documents is SortedDocuments {
   return documents !== undefined && (documents.selection.name ?? name) === name
 }

@@ -1,6 +1,9 @@
 import type { SettlementFacts } from './types.ts'
 
-/** The namespaces that have numbers. If none has any, all count: a restore may have lost every sequence. */
+/**
+ * Returns the facts of the namespaces that use sequences. If no namespace does, returns all of them, because a restore
+ * may have lost every sequence.
+ */
 export function namespacesInUse(all: SettlementFacts[]): SettlementFacts[] {
   const used = all.filter(
     ({ names, counters, databases, evidence: { hasSequences, unsettled = [] } }) =>

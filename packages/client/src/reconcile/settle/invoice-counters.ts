@@ -4,7 +4,10 @@ import { readEvidence } from './evidence.ts'
 import { isSelected, labelOf, latestOf } from './names.ts'
 import type { Selection } from './types.ts'
 
-/** The counters among which a person divides invoices. Undefined: there is nothing to choose. */
+/**
+ * Returns the counters from which the user chooses one for each group of invoice files, or undefined if there is
+ * nothing to choose.
+ */
 export async function invoiceCounters(
   session: Requester,
   selection: Selection,

@@ -10,11 +10,11 @@ export interface CounterName {
 
 export const keyOf = ({ name, scope }: CounterName): string => `${name}\0${scopeKey(scope)}`
 
-/** The key of all periods of a counter. */
+/** Returns a map key for a counter's sequence, company and branch. The key is the same for all periods. */
 export const branchKeyOf = ({ name, scope }: CounterName): string =>
   keyOf({ name, scope: { ...scope, period: '' } })
 
-/** The counter of the latest period, for each sequence, company and branch. */
+/** Returns the counter of the latest period, for each sequence, company and branch. */
 export function latestOf(counters: readonly CounterName[]): CounterName[] {
   const sorted = counters.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
   return [
@@ -22,7 +22,7 @@ export function latestOf(counters: readonly CounterName[]): CounterName[] {
   ]
 }
 
-/** As the lines of a plan spell it: `nf/01/0101`. */
+/** Returns the counter's name as it is shown to the user, such as `nf/01/0101`. */
 export function labelOf({ name, scope }: CounterName): string {
   return [name, scope.company, scope.branch, scope.period].filter(Boolean).join('/')
 }

@@ -2,9 +2,10 @@ import type { Draft } from './draft.ts'
 import { groupBy } from './names.ts'
 import type { Answers, OpenItem, SettlementFacts, SettlementPlan } from './types.ts'
 
-// Which sequences a list must have, and what it means if it has no row of one.
+// This file decides which sequences the list of the ERP's documents must include, and what it means if the list has no
+// row of a sequence.
 
-/** Documents can settle these. */
+/** The codes of the unresolved problems that a list of the ERP's documents can resolve. */
 const NEED_DOCUMENTS: ReadonlySet<OpenItem['code']> = new Set([
   'held',
   'heldNew',
@@ -20,7 +21,10 @@ const NEED_DOCUMENTS: ReadonlySet<OpenItem['code']> = new Set([
 
 const emptyId = (name: string): string => `empty:${name}`
 
-/** The list also covers the sequences of which a person has said that the query found nothing. */
+/**
+ * Returns the facts with an empty document list added for each sequence for which the user has confirmed that the query
+ * found no documents.
+ */
 export function withEmptySequences(facts: SettlementFacts, answers: Answers): SettlementFacts {
   const { documents } = facts
   if (documents === undefined) return facts
@@ -35,7 +39,10 @@ function namesWithoutRows({ documents, selection, counters }: SettlementFacts): 
   return [...new Set(counters.map(({ name }) => name))].filter((name) => !documents.sequences.has(name))
 }
 
-/** A list cannot show whether the query left a sequence out, or found no document of it. */
+/**
+ * Adds notes and questions about the sequences that have no row in the document list. The list alone cannot show
+ * whether the query left a sequence out, or found no document of it.
+ */
 export function planUnlisted(draft: Draft): void {
   const { documents, evidence, gaplessNames } = draft.facts
   const watched = new Set([...evidence.uses, ...[...draft.lacked.values()].flat()].map(({ name }) => name))
@@ -43,7 +50,8 @@ export function planUnlisted(draft: Draft): void {
     (name) => draft.hasGoneBack && !watched.has(name) && !documents?.sequences.has(name),
   )
   for (const name of unwatched) draft.notes.push({ code: 'mayHaveLost', name })
-  // That a list has no document of a held counter says nothing about its last number.
+  // Leave out the counters that are held (stopped after a restore). That the list has no document of such a counter
+  // says nothing about its last number.
   const open = draft.open.filter(({ code }) => code !== 'held' && code !== 'heldNew')
   const wanted = new Set([...wantedBy(open), ...unwatched])
   for (const name of namesWithoutRows(draft.facts))
@@ -54,13 +62,18 @@ function wantedBy(open: readonly OpenItem[]): string[] {
   return open.flatMap(({ code, name }) => (NEED_DOCUMENTS.has(code) && name ? [name] : []))
 }
 
-/** The query names all that one run needs, also what the last list had. */
+/**
+ * Returns the sequences whose documents are needed to resolve the remaining problems, and a sample SQL query for them.
+ * The query includes all sequences that the next run needs, even those that the last list already had.
+ */
 export function needsOf(draft: Draft): SettlementPlan['needs'] {
   const { open, facts } = draft
   const { counters, latest, evidence } = facts
   const wanted = wantedBy(open)
   if (wanted.length === 0 && !(evidence.isClosed && draft.answerTo('nothingNew') === 'no')) return undefined
-  // After a restore, any sequence may have begun a branch or a period. A database goes back with all of its sequences.
+  // The further sequences whose documents are needed. After a restore of the cluster these are all, because any
+  // sequence may have begun a new branch or period. After a data loss in a database these are all gapless ones, because
+  // the loss affects the whole database.
   const others = evidence.isClosed ? facts.names : draft.lacked.size > 0 ? facts.gaplessNames : []
   const names = [...new Set([...wanted, ...draft.together, ...others])].sort()
   if (names.length === 0) return undefined

@@ -9,10 +9,16 @@ import { planDoubts } from './plan-doubts.ts'
 import { type Move, type Neighbors, planLast } from './plan-last.ts'
 import type { Step } from './types.ts'
 
-/** The reason of the jump that the cluster makes for a client's late report. */
+/**
+ * The reason text of a gap record that the cluster writes when it skips past a committed number that a restore had
+ * lost. The cluster does that if a client reports the number after the counter has resumed.
+ */
 const CLAIMED = 'committedByClient'
 
-/** The release comes last, so an interrupted run leaves the counter held. */
+/**
+ * Adds the correction steps for one counter to the plan. The step that lets a held counter (one stopped after a
+ * restore) issue numbers again comes last, so that an interrupted run leaves the counter held.
+ */
 export function planCounter(
   draft: Draft,
   view: CounterView,
@@ -40,7 +46,11 @@ function add({ steps }: Draft, more: readonly Step[]): void {
   for (const step of more) steps.push(step)
 }
 
-/** The numbers of a time that the cluster has lost. A row or a document shows use, and only the list shows that there is none. */
+/**
+ * Plans the steps for the numbers that may have been issued in the time that the cluster has lost. A row in
+ * `tranca_numbers` or a document proves that a number is used. Only a complete document list proves that a number is
+ * unused, and makes it a gap.
+ */
 function planUnknown(
   draft: Draft,
   view: CounterView,
@@ -72,7 +82,7 @@ function planUnknown(
   }
 }
 
-/** Confirmed numbers without a row, or without a document. */
+/** Plans the steps for confirmed numbers that have no row in the table `tranca_numbers`, or no document. */
 function planLacked(
   draft: Draft,
   view: CounterView,
@@ -88,7 +98,8 @@ function planLacked(
   const later = facts.runs.filter(
     ({ state, to, atMs = 0 }) => state === 'confirmed' && to > end && atMs <= documents!.readMs,
   )
-  // A list from before the loss has these documents too, but none that was stored after it.
+  // True if the document list is certainly newer than the data loss, because it has a document that was confirmed after
+  // the loss. An older list would still show the lost documents.
   const isNewer =
     draft.incidentMs > 0 && later.some(({ to, atMs = 0 }) => atMs > draft.incidentMs && view.has(to))
   if (found.length > 0 && !isNewer) draft.relyOnList(view.lines('onDocument', found))
@@ -99,7 +110,8 @@ function planLacked(
       draft.refusals.push(causeOf(view, later.length > 0 ? later : lost))
   }
   add(draft, view.lines('found', [...found, ...without(absent, lost, digits)]))
-  // Below that level, a gap record keeps its numbers.
+  // Below feature level 7, numbers that are already in a gap record cannot be moved into a new one. Leave those numbers
+  // out of the new gaps, and report them.
   const recorded = evidence.level < EVIDENCE_LEVEL ? overlap(gone, facts.gaps, digits) : []
   add(draft, view.lines('gap', without([...lost, ...gone], recorded, digits)))
   leave(draft, view, 'needsLevel', recorded)
@@ -113,7 +125,8 @@ function planDifferences(draft: Draft, view: CounterView): void {
   ]
   const open = facts.gaps.filter(isOpen)
   const used = inGaps.length === 0 ? [] : overlap(view.onDocuments(open), inGaps, digits)
-  // A list from before a loss would take back the gaps of that loss.
+  // The numbers that are on documents although they were declared as lost. The user must confirm that the list is
+  // current, because a list from before a data loss would wrongly undo the gaps of that loss.
   const declared = overlap(
     used,
     open.filter(({ kind }) => kind === 'declared'),
@@ -133,7 +146,8 @@ function planDifferences(draft: Draft, view: CounterView): void {
     ),
   )
   const twice = view.faults('twice')
-  // A database and its copy share their oldest documents.
+  // True if the duplicate numbers may come from the files of a database and of its copy. Such files share their oldest
+  // documents, so the duplicates begin at the first number.
   const mayBeCopied =
     draft.facts.documents!.files > 1 && twice.length > 0 && twice[0]!.from === view.values[0]
   const isCopied = mayBeCopied && draft.ask({ code: 'copied', about: view.lines('numbers', twice) })
@@ -145,7 +159,10 @@ function planDifferences(draft: Draft, view: CounterView): void {
     draft.notes.push({ code: 'tooNew', ...about, count: compared!.inFlight })
 }
 
-/** These differences need a person, and `doctor` goes on reporting them. */
+/**
+ * Adds differences that the plan cannot correct to its unresolved items. A person must resolve them, and
+ * `tranca doctor` keeps reporting them.
+ */
 function leave(
   draft: Draft,
   view: CounterView,
@@ -156,7 +173,10 @@ function leave(
   draft.resultOf(view.about).count += view.count(ranges)
 }
 
-/** The authority does not have its numbers as unused. */
+/**
+ * Returns true if the gap record can still be marked as used: it was never filed with the tax authority, or its filing
+ * was rejected or reopened. Gaps of unauthorized numbers are excluded.
+ */
 function isOpen({ kind, filing }: Gap): boolean {
   return kind !== 'unauthorized' && [undefined, 'rejected', 'reopened'].includes(filing?.state)
 }

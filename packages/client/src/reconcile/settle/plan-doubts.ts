@@ -8,14 +8,25 @@ import { keyOf } from './names.ts'
 import type { CounterFacts } from './types.ts'
 
 type Doubt = CounterFacts['doubts'][number]
-/** `doubt` and `sent` stay open. Undefined: its program is at work, and settles it. */
+/**
+ * The planned outcome for a number in doubt. With `doubt` and `sent`, the number stays unresolved. Undefined means that
+ * the program that drew the number is still working, and will resolve it.
+ */
 type Fate = 'confirm' | 'free' | 'gapDoubt' | 'doubt' | 'sent' | undefined
 
-/** A client checks its table at least once a minute. */
+/**
+ * The time without a check of the table `tranca_numbers` after which a database counts as having no running client. A
+ * client checks its table at least once a minute.
+ */
 const UNATTENDED_MS = 120_000
-/** Until then, the program may still store the document of a number in doubt. */
+/**
+ * The time after which a number in doubt counts as old. Until then, the program that drew the number may still store
+ * its document.
+ */
 export const DOUBT_AGE_MS = 3_600_000
-/** The key with which a client puts a number into doubt when its transaction was lost. */
+/**
+ * The `document` value with which a client marks a number as in doubt when the number's database transaction was lost.
+ */
 const TRANSACTION_LOST = 'transactionLost'
 /**
  * The `document` of a number in doubt whose program reported a COMMIT, but could not find the number's row. Its invoice may
@@ -24,10 +35,11 @@ const TRANSACTION_LOST = 'transactionLost'
 const COMMIT_UNPROVEN = 'commitUnproven'
 
 /**
- * How an old doubt ends without a question. A document that was sent needs the answer of its receiver. A number whose database
- * decides may be in a transaction that is still open.
+ * Returns `confirm` or `rollback` for a number that has long been in doubt, or undefined if the document list alone
+ * cannot decide. If the number's document was sent, only the receiver knows the outcome. If a table `tranca_numbers`
+ * decides the outcome, the number is not rolled back, because its transaction may still be open.
  *
- * @param isComplete no documents of the counter seem to be left out, or to be lost since the doubt began
+ * @param isComplete true if no documents of the counter seem to be left out of the list, or lost since the doubt began
  */
 export function verdictOf(
   doubt: Omit<Doubt, 'isAbandoned'>,
@@ -41,12 +53,19 @@ export function verdictOf(
   return isOwn && isComplete && doubt.database === undefined ? 'rollback' : undefined
 }
 
-/** A database went back, so a document that has left the company may have a number that was in doubt then. */
+/**
+ * Returns true if confirmed numbers were recorded as lost at or after `sinceMs`, which means that a database went back
+ * in time. A number that was in doubt then may be on a lost document that was already sent out.
+ */
 export function hasLossSince(sinceMs: number, gaps: CounterFacts['gaps']): boolean {
   return gaps.some((gap) => gap.wasConfirmed && (gap.recordedMs ?? gap.wallMs) >= sinceMs)
 }
 
-/** @param coverage undefined: there is no list of this counter */
+/**
+ * Plans the outcome of each number of the counter that is in doubt.
+ *
+ * @param coverage the numbers that the document list covers, or undefined if there is no usable list for this counter
+ */
 export function planDoubts(draft: Draft, view: CounterView, coverage: Coverage | undefined): void {
   for (const doubt of view.facts.doubts) {
     const { id, value, document, sinceMs } = doubt
@@ -95,14 +114,18 @@ function fateOf(
     sinceMs <= (evidence.heldMs ?? -1) ||
     hasLossSince(sinceMs, view.facts.gaps)
   if (document === DATABASE_BEHIND) return fateOfHeld(draft, view, value, { isAbsent, hasLoss })
-  // Until then its program may still store the document.
+  // Keep the number in doubt if the document list does not prove that it has no document. Keep it too while the doubt
+  // is recent and its session is alive, because the program may still store the document.
   if (!isAbsent || !(isOld || isAbandoned)) return 'doubt'
   draft.relyOnList(shown)
   const isComplete = !hasLoss && view.values.length > 0 && !draft.lacked.has(keyOf(view.about))
   return isOld && verdictOf(doubt, false, isComplete) === 'rollback' ? 'free' : 'gapDoubt'
 }
 
-/** It was open when its database changed. A gap is always safe, and only a person can know that no commit is lost. */
+/**
+ * Decides the outcome of a number that was open when its database's server or table changed. Making it a gap is always
+ * safe. It is freed for reuse only if a person confirms that the database has lost no commit.
+ */
 function fateOfHeld(
   draft: Draft,
   view: CounterView,

@@ -7,33 +7,51 @@ import type { Draft } from './draft.ts'
 import { labelOf } from './names.ts'
 import type { Answers, Refusal, Step } from './types.ts'
 
-// Where a counter continues: after the largest number that any party knows, once a person has said that it is the last.
+// This file decides where a counter continues after an incident such as a restore. It continues after the largest
+// number that the cluster, the tables, the clients or the documents have, once a person has confirmed that this number
+// is the last.
 
 export interface Move {
-  /** The steps before and after those for single numbers. */
+  /**
+   * `before` has the steps that move the counter forward, which run before the steps for its skipped numbers. `after`
+   * has the steps that run last, such as letting the counter issue numbers again.
+   */
   readonly before: readonly Step[]
   readonly after: readonly Step[]
-  /** The numbers that get a gap record by the move. */
+  /** The numbers that the counter skips when it is moved forward. They get a gap record. */
   readonly skipped: readonly Range[]
   readonly staysHeld: boolean
 }
 
-/** What a counter learns from the others. */
+/** The information about other counters that is needed to plan the correction of one counter. */
 export interface Neighbors {
-  /** Of the same sequence. */
+  /** All counters of the same sequence that are being planned. */
   readonly siblings: readonly CounterView[]
-  /** See {@link vouchedDatabases}. */
+  /**
+   * The ids of the databases for which a running client confirms that the table `tranca_numbers` is complete. See
+   * {@link vouchedDatabases}.
+   */
   readonly vouched: ReadonlySet<number>
 }
 
 const NONE: Move = { before: [], after: [], skipped: [], staysHeld: false }
-/** One wrong record must not use up a sequence. */
+/**
+ * The largest distance ahead of all other known numbers at which a document or a client's report is accepted without
+ * asking a person. One wrong record must not use up a sequence.
+ */
 const LEAP_MAX = 1_000
 
-/** Add it to the answers if nobody can be asked. */
+/**
+ * An extra answer that tells the planner that no person is present to answer questions. Add it to the answers in that
+ * case.
+ */
 export const UNATTENDED: Answers = { unattended: 'yes' }
 
-/** Their tables end where a client that has outlived the loss says, and no party misses a row. Only a script relies on that. */
+/**
+ * Returns the ids of the databases whose table `tranca_numbers` ends exactly at the last number reported by a client
+ * that has run since before the cluster's data loss. The result is empty if any table lacks a row. It is also empty
+ * unless the run is unattended, because only a script relies on this evidence.
+ */
 export function vouchedDatabases(draft: Draft): Set<number> {
   const reports = draft.facts.counters.flatMap(({ isHeld, claim, tables }) =>
     isHeld && claim ? { ...claim, row: largest(...tables.map(({ used }) => used.at(-1)?.to)) ?? '' } : [],
@@ -56,7 +74,8 @@ export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors):
     draft.held.push({ ...about, cluster: last, ...known })
   }
   const claim = judgeClaim(draft, view, stored)
-  // After a dismissal, a smaller report of another client may appear.
+  // Do not move the counter while a client's report of its last number is undecided or being dismissed. After a
+  // dismissal, another client's report of a smaller number may appear.
   if (claim === 'undecided') return isStopped ? stayHeld(draft, view) : NONE
   const value = largest(stored, claim?.value)
   if (isStopped) return planRelease(draft, view, value, neighbors)
@@ -98,7 +117,10 @@ function stayHeld(draft: Draft, { about, facts }: CounterView): Move {
   return { ...NONE, staysHeld: true }
 }
 
-/** Of a counter that began in the lost time. Undefined: its earlier numbers get no records. */
+/**
+ * Returns the first number of a counter that began after the backup from which the cluster was restored. Returns
+ * undefined for other counters, and whenever the counter's earlier numbers should get no gap records.
+ */
 function firstOf({ facts: { documents } }: Draft, { facts, values, rows }: CounterView): string | undefined {
   const { name, last, isHeld, isEarlier, spec } = facts
   const [smallest] = [values[0], rows[0]?.from, facts.claim?.value].sort()
@@ -131,7 +153,10 @@ function judgeClaim(
   return 'undecided'
 }
 
-/** Documents beyond the counter are expected after a restore. Otherwise they may be those of another numbering. */
+/**
+ * Asks the user whether suspicious document numbers above the counter's last number really belong to this counter. Such
+ * numbers are expected after a restore. Otherwise they may come from another numbering.
+ */
 function checkOurs(
   draft: Draft,
   view: CounterView,
@@ -145,7 +170,8 @@ function checkOurs(
     const from = beyond[at - 1]?.to ?? last
     return from !== undefined && to > vouched && sizeOf({ from, to }, spec.digits) > LEAP_MAX
   })
-  // A spreadsheet makes 102 of 0102, and the real counter would then begin again.
+  // Returns true if the company or branch code seems to have lost its leading zeros. A spreadsheet turns 0102 into 102.
+  // The plan would then correct the wrong counter, and the real counter would start again from its first number.
   const hasLostZeros = (field: 'company' | 'branch') => {
     const codes = siblings.filter(({ facts }) => facts.isKnown).map(({ about }) => about.scope[field])
     return (

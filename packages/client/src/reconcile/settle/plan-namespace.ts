@@ -7,7 +7,7 @@ import { magnitudeOf } from './floors.ts'
 import { branchKeyOf, groupBy, isSelected, keyOf, latestOf } from './names.ts'
 import type { ListedFloor, OpenItem } from './types.ts'
 
-// What is left when each counter has its plan.
+// This file plans the corrections that concern a whole namespace. They are planned after those of the single counters.
 
 const STOPPED: ReadonlySet<OpenItem['code']> = new Set([
   'held',
@@ -17,16 +17,22 @@ const STOPPED: ReadonlySet<OpenItem['code']> = new Set([
   'undefinedAt6',
 ] as const)
 
-/** A result that is the same is recorded again after this time, if its counter has moved. */
+/** The age after which an unchanged comparison result is stored again, if its counter has issued numbers since. */
 const RESULT_AGE_MS = 3_600_000
 
-/** Lists the counters that an emergency has stopped. Its value does not fit the counter, so a person must name the last number. */
+/**
+ * Adds to the plan's unresolved items the counters that are stopped because emergency mode issued a value that does not
+ * fit their sequence. A person must give the last number of each.
+ */
 export function planUnsettled({ facts: { evidence, selection }, open }: Draft): void {
   for (const one of evidence.unsettled ?? [])
     if (isSelected(one, { ...selection, period: undefined })) open.push({ code: 'unsettled', ...one })
 }
 
-/** Sequences that began after the backup, and for which no program has asked since. */
+/**
+ * Plans the steps for sequences that the restored cluster does not have: they began after the backup, and no program
+ * has requested a number from them since the restore.
+ */
 export function planUnknownSequences(draft: Draft): void {
   const { documents, evidence } = draft.facts
   const recorded = new Map(evidence.floors.map((one) => [keyOf(one), one.value]))
@@ -43,7 +49,10 @@ export function planUnknownSequences(draft: Draft): void {
     if (!disputed.has(floor.name)) draft.notes.push({ code: 'expected', ...floor })
 }
 
-/** A person may know a larger number than the list. */
+/**
+ * Returns the counter's largest number from the document list, raised to the last number that the user has entered if
+ * that is larger.
+ */
 function withAnswer(draft: Draft, floor: ListedFloor): ListedFloor {
   const answer = draft.answerTo(draft.idOf('last', floor))?.trim()
   if (answer === undefined) return floor
@@ -53,7 +62,11 @@ function withAnswer(draft: Draft, floor: ListedFloor): ListedFloor {
   return magnitudeOf(digits) > magnitudeOf(floor.value) ? { ...floor, value: prefix + digits } : floor
 }
 
-/** A counter that begins at a floor knows nothing below it, so it could not make gaps there. */
+/**
+ * Plans the steps for a sequence that a restore has lost: each counter will continue after its largest document number
+ * (its floor). Such a counter has no state below its floor, so it could not record gaps there. If numbers below a floor
+ * are on no document, the user must first agree that they never become gaps.
+ */
 function planFloors(draft: Draft, name: string, floors: readonly ListedFloor[]): void {
   const holes = floors
     .filter(({ absent }) => absent > 0)
@@ -73,7 +86,10 @@ function planFloors(draft: Draft, name: string, floors: readonly ListedFloor[]):
     for (const { scope, value } of floors) draft.steps.push({ code: 'expect', name, scope, value })
 }
 
-/** Returns the sequences of which a client knows more than the documents. */
+/**
+ * Handles the numbers that clients report as committed in sequences that the cluster does not have. Returns the names
+ * of the sequences for which a client reports a number that the documents do not cover.
+ */
 function planUnknownClaims(draft: Draft): Set<string> {
   const { namespace, documents, evidence, unknownClaims, names } = draft.facts
   const floors = [...(documents?.unknown ?? []), ...evidence.floors]
@@ -98,7 +114,10 @@ function needDefinition({ open, facts }: Draft, name: string): void {
   open.push({ code: facts.evidence.level < EVIDENCE_LEVEL ? 'undefinedAt6' : 'undefined', name })
 }
 
-/** Brings the result of the daily proof up to date. */
+/**
+ * Plans the steps that update the cluster's stored result of the daily comparison between the sequences and the ERP's
+ * documents.
+ */
 export function planResults(draft: Draft): void {
   const { documents: list, selection, reconciliations, evidence } = draft.facts
   const changed = new Set(draft.steps.map(({ name }) => name))
@@ -139,7 +158,8 @@ export function planDatabase(draft: Draft, found: Database, views: ReadonlyMap<s
     ...concerned.filter((one) => !views.get(keyOf(one))?.isListed),
     ...used.filter(({ name }) => !documents?.sequences.has(name)),
   ].map(({ name }) => name)
-  // Whoever gives the documents of a second database says that it belongs to the ERP.
+  // True if the user has shown that a second database belongs to the ERP, by supplying its documents or by saying that
+  // they are gone. Also true if no second database has drawn numbers.
   const isVouched =
     !second?.drawn.length ||
     second.drawn.some((one) => views.get(keyOf(one))?.onDocuments([one]).length) ||
@@ -155,7 +175,10 @@ export function planDatabase(draft: Draft, found: Database, views: ReadonlyMap<s
   }
 }
 
-/** A counter that nobody has named would begin again at its start, so only a person can let new ones begin. */
+/**
+ * Plans the step that allows new counters again after a restore. A person must confirm that step, because a counter
+ * that began after the backup and is still unknown would start again from its first number.
+ */
 export function planOpening(draft: Draft): void {
   const { evidence, latest, counters, documents } = draft.facts
   if (!evidence.isClosed) return

@@ -17,7 +17,10 @@ import {
 import { checkSwapped } from './swapped-counters.ts'
 import type { Answers, Line, Question, Refusal, SettlementFacts, SettlementPlan } from './types.ts'
 
-/** Signs against a list come before the question that trusts it. */
+/**
+ * The order in which the user is asked the questions. Questions about signs of an incomplete document list come before
+ * the question `complete`, which makes the plan trust the list.
+ */
 const ORDER: readonly Question['code'][] = [
   'archived',
   'gone',
@@ -36,7 +39,10 @@ const ORDER: readonly Question['code'][] = [
   'goneNumbers',
 ]
 
-/** Decides how the numbers of a namespace are put right. A pure function. */
+/**
+ * Returns the plan that corrects the numbers of a namespace after an incident such as a restore. It is a pure function
+ * of the facts and the user's answers.
+ */
 export function planSettlement(facts: SettlementFacts, answers: Answers = {}): SettlementPlan {
   const draft = new Draft(withEmptySequences(facts, answers), answers)
   if (facts.evidence.level < SETTLE_LEVEL) draft.refusals.push({ code: 'levelTooLow' })
@@ -58,7 +64,11 @@ export function planSettlement(facts: SettlementFacts, answers: Answers = {}): S
   }
 }
 
-/** A firm refusal says more than a sign, and a sign that names the cause says more than a missing answer. */
+/**
+ * Returns the most informative reasons for rejecting the document list. Firm refusals, which no "yes" can override, are
+ * preferred to the others. A refusal that names a cause is preferred to `unproven`, which only means that a
+ * confirmation is missing.
+ */
 function refusalsOf({ firmRefusals, refusals }: Draft): Refusal[] {
   if (firmRefusals.length > 0)
     return [...firmRefusals, ...refusals.filter(({ code }) => code === 'badAnswer' || code === 'lostZeros')]
@@ -66,7 +76,9 @@ function refusalsOf({ firmRefusals, refusals }: Draft): Refusal[] {
   return named.length > 0 ? named : refusals
 }
 
-/** The part of the plan that is about the counters in the files of the tables. */
+/**
+ * Returns the correction steps for only those counters that occur in the exported files of the tables `tranca_numbers`.
+ */
 export function planTables(facts: SettlementFacts, answers: Answers) {
   const draft = new Draft(facts, answers)
   const views = planCounters(

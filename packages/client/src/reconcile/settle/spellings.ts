@@ -2,19 +2,27 @@ import { looseCode } from '../cells.ts'
 import { ReconcileError } from '../error.ts'
 import type { FloorFinder } from './floors.ts'
 
-/** Equal for names that a spreadsheet or another system may have made of each other. */
+/**
+ * Normalizes a sequence name for comparison. Names that a spreadsheet or another system may have changed into each
+ * other, such as `nf` and `Nf`, give the same result.
+ */
 export function looseName(text: string): string {
   return looseCode(text.normalize('NFKC').replace(/\.$/, ''))
 }
 
 /**
- * The sequences that a restore has lost, and whose names only the list knows. If one has two spellings, each has only a part of its
- * numbers, and nothing says which one the ERP will ask for.
+ * Detects two spellings of one sequence name among the sequences that a restore has lost, whose names are known only
+ * from the document list. With two spellings, each would have only a part of the numbers, and it is unknown which
+ * spelling the ERP will request.
  */
 export class NewSpellings {
   readonly #byLooseName = new Map<string, Map<string, FloorFinder>>()
 
-  /** @throws ReconcileError if an earlier name looks the same */
+  /**
+   * Registers the name of a sequence that the cluster does not have.
+   *
+   * @throws ReconcileError if an earlier name differs only in the Unicode encoding of an accent
+   */
   add(name: string, finder: FloorFinder, line: number): void {
     const alike = this.#byLooseName.get(looseName(name)) ?? new Map<string, FloorFinder>()
     if ([...alike.keys()].some((other) => other.normalize() === name.normalize()))
@@ -22,7 +30,12 @@ export class NewSpellings {
     this.#byLooseName.set(looseName(name), alike.set(name, finder))
   }
 
-  /** `NF` and `nf` are two sequences if they begin with the same number. @throws ReconcileError */
+  /**
+   * Checks the sequences with similar names, such as `NF` and `nf`. They count as separate sequences only if their
+   * documents begin with the same number.
+   *
+   * @throws ReconcileError if they may be one sequence with two spellings
+   */
   check(): void {
     for (const alike of this.#byLooseName.values()) {
       const [first, ...others] = [...alike].filter(([, finder]) => finder.floors.length > 0)

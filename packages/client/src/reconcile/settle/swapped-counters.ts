@@ -5,8 +5,9 @@ import { magnitudeOf } from './floors.ts'
 import { labelOf } from './names.ts'
 
 /**
- * A person gives each group of invoices its counter. If one group ends below what its counter is known to have used, and two groups
- * would both fit the other way round, the person is asked again. Files that lack the newest invoices can look the same.
+ * Detects that the user may have swapped two counters when assigning groups of invoice files to counters, and asks for
+ * confirmation. The sign is that one group ends below its counter's largest known number, while both groups would fit
+ * if they were swapped. It is only a question, because files that lack the newest invoices can look the same.
  */
 export function checkSwapped(draft: Draft, views: readonly CounterView[]): void {
   if (!draft.facts.documents?.isInvoices) return

@@ -1,4 +1,5 @@
-// Files of the tables `tranca_numbers` as evidence for the planner.
+// This file uses exported files of the tables `tranca_numbers` as evidence for the plan that corrects counters after a
+// restore.
 import { counterKey, isValue, successor } from '@tranca/protocol'
 import { reaches } from '@tranca/protocol/internal'
 import type { Reader } from '../../lists.ts'
@@ -10,15 +11,22 @@ import { isRemovedCounter } from '../removed.ts'
 import type { CounterFacts, SettlementFacts } from './types.ts'
 
 export interface NumberTables {
-  /** By `counterKey`. `used` is ascending, and includes `emergency`. `aborted` are the numbers with a tombstone. */
+  /**
+   * The numbers in the exported tables, by `counterKey`. `used` is in ascending order, and includes the numbers in
+   * `emergency`, which were issued without the cluster. `aborted` has the numbers whose row is a tombstone, which marks
+   * a transaction that did not commit.
+   */
   readonly counters: ReadonlyMap<string, Record<'used' | 'emergency' | 'aborted', string[]>>
-  /** The ids of the databases that were read. */
+  /** The ids of the databases whose exported tables were read. */
   readonly databases: ReadonlySet<number>
 }
 
-/** A counter that the files do not release. */
+/**
+ * A counter that stays stopped after a restore, because the exported tables `tranca_numbers` are not enough to correct
+ * it. `obstacle` says why.
+ */
 export interface Remaining extends CounterName {
-  /** The largest number that is known. */
+  /** The largest number that this counter is known to have used. */
   readonly last: string | undefined
   readonly obstacle:
     | 'noRows'
@@ -28,11 +36,17 @@ export interface Remaining extends CounterName {
     | 'misfit'
     | 'unknown'
     | 'unconfirmed'
-  /** With `holes`: the first numbers that are in no table. */
+  /**
+   * The first range of the counter's numbers that is in none of the exported tables. It is present only if `obstacle`
+   * is `holes`.
+   */
   readonly hole?: Range
 }
 
-/** Finds the counters that the keys in the files stand for. */
+/**
+ * Maps the counter keys in the exported tables `tranca_numbers` to counters. Returns them in `found`. `remaining` has
+ * the keys of unknown sequences, and the held (stopped) counters that have no rows.
+ */
 export async function countersIn(reader: Reader, tables: NumberTables, namespaces: readonly string[]) {
   const listed = await listCountersOf(reader, namespaces)
   const keys = new CounterKeys(namespaces, listed)
@@ -54,7 +68,11 @@ export async function countersIn(reader: Reader, tables: NumberTables, namespace
   return { found, remaining }
 }
 
-/** Gives each counter its rows, unless they do not fit it, or the files lack some. A pure function. */
+/**
+ * Returns the facts with each counter's rows from the exported tables `tranca_numbers` added. A counter is listed in
+ * `remaining` instead if the rows do not fit its sequence, or if the files lack some of its rows. It is a pure
+ * function.
+ */
 export function withTables(
   facts: SettlementFacts,
   tables: NumberTables,
@@ -67,7 +85,7 @@ export function withTables(
     const { digits, width } = spec
     const rows = tables.counters.get(counterKey(namespace, name, scope))
     if (!rows?.used.length) return counter
-    // A spreadsheet cuts the zeros.
+    // Pads the numbers to the sequence's width, because a spreadsheet drops leading zeros.
     const padded = (values: readonly string[]) => values.map((value) => value.padStart(width, '0'))
     const values = padded(rows.used).sort()
     const end = values.at(-1)!

@@ -9,43 +9,58 @@ import type { ReconcileOptions, Scope } from '../types.ts'
 export type Evidence = ResultOf<'sequence.evidence'>
 export type Floor = Evidence['floors'][number]
 
-/** `absent`: how many numbers below the largest one are on no document. */
+/**
+ * The largest document number of a counter that the cluster does not have. `absent` is how many numbers below it are on
+ * no document.
+ */
 export type ListedFloor = Floor & { readonly absent: number }
 
-/** Which counters are settled. A part that is absent stands for all. */
+/**
+ * The filter that selects the counters to correct, by sequence name, company, branch and period. An absent field
+ * matches all values.
+ */
 export interface Selection extends Pick<ReconcileOptions, 'company' | 'branch' | 'period'> {
   readonly name?: string | undefined
 }
 
-/** The documents of one sequence. */
+/** The numbers on the ERP's documents of one sequence, grouped by counter. */
 export interface SequenceDocuments {
-  /** By `scopeKey`. The values are sorted. */
+  /** The sorted document numbers of each counter, by `scopeKey` (company, branch and period). */
   readonly piles: ReadonlyMap<string, Pile>
-  /** Smaller numbers are archived. */
+  /** The first number to compare, if the user gave one. The documents with smaller numbers are archived. */
   readonly from: string | undefined
 }
 
-/** The ERP's list, sorted by counters. */
+/** The list of the ERP's documents, grouped by sequence and counter. */
 export interface SortedDocuments {
   readonly selection: Selection
   readonly sequences: ReadonlyMap<string, SequenceDocuments>
-  /** The largest numbers of the sequences that the cluster does not have. */
+  /** The largest document number of each counter, for the sequences that the cluster does not have. */
   readonly unknown: readonly ListedFloor[]
-  /** Documents of closed periods and removed sequences. */
+  /** How many documents were skipped because their period is closed or their sequence was removed. */
   readonly removed?: number
-  /** Earlier periods are archived. */
+  /** The first period to compare, if the user gave one. The documents of earlier periods are archived. */
   readonly since: string | undefined
   readonly files: number
   readonly rows: number
-  /** Those among `rows` whose cells are all empty. The query may or may not have had them. */
+  /** How many of the input's `rows` have only empty cells. It is unknown whether the query returned those rows. */
   readonly emptyRows?: number | undefined
-  /** The last row that looks like one of totals. */
+  /** The label and line number of the last input row that looks like a row of totals instead of a document. */
   readonly totals?: { readonly label: string; readonly line: number } | undefined
-  /** Each file ends with the count of its rows, or is an invoice. */
+  /**
+   * True if the input files are known to be complete: each file ends with the count of its rows, or is a single
+   * invoice.
+   */
   readonly isCounted: boolean
-  /** Unlike a query, invoice files say nothing about the sequences that they lack. */
+  /**
+   * True if the input consists of invoice files. Unlike the output of a query, such files say nothing about the
+   * sequences that do not occur in them.
+   */
   readonly isInvoices?: boolean | undefined
-  /** The company's invoices by CNPJ, model and series. One that is read without a counter is that of the whole run. */
+  /**
+   * The groups of the company's invoice files, by CNPJ, model and series. A group that is read (`isRead`) and has no
+   * `counter` belongs to the counter that the run's options select.
+   */
   readonly groups?:
     | readonly {
         readonly label: string
@@ -53,7 +68,7 @@ export interface SortedDocuments {
         readonly counter?: Readonly<Record<'sequence' | 'company' | 'branch', string>> | undefined
       }[]
     | undefined
-  /** The list is not newer than this time of the cluster. It may be much older. */
+  /** The latest cluster time at which the document list can have been read. The list may be much older. */
   readonly readMs: number
   readonly graceMs: number
 }
@@ -64,28 +79,42 @@ export interface CounterFacts extends CounterState {
   readonly spec: Spec
   readonly mustFile: boolean
   readonly isHeld: boolean
-  /** A program has asked for it, or a client knows it. Otherwise only documents name a counter without `last`. */
+  /**
+   * True if the counter exists in the cluster, a program has requested a number from it, or a client has reported it.
+   * If false, the counter occurs only in the ERP's documents.
+   */
   readonly isKnown: boolean
-  /** Its period is from before the sequence began. */
+  /** True if the counter's period is earlier than the first period in which Tranca numbered this sequence. */
   readonly isEarlier: boolean
-  /** It has free numbers that are stranded or keep failing. */
+  /**
+   * True if the counter has free numbers that no document takes: they can no longer be issued (stranded), or their
+   * transactions keep failing.
+   */
   readonly hasIdleNumbers: boolean
-  /** The largest number that a client saw committed in the time that the cluster has lost. */
+  /**
+   * The largest number of this counter that a client reports as committed, and that the cluster has lost in a restore.
+   */
   readonly claim: { readonly value: string; readonly database?: number } | undefined
   readonly tables: Evidence['tables']
-  /** Its rows in the files of the tables, and those of them that emergency mode has issued. */
+  /**
+   * The counter's numbers in the exported files of the tables `tranca_numbers`. `emergency` is the part of `used` that
+   * was issued in emergency mode.
+   */
   readonly file?: { readonly used: readonly Range[]; readonly emergency: readonly Range[] }
-  /** `isAbandoned`: the session of its holder has ended. */
+  /** The counter's numbers in doubt. `isAbandoned` is true if the session that reserved the number has ended. */
   readonly doubts: readonly (Doubt & { readonly isAbandoned: boolean })[]
 }
 
-/** All that a plan is made from, for one namespace. */
+/** All input, except the user's answers, for the plan that corrects the numbers of one namespace. */
 export interface SettlementFacts {
   readonly namespace: string
   readonly selection: Selection
   readonly documents: SortedDocuments | undefined
   readonly evidence: Evidence
-  /** Those that have something open or that the list may cover, also outside of the selection. */
+  /**
+   * The counters that have an unresolved problem, or that the document list may cover. Counters outside `selection` are
+   * included.
+   */
   readonly counters: readonly CounterFacts[]
   /** The names of the sequences that have counters. */
   readonly names: readonly string[]
@@ -93,12 +122,15 @@ export interface SettlementFacts {
   /** The counter of the latest period, for each sequence, company and branch. */
   readonly latest: readonly OfCounter[]
   readonly databases: readonly Database[]
-  /** Reports of clients about sequences that the cluster does not have. */
+  /** The numbers that clients report as committed, in sequences that the cluster does not have. */
   readonly unknownClaims: readonly { readonly key: string; readonly name: string; readonly value: string }[]
   readonly reconciliations: ResultOf<'sequence.reconciliations'>['reconciliations']
 }
 
-/** One line of a plan. `settlementText` of `@tranca/messages` has its words. */
+/**
+ * One item of a plan that corrects numbers, such as a step, a question or a note. `settlementText` in
+ * `@tranca/messages` turns it into text for the user.
+ */
 export interface Line<Code extends string = string> extends Partial<Range> {
   readonly code: Code
   readonly name?: string
@@ -116,7 +148,10 @@ interface OfCounter {
   readonly scope: Scope
 }
 
-/** A change of the cluster. None lowers a counter, and only `free` lets a number be issued again. */
+/**
+ * One change that a correction plan makes in the cluster. No step lowers a counter, and only the step `free` lets a
+ * number be issued again.
+ */
 export type Step = Line &
   (
     | (OfCounter & { readonly code: 'advance'; readonly value: string; readonly first?: string })
@@ -134,7 +169,7 @@ export type Step = Line &
     | { readonly code: 'open' }
   )
 
-/** Why the list cannot be used. */
+/** A reason why the list of the ERP's documents cannot be used to correct the numbers. */
 export type Refusal = Line<
   | 'uncounted'
   | 'cut'
@@ -156,7 +191,7 @@ export type Refusal = Line<
   | 'badAnswer'
 >
 
-/** What stays open after the steps. */
+/** A problem that remains unresolved after the steps of a correction plan are executed. */
 export type OpenItem = Line<
   | 'held'
   | 'heldNew'
@@ -185,7 +220,7 @@ export type OpenItem = Line<
   | 'needsLevel'
 >
 
-/** It does not keep the numbers from being settled. */
+/** A remark for the user in a correction plan. It does not prevent the numbers from counting as corrected. */
 export type Note = Line<
   | 'leftOut'
   | 'tooNew'
@@ -198,7 +233,7 @@ export type Note = Line<
   | 'invoicesOnly'
 >
 
-/** What only a person can know. */
+/** A question in a correction plan, about a fact that only a person can know. */
 export interface Question
   extends Line<
     | 'absent'
@@ -217,12 +252,15 @@ export interface Question
     | 'claim'
     | 'last'
   > {
-  /** The key of its answer. */
+  /** The question's id, which is the key of its answer in `Answers`. */
   readonly id: string
   readonly takes: 'yesNo' | 'number'
-  /** The plan has a safe way without the answer, or a list can take its place. */
+  /**
+   * True if the question may stay unanswered, because the plan has a safe default, or a document list can replace the
+   * answer.
+   */
   readonly isOptional: boolean
-  /** The numbers that it is about. Show them before it. */
+  /** The lines with the numbers that the question refers to. Show them to the user before the question. */
   readonly about: readonly Line<
     | 'numbers'
     | 'onDocument'
@@ -237,10 +275,16 @@ export interface Question
   >[]
 }
 
-/** By the id of the question: `yes`, `no`, a number, or numbers such as `7,9..12`. */
+/**
+ * The user's answers, by question id. An answer is `yes`, `no`, a number, or a list of numbers and ranges such as
+ * `7,9..12`.
+ */
 export type Answers = Readonly<Record<string, string>>
 
-/** The largest number of a held counter that each party knows. */
+/**
+ * The largest known number of a counter that is held (stopped after a restore), according to each source: the cluster,
+ * the tables `tranca_numbers`, the clients and the documents.
+ */
 export interface HeldCounter extends OfCounter {
   readonly cluster: string | undefined
   readonly tables: string | undefined
@@ -250,16 +294,24 @@ export interface HeldCounter extends OfCounter {
 
 export interface SettlementPlan {
   readonly namespace: string
-  /** If there is one, there are no steps. The answer to a question may lift it. */
+  /**
+   * The reasons why the document list cannot be used. If there is any, the plan has no steps. The answer to a question
+   * may remove a refusal.
+   */
   readonly refusals: readonly Refusal[]
-  /** No yes or no lifts the refusals. The questions that are left take numbers, and are not to be urged on anybody. */
+  /**
+   * True if the document list is rejected, and no yes-or-no answer can override that. The remaining questions ask for
+   * specific numbers, and the user should not be urged to answer them.
+   */
   readonly isListWrong: boolean
-  /** Those without an answer. Ask the first one, and plan again. */
+  /** The questions that the user has not answered yet. Ask the first one, and then make the plan again. */
   readonly questions: readonly Question[]
   readonly steps: readonly Step[]
   readonly open: readonly OpenItem[]
   readonly notes: readonly Note[]
   readonly held: readonly HeldCounter[]
-  /** The sequences whose documents would settle more, and a query for them. */
+  /**
+   * The sequences whose documents would resolve more of the open problems, and a sample SQL query for those documents.
+   */
   readonly needs: { readonly names: readonly string[]; readonly query: string } | undefined
 }
