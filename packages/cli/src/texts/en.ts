@@ -364,7 +364,7 @@ export const en = {
   'help.semaphore.list': 'List the semaphores',
   'help.semaphore.get': 'Show one semaphore: permits, who holds them and who waits',
   'help.sequence': 'Document numbers',
-  'help.sequence.list': 'List the sequences and their counters',
+  'help.sequence.list': 'List the counters of the sequences in use',
   'help.sequence.get': 'Show one counter: last, next, free and reserved numbers',
   'help.sequence.next': 'Take the next number, or a block of numbers (fast sequences)',
   'help.sequence.reserve': 'Reserve the next number of a gapless sequence; confirm it or roll it back later',

@@ -374,7 +374,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.semaphore.list': 'Lista os semáforos',
   'help.semaphore.get': 'Mostra um semáforo: permissões, com quem estão e quem espera',
   'help.sequence': 'Números de documentos',
-  'help.sequence.list': 'Lista as sequências e seus contadores',
+  'help.sequence.list': 'Lista os contadores das sequências em uso',
   'help.sequence.get': 'Mostra um contador: último, próximo, números livres e reservados',
   'help.sequence.next': 'Obtém o próximo número, ou um bloco de números (sequências rápidas)',
   'help.sequence.reserve':
