@@ -1,6 +1,8 @@
-import { join } from 'node:path'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import t from 'tap'
 import { standaloneManifest } from '../src/npm.ts'
+import { contractPageOf } from '../src/record.ts'
 import { sourceFiles } from '../src/source-files.ts'
 import { checkNewVersion, strayVersions } from '../src/version.ts'
 
@@ -8,6 +10,22 @@ const home = join(import.meta.dirname, '../../../..')
 
 t.test('every package and client declares the version of lerna.json', async (t) => {
   t.strictSame(strayVersions(home), [])
+})
+
+t.test('the release writes which feature level is the next one', async (t) => {
+  t.equal(readFileSync(join(home, 'docs/internals/contract.md'), 'utf8'), contractPageOf(home))
+  const checkout = (page: string) => {
+    const folder = t.testdir({ docs: { internals: { 'contract.md': page } } })
+    const record = join(folder, 'packages/protocol/testdata/released.json')
+    mkdirSync(dirname(record), { recursive: true })
+    writeFileSync(record, '{ "level": 9 }')
+    return folder
+  }
+  t.equal(
+    contractPageOf(checkout('Levels 1 to 8 are released and frozen; new behavior takes level 9. More.')),
+    'Levels 1 to 9 are released and frozen; new behavior takes level 10. More.',
+  )
+  t.throws(() => contractPageOf(checkout('Reworded.')), /contract.md: expected a sentence like/)
 })
 
 t.test('the source files are found without git', async (t) => {
