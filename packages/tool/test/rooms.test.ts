@@ -205,8 +205,23 @@ t.test('folders of a node import downward only', async (t) => {
 
 t.test('the README of the node names all of its folders', async (t) => {
   const text = readFileSync(join(home, 'packages/node/README.md'), 'utf8')
-  const named = [...text.matchAll(/^\| `([\w-]+)\/` \|/gm)].map(([, folder]) => folder!)
+  const named = [...text.matchAll(/^\| \[`([\w-]+)\/`\]/gm)].map(([, folder]) => folder!)
   t.strictSame(named.sort(), [...nodeFolders].sort())
+})
+
+t.test('each folder of ledger, node and client has a README', async (t) => {
+  const folders = rooms
+    .filter(({ name }) => ['ledger', 'node', 'client'].includes(name))
+    .flatMap(({ folder }) =>
+      readdirSync(join(home, folder, 'src'), { withFileTypes: true })
+        .filter((entry) => entry.isDirectory())
+        .map(({ name }) => `${folder}/src/${name}`),
+    )
+  t.ok(folders.length > 0)
+  t.strictSame(
+    folders.filter((folder) => !existsSync(join(home, folder, 'README.md'))),
+    [],
+  )
 })
 
 t.test('the map of the packages is that of their package.json files', async (t) => {
