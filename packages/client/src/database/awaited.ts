@@ -1,6 +1,7 @@
 import { TrancaError } from '../errors.ts'
 
-// A program that forgets `await` would store "undefined", and use up the number. So the promise of a draw refuses to pass for its result.
+// The promises of number draws that the program has read as if they were the result, because it forgot `await`. Such a
+// program would store "undefined" in its document and use up the number, so the read throws an error.
 
 const misread = new WeakSet<Promise<unknown>>()
 
@@ -15,23 +16,33 @@ const refusal: PropertyDescriptor = {
   configurable: true,
   get(this: Promise<unknown>): never {
     misread.add(this)
-    // The draw goes on, and fails with its transaction. This error says why.
+    // Prevent an unhandled rejection. The draw of the number continues, and fails together with its transaction. The
+    // error thrown below already reports the cause, a missing `await`.
     this.catch(() => undefined)
     throw notAwaited()
   },
 }
 
-/** For the promise of one number. */
+/**
+ * Makes the promise of one drawn number throw an error if the program forgets `await` and reads `text` or `value` from
+ * the promise.
+ */
 export function toAwait<T>(promise: Promise<T>): Promise<T> {
   return Object.defineProperty(Object.defineProperty(promise, 'text', refusal), 'value', refusal)
 }
 
-/** For the promise of many numbers. */
+/**
+ * Makes the promise of many drawn numbers throw an error if the program forgets `await` and uses the promise as the
+ * result.
+ */
 export function toAwaitMany<T>(promise: Promise<T>): Promise<T> {
   return Object.defineProperties(promise, { numbers: refusal, map: refusal, forEach: refusal, 0: refusal })
 }
 
-/** After the refusal the application has rolled back, and its connection may serve another transaction. No row may go there. */
+/**
+ * Throws if the program has read the promise of a draw without `await`. That read has thrown, so the application has
+ * rolled back, and its connection may already serve another transaction. The draw must not insert its row there.
+ */
 export function mustBeUnread(promise: Promise<unknown>): void {
   if (misread.has(promise)) throw notAwaited()
 }

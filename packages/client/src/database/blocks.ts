@@ -4,13 +4,20 @@ import { rowOf } from './settle.ts'
 import type { Connection } from './sql.ts'
 import type { NumberTable } from './table.ts'
 
-// A block is a number with its companions. The table is asked about that one number, and the answer counts for all. That is right
-// for rows that one statement has written: no savepoint and no failover parts them.
+// A block is a group of reserved numbers that are settled together: one number represents the block, and the others are
+// its `companions`. The client looks up only that one number in the table, and applies the result to all. This is
+// correct for rows that one statement has inserted, because no savepoint or failover can undo only some of them.
 
-/** Fewer numbers are settled one by one. So a number that fails in each small transaction is still noticed. */
+/**
+ * The minimum count of rolled-back numbers that are grouped and settled as one block. Fewer numbers are settled one by
+ * one, so that a number that makes every small transaction fail is still detected.
+ */
 const BLOCK_MIN = 10
 
-/** Makes the others the companions of the last number, and returns that one. */
+/**
+ * Groups the reserved numbers so that they are settled together. Returns the last number, and stores all the others in
+ * its `companions`.
+ */
 export function blockOf(numbers: readonly Reservation[]): Reservation {
   const last = numbers.at(-1)!
   last.companions = numbers.slice(0, -1)
@@ -18,8 +25,9 @@ export function blockOf(numbers: readonly Reservation[]): Reservation {
 }
 
 /**
- * Makes blocks of the single numbers of a transaction that has ended without a COMMIT, as far as the table lacks their rows.
- * Returns the numbers that have become companions. It never rejects: the others are settled one by one.
+ * Groups the individually drawn numbers of a transaction that ended without a COMMIT, so that each group is returned to
+ * the cluster in one step. Only numbers that the table does not show as used are grouped. Returns the numbers that
+ * became `companions` of another number. Never rejects: the ungrouped numbers are settled one by one.
  */
 export async function gatherAborted(
   table: NumberTable,
@@ -44,7 +52,8 @@ export async function gatherAborted(
       }
     }
   } catch {
-    // The error comes again when a number is settled alone.
+    // Ignore the database error. The remaining numbers are then settled one by one, and the error is handled when it
+    // occurs again there.
   }
   return gathered
 }

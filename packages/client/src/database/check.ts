@@ -9,10 +9,13 @@ import { inTransaction, type Transaction } from './transaction.ts'
 const CASE_MS = 10_000
 const ANSWER_MS = 5_000
 
-/** Ends a transaction of the check with a rollback. */
+/** The error that a test case of `checkDatabase` throws on purpose, to roll back its transaction. */
 class Rollback extends Error {}
 
-/** The scratch rows of one check, and the steps that its cases share. */
+/**
+ * The fixture for one run of `checkDatabase`. It makes the temporary test rows, and has the steps that the test cases
+ * share.
+ */
 class Bench {
   readonly source: Source
   readonly table: NumberTable
@@ -48,7 +51,10 @@ class Bench {
     return this.transaction((transaction) => transaction.use(row))
   }
 
-  /** Runs `work` while another transaction has the row, and rolls that back. */
+  /**
+   * Inserts the row in a transaction, runs `work` while that transaction is still open, and then rolls the transaction
+   * back.
+   */
   whileOpen(row: NumberRow, work: (holder: Connection) => Promise<unknown>): Promise<void> {
     return this.transaction(async (transaction) => {
       await transaction.use(row)
@@ -74,7 +80,9 @@ class Bench {
 interface Case {
   readonly name: string
   readonly holds: string
-  /** Plain SQL cannot ask for the state of a transaction. */
+  /**
+   * True if the test case needs a known database engine, because standard SQL cannot query the state of a transaction.
+   */
   readonly needsDialect?: boolean
   run(bench: Bench, row: NumberRow): Promise<unknown>
 }
@@ -155,7 +163,8 @@ const cases: readonly Case[] = [
       const lost = bench.transaction((transaction) =>
         transaction.use(row).then(() => transaction.connection.run('ROLLBACK')),
       )
-      // SQL Server itself refuses a ROLLBACK in a statement with parameters.
+      // Accept any error, and not only `transactionLost`, because SQL Server itself refuses a ROLLBACK in a statement
+      // with parameters.
       if ((await codeOf(lost)) === 'no error') expect('no error', 'transactionLost')
     },
   },
@@ -184,11 +193,12 @@ const cases: readonly Case[] = [
 ]
 
 /**
- * Tries the hard cases of numbers in a transaction on a real database, with its own settings, and prints what holds. It needs no
- * cluster, and two connections. It creates the table if that is missing, and deletes its scratch rows.
+ * Tests whether a real database, with its real settings, handles the difficult cases of drawing numbers in a
+ * transaction, and prints the result of each case. The test needs two database connections, and no cluster. It creates
+ * the table `tranca_numbers` if that is missing, and deletes its test rows at the end.
  *
- * @param pool as for `session.numbers`
- * @returns false if a case has failed
+ * @param pool a pool of database connections, of any kind that `session.numbers` accepts
+ * @returns false if a case has failed, or if the test rows could not be deleted
  */
 export async function checkDatabase(
   pool: object,

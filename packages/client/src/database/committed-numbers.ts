@@ -2,15 +2,24 @@ import type { NumberRow } from './table.ts'
 
 const COUNTERS_MAX = 10_000
 
-/** The largest number that this process knows to be committed, of a counter as the table names it. */
+/**
+ * The largest number of one counter that this process has seen committed. `counter` is the counter's name in the table
+ * `tranca_numbers`.
+ */
 export interface Largest {
   readonly counter: string
   readonly value: string
 }
 
-/** If cluster and database both go back in time, only the clients know how far the counters had come. */
+/**
+ * Records the largest committed number of each counter. If both the cluster and the database are restored to older
+ * data, only the client processes can report which numbers were already used.
+ */
 class CommittedNumbers {
-  /** By database and counter. The one that was used longest ago comes first, and is forgotten first. */
+  /**
+   * The largest committed number, keyed by database id and counter. The least recently used entry comes first, and is
+   * evicted first.
+   */
   readonly #largest = new Map<string, Largest & { readonly database: number }>()
 
   note(database: number, { counter, value }: Pick<NumberRow, 'counter' | 'value'>): void {
@@ -27,5 +36,8 @@ class CommittedNumbers {
   }
 }
 
-/** It belongs to the process, so that it outlives each session. */
+/**
+ * The record of the largest committed number of each counter. It is global to the process, so that it outlives every
+ * session.
+ */
 export const committedNumbers = new CommittedNumbers()

@@ -1,125 +1,202 @@
-// All SQL of numbers in a transaction, for each engine. The clients for other languages are made from this data.
+// This file has all SQL for drawing numbers in a transaction, for each database engine. The SQL of the clients in other
+// languages is generated from this data.
 //
-// `:counter`, `:value`, `:last`, `:marks` and `:mark` are texts; `:reservation`, `:reservedMs` and `:database` are whole numbers.
-// A client binds them, or writes literals where it has no driver. No statement has a question mark, a percent sign, or another colon.
+// The parameters `:counter`, `:value`, `:last`, `:marks` and `:mark` are strings; `:reservation`, `:reservedMs` and
+// `:database` are integers. A client binds them, or writes literals if it has no driver. No statement contains a
+// question mark, a percent sign, or any other colon.
 //
-// A statement for many rows of one counter has only literals: `{counter}`, the lists `{values}` and `{reservations}`, and `{rows}`,
-// a list of `(counter, value, reservation, 0, reservedMs)`.
+// A statement for many rows of one counter takes only literals: `{counter}`, the lists `{values}` and `{reservations}`,
+// and `{rows}`, which is a list of `(counter, value, reservation, 0, reservedMs)`.
 
-/** Statements for one engine. An empty text or list: the engine has or needs none. */
+/**
+ * The SQL statements for one database engine. An empty string or list means that the engine has no such statement, or
+ * does not need one.
+ */
 export interface Dialect {
   readonly name: string
-  /** Gives 1 on this engine. The first dialect that gives 1 is used. */
+  /**
+   * A query that returns 1 if the database runs this dialect's engine. The client uses the first dialect whose query
+   * returns 1.
+   */
   readonly detect: string
   readonly createTable: string
-  /** Gives 1 or more if the table would not roll back with its transaction, or not survive a crash. */
+  /**
+   * A query that returns 1 or more if the table `tranca_numbers` would not roll back with its transaction, or would not
+   * survive a crash.
+   */
   readonly isUnsafe: string
   /**
-   * The rows `#database`, `#server`, `#catalog` and `#schema`: counter, serial_no and reservation. The id is never a dirty read: the
-   * row of a process that loses the race for it is in the table for a moment.
+   * A query for the rows that identify the database: `#database` (its id), `#server`, `#catalog` and `#schema`. It
+   * returns the columns `counter`, `serial_no` and `reservation`. The id is never read uncommitted: when two processes
+   * race to insert an id, the loser's row is in the table for a moment.
    */
   readonly readIdentity: string
   readonly insertId: string
-  /** One statement each for the rows `#server`, `#catalog` and `#schema`. */
+  /**
+   * Three INSERT statements that record where the table is: one each for the rows `#server`, `#catalog` and `#schema`.
+   */
   readonly insertPlace: readonly string[]
   /**
-   * Server, catalog and schema of this connection, each `-` if the engine has none; and its transaction: an id, `none` or
-   * `unknown`. A transaction that has written nothing may count as `none`.
+   * A query for the server, catalog, schema and transaction of the connection. Each of the first three is `-` if the
+   * engine has no such thing. The transaction is an id, `open`, `none` or `unknown`. A transaction that has written
+   * nothing may be reported as `none`.
    */
   readonly place: string
-  /** Where the transaction is `unknown`: these fail inside a transaction, and do no harm. */
+  /**
+   * Harmless statements that succeed only outside a transaction. A client runs them to detect an open transaction if
+   * the `place` query reports the transaction as `unknown`.
+   */
   readonly outside: readonly string[]
-  /** For a client whose driver does not begin the transaction. */
+  /** The statement that begins a transaction, for a client whose driver does not begin it. */
   readonly begin: string
-  /** Without autocommit, nothing commits by itself after the engine has rolled back a whole transaction. */
+  /**
+   * A query for the connection's autocommit setting. The client turns autocommit off during a transaction, so that
+   * later statements do not commit by themselves if the engine rolls the whole transaction back.
+   */
   readonly readAutocommit: string
   readonly autocommitOff: string
   readonly autocommitOn: string
-  /** For engines without an id of the transaction: `verify` fails unless this is the transaction of `mark`. */
+  /**
+   * A statement that sets a savepoint, for engines that have no transaction ids. The statement `verify` later fails
+   * unless it runs in the same transaction as this statement.
+   */
   readonly mark: string
   readonly verify: string
-  /** Inserts the row of a used number, or no row if a key refuses it. It reads nothing that could fail other transactions. */
+  /**
+   * The INSERT that records a number as used. It inserts no row if that would violate a key. It makes no read that
+   * could cause other transactions to fail.
+   */
   readonly use: string
   /**
-   * `use` and `place` in one. No row: a key has refused, or the server or driver gives none. The transaction `open` proves that
-   * one has begun. An id does not: a statement with autocommit has one, too.
+   * The INSERT of `use`, extended to return the columns of `place` (server, catalog, schema and transaction). It
+   * returns no row if a key has prevented the insert, or if the server or driver does not support returned rows. Only
+   * the value `open` in the transaction column proves that a transaction was begun, because a statement with autocommit
+   * also has a transaction id.
    */
   readonly useAndPlace: string
-  /** `use` for many rows. Where it is empty, a client draws one number after another. */
+  /**
+   * The INSERT that records many numbers as used at once. If this string is empty, a client draws the numbers one by
+   * one.
+   */
   readonly useMany: string
-  /** `serial_no`, `reservation` and `aborted` of all rows with these values. Only their holder may ask. */
+  /**
+   * A query for the columns `serial_no`, `reservation` and `aborted` of all rows for a list of numbers. Only the holder
+   * of those numbers may run it.
+   */
   readonly listRows: string
   readonly deleteRows: string
-  /** Counts the used row of a reservation. Only its holder may ask: it can be a dirty read. */
+  /**
+   * A query that counts the row that records a reservation's number as used (0 or 1). Only the reservation's holder may
+   * run it, because it can be a dirty read.
+   */
   readonly hasRow: string
   /**
-   * `hasRow` just before the COMMIT. It gives -1 where the read could fail other transactions. A second column,
-   * `place_transaction`, saves the client `place`.
+   * A query that checks, just before the COMMIT, whether the row of a drawn number is still there. It returns the count
+   * of rows, or -1 if the read could cause other transactions to fail. If it has a second column, `place_transaction`,
+   * the client needs no separate query for the transaction id.
    */
   readonly keepsRow: string
   /**
-   * The columns of `place`, and then the epoch: one text of four words. A client tries the statement once outside a transaction,
-   * because a server may refuse it.
+   * A query for the columns of `place`, followed by the epoch, which lets a client detect that the database may have
+   * lost a COMMIT. A client tries the query once outside a transaction, because a server may refuse it. The epoch is
+   * one string of four words:
    *
-   * 1. The server and its start. While this word stays the same, only a crash can lose a COMMIT: see `recovered`.
-   * 2. The server's clock in microseconds, or 0 on an engine without `recovered`.
-   * 3. On an engine without ids of transactions, a count of rollbacks, else `-`. While it stays the same and a transaction is open,
-   *    the connection has not rolled back a whole one.
-   * 4. 1 if no savepoint can undo what the transaction has written so far, else 0.
+   * 1. The server and its start time. While this word stays the same, only a crash can lose a COMMIT: see `recovered`.
+   * 2. The server's clock in microseconds, or 0 on an engine that has no `recovered` query.
+   * 3. A count of rollbacks on an engine without transaction ids, and `-` on other engines. If the count is unchanged
+   * and a transaction is open, the connection has not rolled back a whole transaction.
+   * 4. 1 if no savepoint can undo what the transaction has written so far, and 0 otherwise.
    */
   readonly epoch: string
-  /** A clause for the end of `use` and `useMany`. For each row that they insert, it gives the columns of `epoch`. */
+  /**
+   * A RETURNING clause to append to the INSERT statements `use` and `useMany`. For each inserted row, it returns the
+   * same columns as the `epoch` query.
+   */
   readonly returningEpoch: string
-  /** Gives 1 if the table works with `returningEpoch`. A partitioned table does not show its system columns. */
+  /**
+   * A query that returns 1 if the clause `returningEpoch` works with the table. That clause reads a system column,
+   * which a partitioned table does not provide.
+   */
   readonly isPlain: string
   /**
-   * When the server has last recovered from a crash without a new start, by the clock of `epoch`. It reads statistics, which can
-   * be slow. So a client asks only after it has missed a row.
+   * A query for the time at which the server last recovered from a crash without a full restart, in microseconds on the
+   * server's clock. The query reads statistics, which can be slow, so a client runs it only after it has found a row
+   * missing.
    */
   readonly recovered: string
-  /** `aborted` and the place of a reservation's committed row. It fails or finds nothing while that row is not committed. */
+  /**
+   * A query for the committed row of a reservation. It returns the column `aborted`, and the connection's server,
+   * catalog and schema. While the row is uncommitted, the query fails or finds nothing.
+   */
   readonly readRow: string
-  /** The reservation that has committed a number. Never a dirty read. */
+  /** A query for the id of the reservation that has committed a given number. It never reads uncommitted rows. */
   readonly readUsed: string
-  /** Inserts a tombstone. It fails soon if the holder's transaction is open, and may fail if the row exists. */
+  /**
+   * The INSERT of a tombstone, the row that records that a reservation was not committed. It fails quickly if the
+   * transaction of the reservation's holder is still open, and may fail if the reservation already has a row.
+   */
   readonly tombstone: string
   readonly deleteRow: string
   readonly deleteCounter: string
-  /** Each counter with its largest number that was reserved before `:reservedMs`. */
+  /** A query that lists each counter with its largest used number that was reserved before `:reservedMs`. */
   readonly listCounters: string
-  /** The last of the next thousand rows to prune below `:value`, or `#`. More in one DELETE could lock the whole table. */
+  /**
+   * A query for the upper bound of the next batch of old rows to delete: the last of up to 1,000 numbers below
+   * `:value`, or `#` if there are none. A larger batch in one DELETE could lock the whole table.
+   */
   readonly pruneBound: string
   readonly prune: string
-  /** Counts the rows of `:counter` from `:value` to `:last`. It gives no row if it does not see the mark `:mark` of `:marks`. */
+  /**
+   * A query that counts the used numbers of `:counter` from `:value` to `:last`. It returns no row unless it also sees
+   * the marker row (`:marks`, `:mark`) that the client has just inserted, so a lagging replica gives no wrong count.
+   */
   readonly countSpan: string
-  /** Deletes the marks before `:mark`. `tombstone` inserts one, with zeros for its numbers. */
+  /**
+   * The DELETE for the marks that are older than `:mark`. A mark is a row that a client writes to detect later whether
+   * the table has lost data. The statement `tombstone` inserts a mark, with zeros in the numeric columns.
+   */
   readonly deleteMarks: string
-  /** A text that changes when another server takes over, or `-`. */
+  /**
+   * A query for a string that changes when another database server takes over. It returns `-` if that string is not
+   * known.
+   */
   readonly timeline: string
-  /** In place of `timeline`, for a server that refuses it, as Aurora does. It has the same form, and changes with each start. */
+  /**
+   * The fallback for a server that refuses the `timeline` query, as Aurora does. Its result has the same format, and
+   * changes with each start of the server.
+   */
   readonly started: string
   /**
-   * Gives 1 if the server is read-only but lets a privileged user write, else 0; then its address, and the catalog and schema of the
-   * table.
+   * A query that describes the database server. The first column is 1 if the server is read-only but would let a
+   * privileged user write, and 0 otherwise. The second is the server's address. The third has the catalog and schema of
+   * the table.
    */
   readonly server: string
-  /** Gives 1 if this server now gets the table's changes from another one, and passes none on. */
+  /**
+   * A query that returns 1 if the server currently receives the table's changes by replication, and has no replica
+   * itself.
+   */
   readonly isReplica: string
   /**
-   * Records this server in the transaction of a document. If that commits, the server is the database, whatever `isReplica` says.
-   * The key has `:reservation`, so no transaction waits for another.
+   * The INSERT that records the current server in the table, inside the transaction of a document. If that transaction
+   * commits, the server is accepted as the real database, even if `isReplica` returns 1. The row's key includes
+   * `:reservation`, so concurrent transactions do not wait for each other.
    */
   readonly adoptServer: string
-  /** A regular expression for the error of a violated unique key. Its group has the key's values, with `keySeparator` between them. */
+  /**
+   * A regular expression for the error message of a unique key violation. Its capture group has the key's values,
+   * separated by `keySeparator`.
+   */
   readonly keyValues: string
   readonly keySeparator: string
   /**
-   * The unique keys with one of the `{names}` that an error with `{count}` values may be about. A value may contain the separator,
-   * so a key may have fewer columns. Each row has a SELECT that lacks only `IN (rows of values)`, and the number of columns. In
-   * that SELECT, `{key}` stands for the error's values with their separators.
+   * A query for the unique keys that a key violation with `{count}` values may refer to, among the keys named in
+   * `{names}`. A value may contain the separator, so a key may have fewer than `{count}` columns. Each result row has a
+   * SELECT for that key, to which the client appends `IN (rows of values)`, and the key's number of columns. In that
+   * SELECT, `{key}` is the placeholder for the error's values, with their separators.
    */
   readonly uniqueKeys: string
-  /** An expression: the largest `serial_no` by its bytes, whatever the collation. */
+  /** An SQL expression for the largest `serial_no` in byte order, regardless of the column's collation. */
   readonly largest: string
 }
 
@@ -139,21 +216,30 @@ const OLD = 'aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs'
 const PLACE_ROWS = "'#server', '#catalog', '#schema'"
 const ID_ROW = " FROM tranca_numbers WHERE counter = '#database'"
 
-/** What differs in the statements that all engines share. */
+/** The engine-specific SQL fragments from which the statements common to all database engines are built. */
 interface Engine {
-  /** Expressions for the parts of {@link Dialect.place}. */
+  /** The SQL expressions for the four columns of the query {@link Dialect.place}. */
   readonly place: readonly [server: string, catalog: string, schema: string, transaction: string]
-  /** What a SELECT without a table needs. */
+  /** The FROM clause that the engine requires in a SELECT that needs no table, such as ` FROM dual`. */
   readonly from?: string
-  /** After the table's name, and after the statement: makes a read see only committed rows, without a wait. */
+  /**
+   * A table hint that makes a read see only committed rows, without waiting for locks. `hint` goes after the table's
+   * name. `locking` has the same purpose, and goes at the end of the statement.
+   */
   readonly hint?: string
   readonly locking?: string
-  /** The end of an INSERT that gives these columns. */
+  /** Builds the clause that makes an INSERT return the given columns. */
   readonly returning?: (columns: string) => string
-  /** Expressions for the epoch in a SELECT, and in the `returning` of an INSERT. */
+  /**
+   * The SQL expressions for the epoch (a string that changes when the database server restarts or fails over): one for
+   * a SELECT, and one for the RETURNING clause of an INSERT.
+   */
   readonly epoch?: { readonly select: string; readonly insert?: string }
   readonly largest?: string
-  /** The type as which a NUMERIC is read. Many programs have their driver turn a NUMERIC into an amount of money. */
+  /**
+   * The SQL string type to which NUMERIC columns are cast for reading. The cast is needed because many programs
+   * configure their driver to convert a NUMERIC into an amount of money.
+   */
   readonly text?: string
   readonly first: (select: string) => string
 }
@@ -166,13 +252,17 @@ const withWait = (lock: string): string => lock.replace(/,? NOWAIT/, '')
 const serverOf = (isReadOnly: string, address: string, catalog: string): string =>
   `SELECT ${isReadOnly} AS is_read_only, ${address} AS server_address, ${catalog} AS server_catalog`
 
-/** The epoch has these words, with a space between them. */
+/**
+ * Builds the SQL expression that joins the words of the epoch string with spaces. {@link Dialect.epoch} describes the
+ * words.
+ */
 const epochOf = (...words: readonly string[]): string => `CONCAT_WS(' ', ${words.join(', ')})`
 
 /**
- * The high bits of a short UUID are the id of the server and the second of its start.
+ * Builds the SQL expression for the epoch string (see {@link Dialect.epoch}) on MySQL and MariaDB. The expression
+ * detects a restart by the high bits of `UUID_SHORT()`, which are the server's id and the second of its start.
  *
- * @param status a SELECT of the last two words
+ * @param status a SELECT for the last two words of the epoch: the count of rollbacks, and the savepoint flag
  */
 const innodbEpoch = (status: string): string =>
   epochOf(
@@ -192,7 +282,8 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
   const batch = first(`SELECT serial_no ${old} AND serial_no < :value ORDER BY serial_no`)
   const span = `SELECT COUNT(*) FROM tranca_numbers${hint} WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0`
   const identity = `SELECT counter, serial_no, ${read('reservation')} FROM tranca_numbers${withWait(hint)} WHERE`
-  // The lock lasts until the end of the transaction, so it covers one row by its unique key, and no range.
+  // Read the row with the database id by its full unique key. The read takes a lock that lasts until the end of the
+  // transaction, so the lock must cover one row, and not a range.
   const lockedId = `${identity} counter = '#database' AND serial_no = '#' AND aborted = 0${withWait(locking)}`
   return {
     createTable: `CREATE TABLE tranca_numbers (${COLUMNS})`,
@@ -216,7 +307,8 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     deleteRows: `DELETE FROM tranca_numbers WHERE ${NUMBERS} AND reservation IN ({reservations})`,
     hasRow: HAS_ROW,
     keepsRow: HAS_ROW,
-    // Only InnoDB has locking reads. For its FOR UPDATE, see `server` there.
+    // Only the InnoDB dialects set `locking`. They add FOR UPDATE to this query, so that a proxy that splits reads from
+    // writes sends it to the server that takes the writes.
     epoch: epoch
       ? `SELECT ${state}, ${epoch.select} AS server_epoch${locking && ' FROM DUAL FOR UPDATE'}`
       : '',
@@ -254,17 +346,22 @@ const isTrue = (condition: string, from = ''): string =>
 
 const POSTGRESQL_TRANSACTION = "COALESCE(CAST(txid_current_if_assigned() AS text), 'none')"
 
-/** A standby has the system identifier of its primary, so a failover is no move. */
+/**
+ * Builds a dialect for PostgreSQL. A standby has the same system identifier as its primary, so with that identifier as
+ * `server`, a failover does not look like a move to another server.
+ */
 function postgresql(name: string, condition: string, server: string): Dialect {
   const table = "FROM pg_class WHERE oid = to_regclass('tranca_numbers')"
-  // A read of pg_class would miss a table that is younger than the snapshot of the transaction.
+  // Get the table's schema from `pg_identify_object`. A SELECT from `pg_class` would miss a table that was created
+  // after the transaction's snapshot.
   const schema =
     "LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64)"
   const transaction = POSTGRESQL_TRANSACTION
   const startedMs = "CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)"
   const microseconds = (time: string) => `CAST(date_part('epoch', ${time}) * 1000000 AS bigint)`
   const times = [microseconds('pg_postmaster_start_time()'), microseconds('clock_timestamp()'), "'-'"]
-  // A row that is written inside a savepoint has another id than its transaction.
+  // Detect whether the row was inserted outside any savepoint. In PostgreSQL, a row that is written inside a savepoint
+  // has an `xmin` that differs from the id of its transaction.
   const isOutermost = 'CAST(CAST(xmin AS text) = CAST(txid_current() & 4294967295 AS text) AS int)'
   const ofPrimary = (name: string) =>
     `SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE ${server} || '/' || ${name} END AS timeline`
@@ -291,7 +388,8 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found, ${transaction} AS place_transaction`,
       tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
       isPlain: `SELECT COUNT(*) AS found ${table} AND relkind = 'r'`,
-      // When one process crashes, the server recovers and keeps its start time. But each recovery resets the statistics.
+      // When one of its processes crashes, PostgreSQL recovers and keeps its start time. Each recovery resets the
+      // statistics, so use the time of that reset to detect a crash.
       recovered: `SELECT COALESCE(${microseconds('pg_stat_get_bgwriter_stat_reset_time()')}, 0) AS found`,
       keyValues: '[)]=[(](.*)[)]',
       uniqueKeys:
@@ -301,14 +399,18 @@ function postgresql(name: string, condition: string, server: string): Dialect {
         'WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 1000',
       timeline: ofPrimary('LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)'),
       started: ofPrimary(`UPPER(RIGHT(to_hex(${startedMs}), 8))`),
-      // A standby refuses each write by itself. Only the subscriber of a logical replication takes one.
+      // Always report a PostgreSQL server as not read-only, because a standby refuses every write by itself. The only
+      // kind of replica that accepts writes is the subscriber of a logical replication.
       server: serverOf('0', address, `current_database() || '/' || COALESCE(${schema}, '#')`),
       isReplica: isTrue(`EXISTS (SELECT 1 FROM ${subscribed}) AND NOT EXISTS (SELECT 1 FROM ${sending})`),
     },
   )
 }
 
-/** InnoDB's locking reads see only committed rows, at each isolation level. */
+/**
+ * Builds a dialect for MySQL or MariaDB. It relies on InnoDB's locking reads, which see only committed rows at every
+ * isolation level.
+ */
 function innodb(
   engine: Pick<Engine, 'locking' | 'returning' | 'epoch'>,
   server: string,
@@ -319,19 +421,20 @@ function innodb(
   const catalog = "COALESCE(DATABASE(), '#')"
   const largest = 'CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)'
   const columns = "GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index)"
-  // A reader of Aurora has only the second setting.
+  // Check both `read_only` and `innodb_read_only`, because an Aurora reader instance sets only `innodb_read_only`.
   const isReadOnly =
     "CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END"
   return dialect(
     { ...engine, place: [server, catalog, "'-'", transaction], largest, text: 'CHAR(20)', first: limited },
     {
-      // A proxy that splits reads from writes sends FOR UPDATE to the server that it writes to.
+      // FOR UPDATE makes a proxy that splits reads from writes send this query to the server that takes the writes.
       server: `${serverOf(isReadOnly, "CONCAT(@@hostname, '/', @@port)", catalog)} FROM DUAL FOR UPDATE`,
       createTable: `CREATE TABLE tranca_numbers (${COLUMNS}) ENGINE = InnoDB`,
       isUnsafe: `SELECT COUNT(*) AS found FROM information_schema.tables WHERE ${table} AND engine <> 'InnoDB'`,
       keyValues: "'(.*?)' [^']*'[^']*'",
       keySeparator: '-',
-      // Without the comparison of texts, the engine would take the value '000003-1' for the integer 3.
+      // The generated SELECT also compares the key's columns as one string. Without that comparison, MySQL would treat
+      // the value '000003-1' as equal to the integer 3.
       uniqueKeys:
         "SELECT CONCAT('SELECT * FROM `', REPLACE(table_name, '`', '``'), '` WHERE CONCAT_WS(''-'', ', " +
         `${columns}, ') = ''{key}'' AND (', ${columns}, ')') AS found, CONCAT(COUNT(*)) AS key_columns ` +
@@ -367,13 +470,20 @@ const mysql = (name: string, locking: string): Dialect =>
 const statusOf = (name: string): string =>
   `(SELECT variable_value FROM information_schema.global_status WHERE variable_name = '${name}')`
 
-/** With autocommit, only these statements begin a transaction. Without it, each rollback in the engine may have been a whole one. */
+/**
+ * The MariaDB status counters whose sum changes when a transaction may have been replaced by another. With autocommit
+ * on, only the statements counted here can begin a transaction. With autocommit off, every rollback in the storage
+ * engine is counted too, because it may have undone a whole transaction.
+ */
 const MARIADB_ENDS =
   "'COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK')"
 
 const sumOf = (names: string): string => `SUM(IF(variable_name IN (${names}), variable_value, 0))`
 
-/** A connection that has released as many savepoints as it has set has none that is open. */
+/**
+ * The SQL expression for the epoch string (see {@link Dialect.epoch}) on MariaDB. It reports that no savepoint is open
+ * if the connection has released as many savepoints as it has set.
+ */
 const MARIADB_EPOCH = innodbEpoch(
   `SELECT CONCAT(${sumOf(MARIADB_ENDS)}, ' ', ${sumOf("'COM_SAVEPOINT'")} = ${sumOf("'COM_RELEASE_SAVEPOINT'")}) ` +
     `FROM information_schema.session_status WHERE variable_name IN (${MARIADB_ENDS}, 'COM_SAVEPOINT', 'COM_RELEASE_SAVEPOINT')`,
@@ -382,7 +492,7 @@ const MARIADB_EPOCH = innodbEpoch(
 const mariadb = innodb(
   {
     locking: ' LOCK IN SHARE MODE NOWAIT',
-    // Before 10.5, it is a comment.
+    // MariaDB 10.5 and later execute the RETURNING clause inside this versioned SQL comment. Older versions ignore it.
     returning: (columns) => `/*M!100500 RETURNING ${columns} */`,
     epoch: { select: MARIADB_EPOCH, insert: MARIADB_EPOCH },
   },
@@ -404,7 +514,8 @@ const sqlite = dialect(
       "'-'",
       "'unknown'",
     ],
-    // A file loses a COMMIT only together with the process that has seen it.
+    // The epoch, which detects a lost COMMIT on other engines, is a constant for SQLite. An SQLite file can lose a
+    // COMMIT only in a crash that also ends the process that saw the COMMIT.
     epoch: { select: "'file 0 - 0'" },
     text: 'TEXT',
     first: limited,
@@ -420,13 +531,19 @@ const sqlite = dialect(
   },
 )
 
-/** For engines that cannot pass over a violated key. If two transactions race, the key gives the second one an error. */
+/**
+ * Builds the INSERT that records a number as used, for engines that cannot ignore a key violation. It checks with NOT
+ * EXISTS first. If two transactions race for the same number, the second one gets a key violation error.
+ */
 function useUnlessTaken(from: string, hint = ''): string {
   const taken = `SELECT 1 FROM tranca_numbers${hint} WHERE ${NUMBER} AND aborted IN (0, :reservation)`
   return `${INSERT} SELECT ${typed(USED)}${from} ${from === ID_ROW ? 'AND' : 'WHERE'} NOT EXISTS (${taken})`
 }
 
-/** Parameters in the list of a SELECT have no type. */
+/**
+ * Wraps each `:name` parameter of a statement in a CAST, because parameters in the column list of a SELECT have no
+ * type.
+ */
 function typed(sql: string): string {
   const [counter, value] = ['VARCHAR(100)', 'VARCHAR(64)']
   const types: Record<string, string> = { counter, marks: counter, value, last: value, mark: value }
@@ -436,7 +553,10 @@ function typed(sql: string): string {
   )
 }
 
-/** Drivers send texts as NVARCHAR. Without a cast, SQL Server would scan the table, and wait for every open row. */
+/**
+ * Adds a CAST to the parameters of a dialect's statements, for SQL Server. Drivers send strings as NVARCHAR. Without
+ * the cast, SQL Server would scan the whole table, and wait for every uncommitted row.
+ */
 function withTypes(source: Dialect): Dialect {
   const entries = Object.entries(source).map(([key, sql]) => [
     key,
@@ -463,7 +583,8 @@ const sqlserver = withTypes(
       name: 'sqlserver',
       keyValues: '[(]([^()]*)[)][.]',
       detect: isTrue("SERVERPROPERTY('ServerName') IS NOT NULL AND CURRENT_TRANSACTION_ID() >= 0"),
-      // With implicit transactions it would open two levels, and COMMIT would end only one.
+      // Skip BEGIN TRANSACTION if SQL Server's implicit transactions are on. In that mode it would open two nested
+      // levels, and COMMIT would end only one.
       begin: 'IF (2 & @@OPTIONS) = 0 BEGIN TRANSACTION',
       use: useUnlessTaken('', ' WITH (READCOMMITTEDLOCK)'),
       tombstone: `INSERT INTO tranca_numbers WITH (NOWAIT) ${NAMES} VALUES (${TOMBSTONE})`,
@@ -471,7 +592,10 @@ const sqlserver = withTypes(
   ),
 )
 
-/** Oracle never reads dirty, and begins a transaction by itself. Its INSERT has no time limit: the driver must set one. */
+/**
+ * The dialect for Oracle. Oracle never reads uncommitted rows, and begins a transaction automatically. Its INSERT has
+ * no timeout, so one must be set in the driver.
+ */
 const oracle = dialect(
   {
     place: [
@@ -493,13 +617,19 @@ const oracle = dialect(
   },
 )
 
-/** Plain SQL for any other engine. It needs READ COMMITTED or more, and notices neither a copy nor a lost transaction. */
+/**
+ * The fallback dialect, in standard SQL, for an unknown database engine. It needs the isolation level READ COMMITTED or
+ * higher. It detects neither a copied database nor a transaction that has ended early.
+ */
 const generic = dialect(
   { place: ["'-'", "'-'", "'-'", "'unknown'"], from: ID_ROW, first: fetched },
   { name: 'generic', detect: '', use: useUnlessTaken(ID_ROW) },
 )
 
-/** In the order in which they are tried. PostgreSQL is first, because a failed statement would end its transaction. */
+/**
+ * All dialects, in the order in which a client tries to detect the database engine. PostgreSQL comes first, because
+ * another engine's detection query would fail there and abort the open transaction.
+ */
 export const dialects: readonly Dialect[] = [
   postgresql(
     'postgresql',
@@ -517,35 +647,60 @@ export const dialects: readonly Dialect[] = [
 ]
 
 /**
- * A file of SQLite has no replica, so a read is never old. And a write on another connection fails each transaction that has read
- * before it. So the library reads where it would write on a server.
+ * Returns true if the database is an SQLite file. On a database server, the library sometimes writes a row to get a
+ * reliable result; on SQLite, it only reads. Reading is enough, because the file has no replica that could return stale
+ * data. Writing would do harm, because it makes every transaction on another connection fail if that transaction has
+ * already read.
  */
 export function isFile({ name }: Dialect): boolean {
   return name === 'sqlite'
 }
 
-/** Statements that not all clients need. Python and Java get those of `quick`. */
+/**
+ * Additional SQL statements that only some of the client libraries need. The Python and Java clients get the statements
+ * in `quick`.
+ */
 export interface SessionSql {
-  /** The id of the connection, after a pause of `:value` seconds. */
+  /** A query that sleeps for `:value` seconds, and then returns the server's id for the connection. */
   readonly connectionAfter: string
-  /** Cheaper than `place`. */
+  /**
+   * Faster statements for PostgreSQL, with which a client checks its transaction and table without the more expensive
+   * query {@link Dialect.place}.
+   */
   readonly quick?: {
-    /** Gives the id of the transaction, and a name for the table that it has written. */
+    /**
+     * The INSERT that records a number as used. It returns the transaction id, and a string that identifies the table
+     * into which it has inserted.
+     */
     readonly use: string
     /**
-     * Only for a table that is {@link Dialect.isPlain}. The same as one text, `id/writer table`, because drivers are slow at columns. The writer is the low 32 bits of the id that has
-     * written the row. Inside a savepoint, that is not the transaction's.
+     * The INSERT that records a number as used, and returns one string in the format `id/writer table`, because drivers
+     * are slow with several columns. `id` is the transaction id. `writer` is the low 32 bits of the id that wrote the
+     * row, which differs from the transaction's id inside a savepoint. The statement works only on a table that passes
+     * {@link Dialect.isPlain}.
      */
     readonly useWithWriter: string
-    /** `use`, with columns for the writer and the start of the server, for a client that cannot tell the connections of a pool apart. */
+    /**
+     * A variant of the INSERT `use` for a client that cannot distinguish the connections of a pool. It also returns the
+     * id of the (sub)transaction that wrote the row, and the server's start time.
+     */
     readonly useWithServer: string
     readonly transactionId: string
-    /** A column for a statement without parameters. `open` proves that the statement runs after a BEGIN. */
+    /**
+     * An SQL column whose value `open` proves that the statement runs after a BEGIN. It works only in a statement
+     * without parameters.
+     */
     readonly isInside: string
-    /** Commits the transaction `:transaction`. In any other one, it fails with an error that quotes {@link OTHER_TRANSACTION}. */
+    /**
+     * An SQL script that commits only if the current transaction has the id `:transaction`. In any other transaction,
+     * it fails with an error that contains {@link OTHER_TRANSACTION}.
+     */
     readonly commit: string
   }
-  /** Lets one transaction at a time wait for the key `:value`. Two that wait for the same InnoDB key end in a deadlock. */
+  /**
+   * The statements that take and release a named lock, so that only one transaction at a time waits for the key
+   * `:value`. Two transactions that wait for the same InnoDB key would end in a deadlock.
+   */
   readonly queue?: { readonly enter: string; readonly leave: string }
 }
 
@@ -561,7 +716,9 @@ export function sessionSqlOf({ name, use }: Dialect): SessionSql | undefined {
         useWithWriter: `${use} RETURNING CONCAT(txid_current(), '/', xmin, ' ', current_database(), ' ', tableoid) AS found`,
         useWithServer: `${returning}, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started`,
         transactionId: `SELECT ${POSTGRESQL_TRANSACTION} AS id`,
-        // With autocommit, the two times are equal. They differ if the driver has prepared the statement, which shows as a cursor.
+        // With autocommit, the statement's and the transaction's timestamps are equal, so a difference indicates a
+        // BEGIN. They also differ if the driver has prepared the statement. That case shows as an unnamed cursor, and
+        // is excluded.
         isInside:
           "CASE WHEN statement_timestamp() <> transaction_timestamp() AND NOT EXISTS (SELECT 1 FROM pg_cursors WHERE name = '') " +
           "THEN 'open' ELSE 'unknown' END AS is_inside",

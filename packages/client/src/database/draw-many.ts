@@ -9,14 +9,26 @@ import { rowOf } from './settle.ts'
 import type { Connection } from './sql.ts'
 import type { NumberRow, NumberTable, WrittenInEpoch } from './table.ts'
 
-/** After this time any client may settle a number. A longer transaction is safe: the database refuses the others. */
+/**
+ * The time limit for the reservation of a drawn number. After it, any client may try to confirm or return the number. A
+ * longer transaction is still safe, because the database blocks such attempts while the transaction is open.
+ */
 export const TTL_MS = 10_000
-/** Each further number of one call adds this, for the time that its document takes. */
+/**
+ * The time that is added to the reservations' time limit for each number after the first in one call. It allows for
+ * writing that number's document.
+ */
 const TTL_EACH_MS = 10
-/** How many numbers that are on documents already one draw passes over. */
+/**
+ * The limit on consecutive numbers that one draw skips because documents already have them. At the limit, the draw
+ * fails.
+ */
 export const SKIPS_MAX = 10_000
 
-/** A number whose row is written, with its companions, and the id of their transaction. */
+/**
+ * A group of drawn numbers whose rows one statement has inserted. `number` represents the group, and has the others as
+ * its `companions`. `id` is the id of the database transaction.
+ */
 export interface Block {
   readonly number: Reservation
   readonly id: string | undefined
@@ -27,9 +39,15 @@ interface Parts {
   readonly table: NumberTable
   readonly connection: Connection
   use(rows: readonly NumberRow[]): Promise<WrittenInEpoch>
-  /** Gets each reservation that the application does not get. Somebody must settle it. */
+  /**
+   * Called for each reserved number that is not handed to the application. The callback must arrange that the number is
+   * settled (confirmed or returned).
+   */
   onUnused(number: Reservation): void
-  /** Returns a block whose rows the database has refused. */
+  /**
+   * Gives a number and its `companions` back to the cluster after the database has refused to write their rows, and
+   * then rejects.
+   */
   failRefused(number: Reservation, cause: unknown): Promise<never>
 }
 
@@ -38,7 +56,10 @@ export function mustBeCount(count: number): void {
     throw mistake('badCount', String(count))
 }
 
-/** Draws all of the numbers or none: after an error, the transaction has no row of them. All have the period of the first. */
+/**
+ * Reserves `count` numbers and inserts their rows in the open transaction, all or none: after an error, the transaction
+ * has none of the rows. All numbers belong to the same period as the first.
+ */
 export async function drawMany(
   { table, connection, use, onUnused, failRefused }: Parts,
   sequence: Sequence,
@@ -71,7 +92,8 @@ export async function drawMany(
     }
     return blocks
   } catch (error) {
-    // The application may swallow the error and commit. A transaction that takes no DELETE takes no COMMIT either.
+    // Delete the rows that this draw has already inserted, because the application may swallow the error and commit. A
+    // failed DELETE can be ignored, because a transaction that cannot delete cannot commit either.
     for (const { number } of blocks)
       await table.deleteRows(connection, [...number.companions, number].map(rowOf)).catch(() => undefined)
     for (const { number } of blocks) onUnused(number)

@@ -19,39 +19,61 @@ import {
   type Query,
 } from './sql.ts'
 
-// The pools of drivers and frameworks, known by their shapes. None of them is a dependency.
+// This file gives the connection pools of database drivers and frameworks one common interface. It recognizes each pool
+// by its methods and fields, because none of these packages is a dependency.
 
-/** A connection that the library has for a while. */
+/** A database connection that the library has borrowed from a pool, and must release. */
 export interface Lease extends Connection {
-  /** What the application's work gets, if the library begins the transaction. */
+  /**
+   * The driver's connection object that is passed to the application's callback when the library itself sends the
+   * BEGIN.
+   */
   readonly handle?: object
-  /** The driver's object for the connection, if it stays the same from one lease to the next. */
+  /**
+   * The driver's object for the physical connection. It is set only if that object stays the same each time the
+   * connection is borrowed from the pool.
+   */
   readonly pooled?: object
-  /** Set if the driver begins and ends transactions. It commits if `work` resolves. */
+  /**
+   * Runs `work` in a transaction, and commits if `work` resolves. This method exists only if the driver or framework
+   * begins and ends transactions itself.
+   */
   transaction?<T>(work: (handle: unknown) => Promise<T>, options: object): Promise<T>
-  /** Each statement outside of `transaction` may run on another connection. */
+  /**
+   * True if this object represents a whole pool, so that each statement outside of `transaction` may run on a different
+   * connection.
+   */
   readonly isPool?: boolean
-  /** A broken connection does not go back into its pool. */
+  /** Returns the connection to its pool. If `isBroken` is true, the connection is discarded instead. */
   release(isBroken: boolean): unknown
 }
 
 export interface Driver {
   lease(): Promise<Lease>
-  /** The connection of the driver's own object for a connection or a transaction. */
+  /** Wraps the driver's own connection or transaction object in the library's `Connection` interface. */
   connectionOf(handle: unknown): Connection
-  /** What the driver can tell about that connection, from a draw in the application's transaction until after its end. */
+  /**
+   * Starts to observe the connection on which the application draws a number in its own transaction. Returns the
+   * optional `Connection` methods that this driver supports. They work until after the transaction has ended.
+   */
   watch?(handle: Foreign): Partial<Connection>
-  /** Returns a function that says whether the pool has got no connection back since this call. */
+  /**
+   * Starts to observe the pool. Returns a function that gives true as long as no connection has been released to the
+   * pool since this call.
+   */
   watchPool?(): () => boolean
-  /** How many connections the pool has at most. */
+  /** The maximum number of connections in the database pool. */
   readonly size?: number
-  /** Whether all connections of the pool are taken. */
+  /** Returns true if all connections of the database pool are in use. */
   isFull?(): boolean
-  /** Whether somebody waits for a connection of a full pool. */
+  /** Returns true if the database pool is full and a caller is waiting for a connection. */
   hasWaiters?(): boolean
 }
 
-/** What the work of a transaction gets from this kind of pool. */
+/**
+ * The type of the connection or transaction object that a transaction's callback receives, for a given type of database
+ * pool.
+ */
 export type HandleOf<Pool> = TransactionOf<Pool, DriverHandleOf<Pool>>
 
 type DriverHandleOf<Pool> = Pool extends { transactionProvider(): () => Promise<infer Handle> }
@@ -64,7 +86,11 @@ type DriverHandleOf<Pool> = Pool extends { transactionProvider(): () => Promise<
         ? Awaited<Handle>
         : unknown
 
-/** @throws TrancaError `invalid` */
+/**
+ * Detects which driver or framework a database pool belongs to, and returns the matching `Driver`.
+ *
+ * @throws TrancaError `invalid` if the object is not a supported pool
+ */
 export function driverOf(pool: Foreign, field: string): Driver {
   if (has(pool, 'transactionProvider', 'raw') && !pool.isTransaction) return knex(pool)
   if (has(pool, 'getDialect', 'transaction')) return sequelize(pool)
@@ -87,7 +113,7 @@ export function driverOf(pool: Foreign, field: string): Driver {
   throw new TrancaError('invalid', `${field}: ${found}: expected ${expected}`)
 }
 
-/** `query` commits each statement. */
+/** Builds a `Driver` from a callback that runs one SQL statement. The callback `query` must commit each statement. */
 export function callbackDriver(query: Query): Driver {
   const lease: Lease = { ...connectionOf(query), isPool: true, release: () => undefined }
   return {
@@ -100,7 +126,10 @@ function refuseHandle(handle: unknown, expected: string): never {
   throw new TrancaError('invalid', `query: ${typeof handle}: expected ${expected}`)
 }
 
-/** `isHandle` knows the driver's object for a connection or a transaction. */
+/**
+ * Builds a `Driver` from three functions. `isHandle` recognizes the driver's object for a connection or a transaction,
+ * `run` runs statements on such an object, and `lease` borrows a connection.
+ */
 function driver(
   isHandle: (handle: Foreign) => boolean,
   run: (handle: Foreign) => Connection['run'],
@@ -111,7 +140,8 @@ function driver(
     lease,
     connectionOf(handle) {
       if (isHandle(handle)) return { run: run(handle) }
-      // Outside a transaction, a framework gives nothing, or an object that can begin one.
+      // Report a missing transaction as `notInTransaction`. Outside a transaction, a framework gives the application
+      // either no object, or an object with a method that begins a transaction.
       const canBegin = ['transaction', '$transaction', 'startTransaction'].some((name) => has(handle, name))
       if (canBegin || handle === undefined || handle === null) throw notInTransaction()
       return refuseHandle(handle, expected)
@@ -119,7 +149,10 @@ function driver(
   }
 }
 
-/** The databases of SQLite's drivers have the same methods, and `prepare` or `select` too. */
+/**
+ * Returns true if the object implements `Adapter`. The database objects of SQLite drivers also have `run` and
+ * `transaction`, so they are excluded by their `prepare` or `select` method.
+ */
 function isAdapter(given: Foreign): given is Adapter {
   return has(given, 'run', 'transaction') && !has(given, 'prepare') && !has(given, 'select')
 }
@@ -137,9 +170,11 @@ function adapted(adapter: Adapter, isHandle: (handle: unknown) => boolean): Driv
 
 function pg(pool: Foreign): Driver {
   const run: (client: Foreign) => Connection['run'] = (client) => async (sql, given) => {
-    // pg copies the options of a statement slowly, and these have no result to read.
+    // Send BEGIN and COMMIT as plain strings. pg is slow at copying a statement's options, and these two statements
+    // have no result that needs the options.
     if (sql === 'BEGIN' || sql === 'COMMIT') return client.query(sql)
-    // With `binary` and parameters, pg decodes the bytes of an integer as UTF-8, and so damages it.
+    // Write the values into the SQL as literals if the pg client has the option `binary`. With that option and
+    // parameters, pg decodes the bytes of an integer as UTF-8, which corrupts the integer.
     if (given && client.binary) return connectionOf(run(client)).run(sql, given)
     const [text, values] = bind(sql, given, placeholder)
     return client.query({ ...PG_READING, text, values })
@@ -149,7 +184,8 @@ function pg(pool: Foreign): Driver {
     run,
     async () => {
       const client = await pool.connect()
-      // Without a listener, a connection that breaks between two statements ends the process. The next statement fails.
+      // Listen for errors of the pg client. Without a listener, a connection that breaks between two statements would
+      // crash the process. With the listener, only the next statement fails.
       let hasFailed = false
       const onError = (): void => {
         hasFailed = true
@@ -163,7 +199,9 @@ function pg(pool: Foreign): Driver {
         run: run(client),
         runOften: (sql, values) => runPrepared(client, sql, values),
         controlCommands: countControlCommands(client),
-        // While a statement of the application runs, the script would commit before the next one is known.
+        // Allow the combined SQL script that verifies the transaction and commits it only while the pg client is idle.
+        // If a statement of the application is still running, the application may send another after it, and the script
+        // would commit before the library detects that.
         takesScripts: () => !hasFailed && client.readyForQuery !== false,
         handle: client,
         pooled: client,
@@ -192,7 +230,8 @@ function watchPg(pool: Foreign, client: Foreign): Partial<Connection> {
     controlCommands,
     takesScripts: isIdle,
     isInside: () => transactionStatusOf(client) === 'T',
-    // The read comes before any statement of the next user, so it does not matter who has the client now.
+    // An idle pg client outside a transaction can take the library's read, even if another caller has borrowed the
+    // client by now. The read is queued before any statement of that caller.
     isFree: () => isIdle() && transactionStatusOf(client) === 'I',
     keepUntil: (read) => delayRelease(pool, client, read),
   }
@@ -265,7 +304,8 @@ function knex(instance: Foreign): Driver {
           instance.transaction(work, { doNotRejectOnRollback: false, ...options, connection }),
         release(isBroken) {
           if (isBroken) {
-            // Knex drops a connection with this mark, but only when somebody asks for it.
+            // Flag the broken connection as disposed, and also close it. Knex discards a connection with this flag, but
+            // only when the connection is next requested from the pool.
             connection.__knex__disposed = 'Tranca could not end its transaction'
             closeConnection(connection)
           }
@@ -277,11 +317,15 @@ function knex(instance: Foreign): Driver {
 }
 
 function sequelize(instance: Foreign): Driver {
-  /** `null` keeps a statement out of the transaction that Sequelize would take from the caller's context. */
+  /**
+   * Returns a function that runs statements in the given Sequelize transaction. Passing `null` stops Sequelize from
+   * using a transaction from the caller's async context.
+   */
   const run: (transaction: Foreign) => Connection['run'] = (transaction) => async (sql, values) => {
     const [text, list] = bind(sql, values, (position) => `$${position}`)
     const isRead = givesRows(sql)
-    // Sequelize passes no `typeCast` for one statement, and with parameters that of the application would get binary data.
+    // On MySQL, write the values of a SELECT as literals. Sequelize cannot override `typeCast` for one statement, and
+    // with parameters the application's `typeCast` would receive binary data.
     if (isRead && values && instance.getDialect() === 'mysql')
       return connectionOf(run(transaction)).run(sql, values)
     const options = { transaction, useMaster: true, retry: { max: 1 }, ...(values && { bind: list }) }
@@ -291,7 +335,10 @@ function sequelize(instance: Foreign): Driver {
       rowCount: instance.getDialect() === 'sqlite' || !sql.startsWith('INSERT') ? undefined : result[1],
     }
   }
-  /** Only a transaction shows its connection. */
+  /**
+   * Runs a statement on Oracle with a timeout. The timeout is set on the connection, and Sequelize exposes a connection
+   * only inside a transaction, so the statement gets a transaction.
+   */
   const limited: Connection['run'] = (sql, values) =>
     instance.transaction((own: Foreign) => withOracleLimit(own.connection, sql, () => run(own)(sql, values)))
   const lease: Lease = {
@@ -311,12 +358,16 @@ function sequelize(instance: Foreign): Driver {
   )
 }
 
-/** Sequelize refuses a late statement only if it names the outermost transaction. */
+/**
+ * Runs `work` in a Sequelize transaction, and makes statements fail that arrive after the transaction has ended. By
+ * itself, Sequelize refuses such a late statement only if it uses the outermost transaction, and not a savepoint.
+ */
 async function inSequelize<T>(transaction: Foreign, work: (handle: unknown) => Promise<T>): Promise<T> {
   for (const name of ['rollback', 'forceCleanup']) {
     const end = transaction[name]
     transaction[name] = () => {
-      // A task that finds no transaction in its context would write through the pool.
+      // Keep the ended transaction in Sequelize's async context (CLS). A task that is still running and finds no
+      // transaction there would write through the pool, and its write would commit.
       transaction._clearCls = transaction.clearCls = () => undefined
       finishSavepoints(transaction)
       unwatch()
@@ -336,7 +387,10 @@ function finishSavepoints({ savepoints }: Foreign, end = 'rollback'): void {
   }
 }
 
-/** By the driver's source. It never ran with SQL Server. */
+/**
+ * Builds the `Driver` for a pool of the package `mssql`. This code follows that package's source, and has never been
+ * run against SQL Server.
+ */
 function mssql(pool: Foreign): Driver {
   const run: (on: Foreign) => Connection['run'] = (on) => async (sql, values) => {
     const [text, list] = bind(sql, values, (position) => `@p${position}`)
@@ -362,7 +416,10 @@ function mssql(pool: Foreign): Driver {
   )
 }
 
-/** By the driver's documentation. It never ran. */
+/**
+ * Builds the `Driver` for a pool of the package `oracledb`. This code follows that package's documentation, and has
+ * never been run against Oracle.
+ */
 function oracledb(pool: Foreign): Driver {
   const run =
     (connection: Foreign, autoCommit = false): Connection['run'] =>
@@ -387,7 +444,8 @@ function oracledb(pool: Foreign): Driver {
             work(guarded(connection, () => isOpen)).finally(() => {
               isOpen = false
             })
-          // The library's next statement would commit what is still open.
+          // Close the connection if the rollback fails. The library's next statement uses autocommit, and would commit
+          // the transaction that is still open.
           const rollBack = () => connection.rollback().catch(() => connection.close({ drop: true }))
           return ended(connection, guardedWork, rollBack)
         },
@@ -407,7 +465,7 @@ async function ended<T>(
     await transaction.commit()
     return result
   } catch (error) {
-    // The caller must see the first error.
+    // Ignore a failure of the rollback, because the caller must get the original error.
     await rollBack().catch(() => undefined)
     throw error
   }

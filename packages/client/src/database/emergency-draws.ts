@@ -3,20 +3,32 @@ import type { NameScope } from '../scoped-name.ts'
 import type { Sequence, SequenceNumber } from '../sequence.ts'
 import type { Transaction } from './transaction.ts'
 
-/** A transaction of the library, or one of the application with its `handle`. */
+/**
+ * An open database transaction in which numbers are drawn. `handle` is set if the application, and not the library, has
+ * begun the transaction; it is the application's object for that transaction.
+ */
 export type OpenTransaction = Pick<Transaction, 'table' | 'connection' | 'use'> & { readonly handle?: object }
 
 export type EmergencyDrawn = SequenceNumber & { readonly reissued: false; readonly isEmergency: true }
 
-/** What `Numbers` needs of emergency mode. */
+/**
+ * The operations that `Numbers` needs from emergency mode, in which the application's database issues numbers while the
+ * cluster is unreachable.
+ */
 export interface EmergencyDraws {
-  /** Runs `fromCluster`. In an emergency it draws from the database, all or none, and gives the numbers to `fromDatabase`. */
+  /**
+   * Draws numbers. Normally it calls `fromCluster`. In emergency mode (the cluster is unreachable), it draws all or
+   * none of the numbers from the application's database, and passes them to `fromDatabase`.
+   */
   draw<T>(
     asked: { transaction: OpenTransaction; sequence: Sequence; count: number; options: CallOptions },
     fromCluster: (options: CallOptions) => Promise<T>,
     fromDatabase: (numbers: EmergencyDrawn[]) => T,
   ): Promise<T>
   lock(transaction: Transaction, name: string, scope: NameScope): Promise<void>
-  /** A transaction of the application has ended. */
+  /**
+   * Notifies emergency mode that a transaction begun by the application has ended, so that the record of that
+   * transaction's database locks is dropped.
+   */
   ended(handle: object): void
 }

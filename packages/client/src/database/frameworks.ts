@@ -7,24 +7,35 @@ import { chainAfterDeadlock, closeConnection } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
 import { givesRows } from './sql.ts'
 
-// The adapters of Prisma, Drizzle, Kysely and TypeORM, known by their shapes. None of them is a dependency.
+// This file has the adapters for Prisma, Drizzle, Kysely and TypeORM. It recognizes each framework by its methods and
+// fields, because none of them is a dependency.
 //
-// A task of the work may outlive it, as the others in a `Promise.all` do when one fails. Its INSERT would come after the ROLLBACK,
-// and store a document whose number returns. Each adapter refuses such a statement, unless its framework does.
+// A task that a transaction's callback has started may outlive the callback, as the other tasks in a `Promise.all` do
+// when one fails. That task's INSERT would run after the ROLLBACK, and store a document whose number is issued again.
+// Each adapter refuses such a late statement, unless its framework already does.
 
-/** One framework. */
+/** The functions that recognize and adapt one database framework, such as Prisma or TypeORM. */
 export interface Framework {
-  /** Knows the object that has the pool. */
+  /** Returns true if `given` is the framework's main object, which owns the connection pool. */
   isPool(given: Foreign): boolean
   isTransaction(given: Foreign): boolean
-  /** Its transactions and the library's own statements would share one connection. */
+  /**
+   * Returns true if the framework's object has a single connection instead of a pool. The application's transactions
+   * and the library's own statements would then share that connection.
+   */
   hasOneConnection(pool: Foreign): boolean
   adapterOf(pool: Foreign): Adapter<Foreign>
-  /** Whether the object of an ended transaction still has its connection. Most frameworks release it with the COMMIT. */
+  /**
+   * Returns true if the framework's object for a transaction that has ended still holds its connection, so that the
+   * library can read on it. Most frameworks release the connection at the COMMIT.
+   */
   isFree?(transaction: Foreign): boolean
 }
 
-/** What the work of a transaction gets from a framework or an adapter; `Otherwise` for any other pool. */
+/**
+ * The type of the transaction object that a framework or an `Adapter` passes to a transaction's callback. For any other
+ * kind of pool, the type is `Otherwise`.
+ */
 export type TransactionOf<Pool, Otherwise> = Pool extends {
   $transaction(work: (handle: infer Handle) => never): unknown
 }
@@ -68,16 +79,19 @@ const drizzle: Framework = {
   hasOneConnection: ({ $client }) => has($client, 'escapeLiteral') || has($client, 'beginTransaction'),
   adapterOf: (db) => ({
     async run(sql, on = db) {
-      // Drizzle's own error has only the statement. Inside a transaction, the application expects that error.
+      // Outside a transaction, throw the driver's error, because Drizzle's wrapping error shows only the SQL statement.
+      // Inside a transaction, keep Drizzle's error, which the application expects.
       const result = await on.execute(sql).catch((error: Error) => {
         throw on === db ? (error.cause ?? error) : error
       })
-      // These are the results of pg, postgres.js and mysql2.
+      // Normalize the result of Drizzle's underlying driver. pg returns an object, postgres.js an array with `count`,
+      // and mysql2 an array whose first element is the result.
       if (!Array.isArray(result)) return result
       return 'count' in result ? { rows: result, rowCount: result.count } : result[0]
     },
     async transaction(work, options) {
-      // When its connection breaks, postgres.js fails at once, and would run the rest of the work on a new connection.
+      // Track the end of the transaction, to refuse later statements. When its connection breaks, postgres.js fails the
+      // transaction at once, and would run the callback's remaining statements on a new connection.
       let hasEnded = false
       const guardedWork = async (transaction: Foreign) => {
         const { execute, session } = transaction
@@ -85,7 +99,7 @@ const drizzle: Framework = {
         try {
           return await withGuard(work, () => !hasEnded)(transaction)
         } catch (error) {
-          // Drizzle's next statement is its ROLLBACK.
+          // The next statement that Drizzle sends is its ROLLBACK. Close the connection if that statement fails.
           transaction.execute = (sql: unknown) =>
             execute.call(transaction, sql).catch(() => closeConnection(session.client))
           throw error
@@ -94,7 +108,8 @@ const drizzle: Framework = {
         }
       }
       try {
-        // Drizzle takes empty options for a SET TRANSACTION without a mode.
+        // Pass undefined instead of empty options. For an empty object, Drizzle would send a SET TRANSACTION without a
+        // mode.
         return await db.transaction(guardedWork, Object.keys(options).length > 0 ? options : undefined)
       } finally {
         hasEnded = true
@@ -103,7 +118,11 @@ const drizzle: Framework = {
   }),
 }
 
-/** Drizzle sends its own COMMIT through the transaction, so the work gets a guarded view of it. So does a nested work. */
+/**
+ * Wraps a Drizzle transaction callback so that it gets a view of the transaction that refuses statements after the
+ * callback has ended. The transaction object itself must stay usable, because Drizzle sends its COMMIT through it. The
+ * callback of a nested transaction gets such a view too.
+ */
 function withGuard<T>(work: (handle: unknown) => Promise<T>, isOuterOpen: () => boolean) {
   return async (transaction: Foreign): Promise<T> => {
     let hasEnded = false
@@ -161,7 +180,8 @@ const kysely: Framework = {
           return work(transaction.withPlugin(guard))
             .catch(async (error: unknown) => {
               hasFailed = true
-              // Statements wait in a queue, and Kysely's ROLLBACK would pass them.
+              // Wait for the queued statements of the failed transaction by running one more after them. Kysely's
+              // ROLLBACK would otherwise overtake them.
               await run('SELECT 1', transaction).catch(() => undefined)
               throw error
             })
@@ -172,7 +192,11 @@ const kysely: Framework = {
   },
 }
 
-/** As `chainAfterDeadlock`. Kysely hides the driver's connection, but sends one statement at a time. */
+/**
+ * Makes a Kysely connection refuse all statements after a deadlock has rolled back its transaction, so that they do not
+ * commit by themselves. Returns a function that undoes this. `chainAfterDeadlock` cannot be used, because Kysely hides
+ * the driver's connection. Refusing is enough, because Kysely sends one statement at a time.
+ */
 async function refuseAfterDeadlock(connection: Foreign): Promise<() => void> {
   const { executeQuery } = connection
   connection.executeQuery = (...args: unknown[]) =>
@@ -212,7 +236,11 @@ const typeorm: Framework = {
   }),
 }
 
-/** A subscriber of TypeORM can delay a statement, so the end of the transaction waits for those that have begun. */
+/**
+ * Runs `work` in a TypeORM transaction, and refuses statements that arrive after a failure or during the COMMIT. The
+ * COMMIT or ROLLBACK waits for the statements that have already begun, because a TypeORM subscriber can delay a
+ * statement.
+ */
 async function withGuardedRunner<T>(runner: Foreign, work: () => Promise<T>): Promise<T> {
   const query = runner.query.bind(runner)
   const running = new Set<Promise<unknown>>()
@@ -221,7 +249,8 @@ async function withGuardedRunner<T>(runner: Foreign, work: () => Promise<T>): Pr
     if (!isOpen) {
       if (sql !== 'ROLLBACK' && !sql.startsWith('ROLLBACK TO')) throw transactionEnded('query')
       await Promise.allSettled(running)
-      // A nested transaction that is still open makes TypeORM roll back only to its savepoint.
+      // Always send a full ROLLBACK, and close the connection if it fails. If a nested transaction is still open,
+      // TypeORM would roll back only to that transaction's savepoint.
       return query('ROLLBACK').catch(() => runner.isReleased || closeConnection(runner.databaseConnection))
     }
     if (sql === 'COMMIT') {
@@ -238,7 +267,8 @@ async function withGuardedRunner<T>(runner: Foreign, work: () => Promise<T>): Pr
   const unwatch = chainAfterDeadlock(runner.databaseConnection)
   try {
     const result = await work()
-    // TypeORM would only release that savepoint, and put the open transaction into the pool.
+    // Fail if a nested transaction is still open. Instead of committing, TypeORM would only release the nested
+    // transaction's savepoint, and return the connection to the pool with the transaction open.
     if (runner.transactionDepth > 1)
       throw new TrancaError('invalid', 'transaction: a nested one is still open: expected await before it')
     return result
@@ -251,7 +281,10 @@ async function withGuardedRunner<T>(runner: Foreign, work: () => Promise<T>): Pr
   }
 }
 
-/** Kysely and TypeORM have no object of options. */
+/**
+ * Extracts `isolationLevel` from the options of a transaction, and throws for any other option. Kysely and TypeORM take
+ * only an isolation level, and no options object.
+ */
 function isolationOf(options: object): { isolationLevel?: string } {
   const { isolationLevel, ...others } = options as { isolationLevel?: string }
   const [other] = Object.keys(others)

@@ -1,6 +1,6 @@
 import { transactionEnded } from './mistakes.ts'
 
-/** The methods by which the drivers run SQL. */
+/** The names of the methods with which the database drivers run SQL. */
 const STATEMENTS: ReadonlySet<PropertyKey> = new Set([
   'query',
   'execute',
@@ -13,8 +13,10 @@ const STATEMENTS: ReadonlySet<PropertyKey> = new Set([
 ])
 
 /**
- * The driver's connection, for the work of one transaction. A task of that work may outlive it, as the others in a
- * `Promise.all` do when one fails. Its statement would then commit alone, or in the transaction of the next caller.
+ * Wraps a driver's connection for the callback of one transaction, so that statements throw once `admits` returns
+ * false. A task that the callback has started may outlive the callback, as the other tasks in a `Promise.all` do when
+ * one fails. Without the wrapper, that task's statement would commit by itself, or in the transaction of the
+ * connection's next user.
  */
 export function guarded<Handle extends object>(
   connection: Handle,

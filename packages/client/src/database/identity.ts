@@ -4,30 +4,41 @@ import { databaseCopied, mistake, sharedConnection } from './mistakes.ts'
 import { mustBePrimary, mustBeWritable } from './server.ts'
 import { type Connection, messageOf, select, selectNumber } from './sql.ts'
 
-// Which engine and which database a connection reaches. A copy has the rows of its original, also its id. So the table records
-// the place where the id was made, and the id counts only there.
+// This file detects which engine and which database a connection reaches. A copy of a database has all rows of the
+// original, including the database id. So the table also records the server, catalog and schema where the id was
+// created, and the id is valid only there.
 
 const PARTS = ['server', 'catalog', 'schema'] as const
-/** A part that the engine does not have. */
+/** The placeholder for a server, catalog or schema name on an engine that has no such name. */
 const NONE = '-'
 const ANY = '*'
 
-/** The id of a database, and for each part of its place the values that are allowed. */
+/**
+ * The id of a database, and the locations where that id is valid. `allowed` has three lists: the allowed servers,
+ * catalogs and schemas.
+ */
 export interface Identity {
   readonly id: number
   readonly allowed: readonly (readonly string[])[]
 }
 
 export interface State {
-  /** Server, catalog and schema. */
+  /** The server, catalog and schema that the database connection reaches, in this order. */
   readonly place: readonly string[]
-  /** Undefined: this engine cannot tell. */
+  /** True if the connection is inside a transaction. Undefined if the database engine cannot report that. */
   readonly isInside: boolean | undefined
-  /** Tells the transaction from others of this connection, if the dialect has no `verify`. */
+  /**
+   * The id that distinguishes the current transaction from others on the same connection. It is meaningful only for a
+   * dialect that has no `verify` statement.
+   */
   readonly transaction: string
 }
 
-/** @param known the row of a statement that has just given the columns of {@link Dialect.place} */
+/**
+ * Returns the server, catalog and schema of a connection, and whether the connection is inside a transaction.
+ *
+ * @param known a row with the columns of {@link Dialect.place} that a statement has just returned; it saves that query
+ */
 export async function stateOf(
   connection: Connection,
   dialect: Dialect,
@@ -45,7 +56,10 @@ export async function stateOf(
   }
 }
 
-/** The first part of a place that the identity does not allow. */
+/**
+ * Compares a connection's server, catalog and schema (`place`) with those that the table allows. Returns the first one
+ * that is not allowed, or undefined if all are allowed.
+ */
 export function mismatch(
   { allowed }: Identity,
   place: readonly string[],
@@ -56,20 +70,27 @@ export function mismatch(
   return at < 0 ? undefined : [PARTS[at]!, place[at] ?? '', allowed[at]!]
 }
 
-/** Whether only the server differs, as it does after a failover. */
+/**
+ * Returns true if the connection reaches the catalog and schema that the table has recorded, but on a different server,
+ * as happens after a failover.
+ */
 export function isOtherServer(identity: Identity, place: readonly string[]): boolean {
   return (
     mismatch(identity, place) !== undefined && mismatch(identity, [NONE, ...place.slice(1)]) === undefined
   )
 }
 
-/** Decides whether the table with this id may be used on a server that it has not recorded. */
+/**
+ * A callback that decides whether the table with the given database id may be used on a server that the table has not
+ * recorded.
+ */
 export type MayMove = (table: { readonly id: number; readonly dialect: Dialect }) => Promise<boolean>
 
 /**
- * Creates the table if it is missing. Many processes may do that at once.
+ * Detects the database engine, creates the table `tranca_numbers` if it is missing, and returns the dialect and the
+ * database's identity. Many processes may do this at the same time.
  *
- * @param newId the id for a database that has none yet
+ * @param newId the id to store if the database has no id yet
  */
 export async function openDatabase(
   connection: Connection,
@@ -84,7 +105,8 @@ export async function openDatabase(
   }
   if ((await readId(connection, dialect).catch(() => undefined)) === undefined)
     await create(connection, dialect, newId)
-  // A database that was away for a moment must not pass for an unknown engine.
+  // Repeat the engine detection if it has found no known engine. All detection queries also fail while the database is
+  // briefly unreachable, and that must not select the generic dialect.
   if (dialect.detect === '' && (await detect(connection)) !== dialect)
     return openDatabase(connection, newId, mayMove)
   if (dialect.isUnsafe !== '' && (await selectNumber(connection, dialect.isUnsafe)) > 0) {
@@ -93,7 +115,12 @@ export async function openDatabase(
   return [dialect, await identify(connection, dialect, mayMove)]
 }
 
-/** Records the place of a table that has none. @throws TrancaError `databaseCopied` */
+/**
+ * Reads the database's identity, and checks that the connection's server, catalog and schema are those recorded in the
+ * table. Records them first if the table has no such record.
+ *
+ * @throws TrancaError `databaseCopied` if the table was created in another location
+ */
 export async function identify(
   connection: Connection,
   dialect: Dialect,
@@ -104,7 +131,8 @@ export async function identify(
   for (const [at, sql] of dialect.insertPlace.entries()) {
     if (place[at] === NONE || identity.allowed[at]!.length > 0) continue
     await mustBeWritable(connection, dialect)
-    // It fails if another process was quicker. Only the result counts.
+    // The INSERT fails if another process has inserted the same row first. That is harmless, so report the error only
+    // if the row is still missing afterwards.
     const failure = await connection.run(sql).then(
       () => undefined,
       (error: unknown) => error,
@@ -114,7 +142,8 @@ export async function identify(
   }
   if (isOtherServer(identity, place)) await mustBePrimary(connection, dialect)
   if (isOtherServer(identity, place) && (await mayMove?.({ id: identity.id, dialect }))) {
-    // It fails if another process was quicker. Only the result counts.
+    // Record the new server in the table. Ignore an error, because another process may have inserted the same row
+    // first; the rows are read and checked again afterwards.
     await connection.run(dialect.insertPlace[0]!).catch(() => undefined)
     identity = await readIdentity(connection, dialect)
   }
@@ -137,7 +166,8 @@ async function detect(connection: Connection): Promise<Dialect> {
 
 async function create(connection: Connection, dialect: Dialect, database: number): Promise<void> {
   await mustBeWritable(connection, dialect)
-  // Each statement fails if another process was quicker. Only the result counts.
+  // Creating the table and inserting the database id both fail if another process has done so first. So collect the
+  // errors, and throw only if the id is still missing afterwards.
   const failures: unknown[] = []
   const note = (error: unknown): undefined => void failures.push(error)
   await connection.run(dialect.createTable).catch(note)

@@ -1,5 +1,6 @@
-// The mistakes that would lose a number, or put it on two documents. Each text names its cure, and `{}` stands for one detail.
-// The clients for Python, Java and .NET are made from this data.
+// This file has the error texts for the mistakes that would lose a number, or put it on two documents. Each text says
+// how to fix the mistake, and `{}` is the placeholder for one detail. The texts of the Python, Java and .NET clients
+// are generated from this data.
 
 const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
 const TEST_COPY =

@@ -3,9 +3,10 @@ import { mistakeTexts } from './mistake-texts.ts'
 import { has } from './shape.ts'
 import { messageOf } from './sql.ts'
 
-// The mistakes that would lose a number, or put it on two documents. Each error names its cure.
+// This file builds the errors for the mistakes that would lose a number, or put it on two documents. Each error says
+// how to fix the mistake.
 
-/** An error that all clients have. */
+/** Builds one of the errors from `mistakeTexts`, which the client libraries of all languages share. */
 export function mistake(
   name: keyof typeof mistakeTexts,
   detail = '',
@@ -27,7 +28,11 @@ export function poolAsConnection(): TrancaError {
   )
 }
 
-/** @throws TrancaError `invalid` */
+/**
+ * Checks that an argument is a sequence object, as returned by `owner.sequence(name)`.
+ *
+ * @throws TrancaError `invalid` if it is not
+ */
 export function mustBeSequence(given: unknown): void {
   if (has(given, 'reserve')) return
   const found = typeof given === 'string' ? JSON.stringify(given) : typeof given
@@ -63,7 +68,7 @@ export function sharedConnection(who: 'settler' | 'transaction'): TrancaError {
   return who === 'settler' ? mistake('sharedConnection') : new TrancaError('sharedConnection', problem)
 }
 
-/** The database has refused to go on, so nothing was committed. */
+/** Builds the error for a transaction that the database has refused to continue, so that nothing was committed. */
 export function transactionFailed(cause: unknown): TrancaError {
   return mistake('transactionFailed', messageOf(cause), { cause })
 }
@@ -82,7 +87,10 @@ export function databaseCopied(part: string, found: string, expected: readonly s
   return mistake('databaseCopied', places, { detail: { part, found } })
 }
 
-/** A physical copy is in the place of its original. */
+/**
+ * Builds the error for a copied database whose original is still in use. It covers a physical copy, which reports the
+ * same server, catalog and schema as the original.
+ */
 export function originalInUse(database: number): TrancaError {
   return mistake('originalInUse', String(database), { detail: { part: 'mark', found: String(database) } })
 }

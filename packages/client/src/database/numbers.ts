@@ -27,34 +27,47 @@ import { type End, inTransaction, type Transaction } from './transaction.ts'
 export type { SettleOptions }
 
 export interface NumbersOptions {
-  /** Runs a statement on a connection that is in no transaction, and commits it: the `query` of a pool. */
+  /**
+   * A function that runs one SQL statement on a connection that is in no transaction, and commits it. The `query`
+   * method of a pool is an example.
+   */
   readonly query: Query
-  /** Hears why a number could not be settled yet. It is tried again, so this is for the log. */
+  /**
+   * Called with the error when a number could not be settled (confirmed or returned) yet. The library retries by
+   * itself, so the callback is only for logging.
+   */
   readonly onError?: (error: unknown) => void
 }
 
-/** A number whose row is in the application's open transaction. */
+/** A drawn number whose row in `tranca_numbers` was inserted in the application's open transaction. */
 export interface DrawnNumber extends SequenceNumber {
-  /** The number was issued before and was returned, so larger numbers may be on documents already. */
+  /**
+   * True if the number was issued before and then returned unused, so documents with larger numbers may already exist.
+   */
   readonly reissued: boolean
-  /** True if it came from the database, in emergency mode. */
+  /** True if the application's database issued the number in emergency mode, while the cluster was unreachable. */
   readonly isEmergency?: boolean
   /**
-   * Call it just before COMMIT, unless a savepoint has undone the draw.
+   * Checks that the transaction in which the number was drawn is still open. Call this just before COMMIT, unless a
+   * rollback to a savepoint has undone the draw.
    *
-   * @throws TrancaError `transactionLost` if the transaction of the draw has ended: roll back
+   * @throws TrancaError `transactionLost` if the transaction of the draw has ended; the application must then roll back
    */
   verify(): Promise<void>
   /**
-   * Call it after COMMIT or ROLLBACK, also if they failed. It waits at most five seconds, and never rejects.
-   * Without this call the number is settled about ten seconds after the draw.
+   * Confirms the number if its transaction has committed, and otherwise returns it to the cluster. Call this after
+   * COMMIT or ROLLBACK, even if that statement failed. The call waits at most five seconds, and never rejects. Without
+   * this call, the number is settled in the background about ten seconds after the draw.
    */
   settle(options?: SettleOptions): Promise<Settlement>
-  /** The same without a wait: for a hook that still holds its connection. */
+  /**
+   * Starts to confirm or return the number like `settle`, but does not wait for the result. Use this in a framework's
+   * hook that still holds its database connection.
+   */
   settleLater(options?: SettleOptions): void
 }
 
-/** Draws a number in the transaction of {@link Numbers.transaction}. */
+/** The function that draws one number inside a transaction of {@link Numbers.transaction}. */
 export type Draw = (
   sequence: Sequence,
   options?: CallOptions,
@@ -62,36 +75,48 @@ export type Draw = (
 
 type Drawn = Awaited<ReturnType<Draw>>
 
-/** What the work of {@link Numbers.transaction} gets. */
+/**
+ * The `draw` argument that the callback of {@link Numbers.transaction} receives: a function that draws one number, with
+ * further methods.
+ */
 export interface Draws extends Draw {
-  /** Draws up to 10,000 numbers, all or none. Those that were returned come first. */
+  /** Draws up to 10,000 numbers, all or none. Numbers that were issued earlier and returned unused come first. */
   many(sequence: Sequence, count: number, options?: CallOptions): Promise<Drawn[]>
-  /** Only with `emergency.database`: a lock of the database until the transaction ends. It does not exclude `owner.lock`. */
+  /**
+   * Takes a named lock in the application's database, and holds it until the transaction ends. This needs the connector
+   * option `emergency.database`. The lock is independent of a cluster lock with the same name from `owner.lock`.
+   */
   lock(name: string, scope?: NameScope): Promise<void>
 }
 
-/** Numbers of one call. They are verified and settled together. */
+/** The numbers that one call of `drawMany` has drawn. They are verified and settled together. */
 export interface DrawnNumbers extends Pick<DrawnNumber, 'verify' | 'settle' | 'settleLater'> {
   readonly numbers: readonly Drawn[]
 }
 
-/** What {@link Numbers} needs of a session. */
+/** The dependencies that {@link Numbers} gets from a session. */
 export interface NumbersPorts {
   readonly caller: Caller
   readonly clock: Clock
   readonly random: Random
-  /** @internal */
+  /**
+   * @internal Returns the operations of emergency mode (numbering without the cluster) for this table, or undefined if
+   *   emergency mode does not use the table's database.
+   */
   readonly emergencyOf?: (table: NumberTable) => Promise<EmergencyDraws | undefined> | undefined
 }
 
 /**
- * Gapless numbers that commit together with the application's rows. Whatever dies at whatever point, a committed number is
- * confirmed and an uncommitted one returns. See {@link NumberTable} for the reason.
+ * Draws gapless numbers that commit together with the application's rows. Even if a process or server fails at any
+ * point, a committed number is confirmed, and an uncommitted number is issued again. {@link NumberTable} explains why.
  *
  * @typeParam Handle the driver's object for the connection of a transaction
  */
 export class Numbers<Handle = unknown> {
-  /** @internal */
+  /**
+   * @internal Resolves when the first background round, which confirms or returns the numbers of lost holders, has
+   *   finished, or after two seconds.
+   */
   readonly firstRound: Promise<void>
   readonly #caller: Caller
   readonly #table: NumberTable
@@ -101,10 +126,16 @@ export class Numbers<Handle = unknown> {
   readonly #queue: SettleQueue
   readonly #settler: Settler
   #emergency: EmergencyDraws | undefined
-  /** What each transaction must settle, and whether the application has got it. */
+  /**
+   * For each transaction, the reserved numbers that must be settled when it ends. The boolean is true if the number was
+   * handed to the application.
+   */
   readonly #reserved = new WeakMap<Transaction, Map<Reservation, boolean>>()
 
-  /** @internal */
+  /**
+   * @internal Starts the background work that settles numbers. Applications call `tranca.numbers` instead of this
+   *   constructor.
+   */
   constructor(
     { caller, clock }: Omit<NumbersPorts, 'random'>,
     table: NumberTable,
@@ -123,7 +154,12 @@ export class Numbers<Handle = unknown> {
     this.firstRound = this.#settler.start()
   }
 
-  /** @throws TrancaError `database` if the table cannot be read or created; `databaseCopied`; `sharedConnection` */
+  /**
+   * Opens the table `tranca_numbers`, creates it if it is missing, and starts to settle numbers in the background.
+   *
+   * @throws TrancaError `database` if the table cannot be read or created; `databaseCopied` if the database is a copy
+   *   or a replica; `sharedConnection` if the pool's connection is inside a transaction
+   */
   static async open<Handle>(
     ports: NumbersPorts,
     database: NumbersOptions | object,
@@ -140,21 +176,23 @@ export class Numbers<Handle = unknown> {
     return numbers
   }
 
-  /** The id of the database, as the cluster's list of numbers in doubt shows it. */
+  /** The id of the application's database, as shown in the cluster's list of numbers in doubt. */
   get database(): number {
     return this.#table.id
   }
 
   /**
-   * As the form below, for any driver: `query` runs a statement on one connection, which nothing else uses meanwhile. It waits
-   * for the confirmations.
+   * Runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws, with any database driver. `query` must run each
+   * statement on the same connection, which nothing else may use meanwhile. Unlike the overload for a pool, this one
+   * waits until the cluster has confirmed the drawn numbers.
    */
   transaction<T>(query: Query, work: (draw: Draws) => Promise<T>): Promise<T>
   /**
-   * Takes a connection from the pool, runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws, and then settles the
-   * numbers that it drew. It does not wait for the cluster to confirm them; later requests of the session come after that.
+   * Takes a connection from the pool, runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws, and then settles
+   * the numbers that `work` drew. The call does not wait for the cluster to confirm the numbers, but later requests of
+   * the session are processed after that confirmation.
    *
-   * @param options of the transaction, for Knex and Sequelize
+   * @param options the framework's options for the transaction, for Knex and Sequelize
    * @throws TrancaError `transactionLost`, `nestedTransaction`, `wrongDatabase`
    */
   transaction<T>(work: (connection: Handle, draw: Draws) => Promise<T>, options?: object): Promise<T>
@@ -194,7 +232,10 @@ export class Numbers<Handle = unknown> {
     return Object.assign(draw, { many, lock })
   }
 
-  /** @internal Draws a number in a step of the transaction, and settles it after the end. */
+  /**
+   * @internal Draws a number in a transaction that the library has begun, and arranges that the number is settled after
+   *   the transaction ends. Call this inside `Transaction.step`.
+   */
   async drawIn(transaction: Transaction, sequence: Sequence, options: CallOptions = {}): ReturnType<Draw> {
     const number = await this.#draw(
       sequence,
@@ -209,9 +250,10 @@ export class Numbers<Handle = unknown> {
   /**
    * Draws a number in a transaction that the application, or its framework, begins and ends.
    *
-   * @param transaction the driver's connection, the framework's transaction, or a function that runs a statement in it
-   * @throws TrancaError `notInTransaction`, `wrongDatabase`; `database` if the table is gone
-   * @throws what the database says if the row cannot be written: the transaction must then be rolled back
+   * @param transaction the driver's connection, the framework's transaction, or a function that runs a statement in
+   *   that transaction
+   * @throws TrancaError `notInTransaction`, `wrongDatabase`; `database` if the table `tranca_numbers` is missing
+   * @throws the database's own error if the number's row cannot be written; the transaction must then be rolled back
    */
   draw(transaction: Query | object, sequence: Sequence, options: CallOptions = {}): Promise<DrawnNumber> {
     const drawing: Promise<DrawnNumber> = (async () => {
@@ -236,7 +278,10 @@ export class Numbers<Handle = unknown> {
     return toAwait(drawing)
   }
 
-  /** As {@link draw}, for up to 10,000 numbers: all or none. Those that were returned come first. */
+  /**
+   * Draws up to 10,000 numbers, all or none, in a transaction that the application begins and ends. Numbers that were
+   * issued earlier and returned unused come first. See {@link draw} for the parameters and errors.
+   */
   drawMany(
     transaction: Query | object,
     sequence: Sequence,
@@ -262,19 +307,28 @@ export class Numbers<Handle = unknown> {
     return toAwaitMany(drawing)
   }
 
-  /** Settles the numbers of lost holders now, as the background does every two seconds. Returns how many stay in doubt. */
+  /**
+   * Confirms or returns the numbers that are in doubt (have an unknown outcome) because their holders were lost. The
+   * background work does the same every two seconds; this call does it at once. Returns how many numbers stay in doubt.
+   */
   settleDoubts(): Promise<number> {
     return this.#settler.round()
   }
 
-  /** Ends the background work, for example before the pool closes. The end of the session does the same. */
+  /**
+   * Stops the background work that settles numbers. Call this, for example, before you close the database pool. The
+   * background work also stops when the session ends.
+   */
   close(): void {
     this.#settler.stop()
     this.#queue.lookNow()
     this.#caller.confirmations?.flush()
   }
 
-  /** In a transaction of the application. An emergency number is only its row, so there is nothing to settle. */
+  /**
+   * Draws in a transaction that the application has begun: from the cluster, or in emergency mode from the database. A
+   * number from emergency mode has only its table row and no reservation in the cluster, so it needs no settling.
+   */
   #drawOwn(
     asked: {
       handle: object
@@ -340,13 +394,20 @@ export class Numbers<Handle = unknown> {
     throw error
   }
 
-  /** No table can decide about this number, and none has to: it has no row, and the application never got it. */
+  /**
+   * Returns a number to the cluster after the database has refused to write its row, and then throws. The table cannot
+   * be consulted, and does not need to be: the number has no row, and the application never received it.
+   */
   readonly #failRefused = async (number: Reservation, cause: unknown): Promise<never> => {
     await this.#queue.report(number, 'writeRefused')
     throw isTableMissing(cause) ? tableMissing(cause) : cause
   }
 
-  /** `onUnused` gets each reservation that the application does not get. Somebody must settle it. */
+  /**
+   * Reserves a number in the cluster and inserts its row with `use`. If the table refuses the number, the next number
+   * is tried. `onUnused` is called for each reserved number that is not handed to the application, and must arrange
+   * that it is settled.
+   */
   async #draw(
     sequence: Sequence,
     options: CallOptions,
@@ -368,7 +429,8 @@ export class Numbers<Handle = unknown> {
         return this.#failDraw(error)
       })
       if (isUsed) return number
-      // Emergency mode, or a cluster before its restore, has used it; or this process slept and was shut out.
+      // Skip this number, because the table has refused its row. Either the number was already used, in emergency mode
+      // or before the cluster was restored, or this process was paused and another client has canceled the reservation.
       onUnused(number)
     }
     throw mistake('counterBehind', sequence.name)
@@ -391,7 +453,10 @@ export class Numbers<Handle = unknown> {
     })
   }
 
-  /** The table is asked also after a COMMIT: a savepoint may have taken the row back. */
+  /**
+   * Confirms or returns a number after its transaction has ended. Unless the number's row is known to be committed, the
+   * table is read even after a COMMIT, because a rollback to a savepoint may have removed the row.
+   */
   async #settleEnded(
     number: Reservation,
     { connection, isCommitted, committed, isLost, error, waitsForCluster, later }: End,
@@ -402,11 +467,13 @@ export class Numbers<Handle = unknown> {
       const confirmed = waitsForCluster ? this.#queue.report(number, 'used') : this.#queue.confirmSoon(number)
       if (confirmed !== 'confirmed') later(confirmed)
     }
-    // The caller may still have its connection, and that may be the last one of the pool: nothing waits for another one.
+    // Hands the number to the background queue, without waiting for the result. The caller may still hold the last
+    // connection of the pool, so a wait for another connection could block forever.
     const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))
     if (isCommitted && committed.has(number.id)) return confirm()
     this.#queue.noteError(number, error)
-    // Without an answer the COMMIT counts. The next server may have lost the row, and the number must not return.
+    // After a successful COMMIT, confirm the number if its row is there, or if the table cannot be read. The server
+    // that takes over after a failure may have lost the row, and the number must not be issued again.
     if (isCommitted && (connection === undefined || (await table.hasRow(connection, row).catch(() => true))))
       return confirm()
     if (connection === undefined) return leave()
@@ -414,13 +481,16 @@ export class Numbers<Handle = unknown> {
       await table.guard(connection)
       const outcome = await table.decide(connection, row, true)
       if (outcome === 'aborted' && isLost) return
-      // A savepoint has taken the row back, unless a proxy has changed the server since the COMMIT.
+      // The number's row is missing although the COMMIT succeeded. Usually a savepoint has undone the row, but a proxy
+      // may have switched to another server since the COMMIT. So let the cluster check the table for lost rows first.
       if (outcome === 'aborted' && isCommitted) await this.#check.run(table, connection)
       const result = outcome === 'aborted' && !isCommitted ? 'notCommitted' : outcome
-      // The form with a callback keeps its connection until the report ends, and that may be the last one of the pool.
+      // `transaction(query, work)` keeps its connection until the report to the cluster has finished. That may be the
+      // pool's last connection, so let the report use it for its own queries.
       if (waitsForCluster) await this.#queue.report(number, result, this.#onError, connection)
       else later(this.#queue.report(number, result))
-      // The tombstone shuts out the holder, and that is this call.
+      // Delete the tombstone (the "not committed" row) that was just written for the reservation. Its only purpose is
+      // to block a late insert by the number's holder, and the holder is this call, which will not insert again.
       if (outcome !== 'used' && !isFile(table.dialect))
         await table.deleteRow(connection, row).catch(this.#onError)
     } catch (cause) {
@@ -429,20 +499,23 @@ export class Numbers<Handle = unknown> {
     }
   }
 
-  /** For `await using`: as {@link close}. */
+  /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close()
   }
 }
 
-/** Settling goes on, whatever the application's log does. */
+/**
+ * Wraps the application's `onError` callback so that an exception in the callback does not interrupt the background
+ * work on numbers.
+ */
 function harmless(onError: (error: unknown) => void = () => undefined): (error: unknown) => void {
   return (error) => {
     try {
-      // In an emergency, each round of the background would say it again.
+      // Do not report the error `emergencyOnly`. In emergency mode, every background round would report it again.
       if ((error as TrancaError)?.code !== 'emergencyOnly') onError(error)
     } catch {
-      // There is nobody else to tell.
+      // Ignore an exception from the application's `onError` callback, because there is nowhere else to report it.
     }
   }
 }

@@ -11,10 +11,11 @@ interface Parts {
 }
 
 /**
- * Opens the table, and asks the cluster whether it is the database or a copy. A table in its recorded place opens also without an
- * answer: the background checks it later.
+ * Opens the table `tranca_numbers`, and asks the cluster whether the table belongs to the real database or to a copy.
+ * If the table is on the server, catalog and schema that it has recorded, it opens even without the cluster's response,
+ * and is checked later in the background.
  *
- * @throws TrancaError `databaseCopied`
+ * @throws TrancaError `databaseCopied` if the database is a copy
  */
 export async function openTable(
   connection: Connection,

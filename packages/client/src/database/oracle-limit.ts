@@ -1,11 +1,21 @@
-// Oracle's SQL has no time limit, so the library sets that of the driver for its own statements.
+// Oracle's SQL has no way to set a timeout, so the library sets the driver's timeout for the library's own statements.
 
-/** An INSERT waits for an open transaction that has the same key. */
+/**
+ * The timeout for the library's INSERT statements on Oracle. It is short, because an INSERT blocks while an open
+ * transaction has a row with the same key.
+ */
 const INSERT_MS = 1_000
-/** Pruning reads the whole table. */
+/**
+ * The timeout for the library's statements on Oracle, other than INSERT. It is long, because the deletion of old rows
+ * reads the whole table.
+ */
 const STATEMENT_MS = 60_000
 
-/** @param connection of the package oracledb, on which `run` executes `sql` */
+/**
+ * Calls `run` with a timeout set on the Oracle connection, and then restores the previous timeout.
+ *
+ * @param connection the connection of the package `oracledb` on which `run` executes `sql`
+ */
 export async function withOracleLimit<T>(
   connection: { callTimeout: number },
   sql: string,

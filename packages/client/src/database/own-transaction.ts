@@ -9,14 +9,21 @@ import type { SettleQueue } from './settle-queue.ts'
 import type { Connection } from './sql.ts'
 import type { NumberTable } from './table.ts'
 
-/** What the application saw of its transaction. */
+/**
+ * The outcome of a transaction as the application observed it. The application passes it when it settles a drawn
+ * number.
+ */
 export interface SettleOptions {
   /**
-   * Whether the outermost COMMIT has succeeded, whatever savepoints did. With true, the number returns only if the table proves
-   * that its row was undone. With false, it returns even if the database may have lost a COMMIT.
+   * Whether the outermost COMMIT has succeeded, regardless of any rollbacks to savepoints. If true, the number is
+   * issued again only if the table proves that the number's row was undone. If false, the number is issued again even
+   * if the database may have lost a COMMIT.
    */
   readonly committed?: boolean | undefined
-  /** The error that has ended the transaction. With it, the library can find a stored document that has the number. */
+  /**
+   * The error that ended the transaction. The library uses it to detect that a stored document already has the drawn
+   * number.
+   */
   readonly error?: unknown
 }
 
@@ -24,18 +31,28 @@ interface Parts {
   readonly caller: Caller
   readonly table: NumberTable
   readonly queue: SettleQueue
-  /** The pool has only one connection. */
+  /** True if the database pool has only one connection. */
   readonly hasOneConnection: boolean
   readonly onError: (error: unknown) => void
 }
 
-/** The time limit of a read on the caller's connection. After it, the pool is asked. */
+/**
+ * The timeout for reading a number's row on the application's own connection. After the timeout, the library reads on a
+ * connection from the pool instead.
+ */
 const READ_MS = 1_000
 
-/** The read that is under way, for each of the application's connections. Several numbers of one transaction take turns. */
+/**
+ * The library's pending read on each of the application's connections. When one transaction has several drawn numbers,
+ * their reads run one after another.
+ */
 const reads = new WeakMap<object, Promise<unknown>>()
 
-/** {@link NumberTable.verify}, with the errors that the application gets. */
+/**
+ * Calls {@link NumberTable.verify} to check a drawn number before the COMMIT, and converts a database error into the
+ * `transactionLost` error for the application. InnoDB's error for a table that is newer than the snapshot counts as a
+ * success.
+ */
 export function verifyRow(
   table: NumberTable,
   ...asked: Parameters<NumberTable['verify']>
@@ -45,7 +62,10 @@ export function verifyRow(
     .catch((error: unknown) => (isTableTooNew(error) ? 'kept' : Promise.reject(transactionFailed(error))))
 }
 
-/** The numbers of one draw in a transaction that the application, or its framework, begins and ends. */
+/**
+ * Verifies and settles the numbers of one draw call, in a transaction that the application, or its framework, begins
+ * and ends.
+ */
 export class OwnTransaction {
   readonly #parts: Parts
   readonly #handle: object
@@ -58,7 +78,7 @@ export class OwnTransaction {
   readonly #confirmed = new Map<Reservation, Promise<Settlement>>()
   #isLost = false
 
-  /** @param handle the application's object for the connection */
+  /** @param handle the object that the application passed to the draw as its connection or transaction */
   constructor(parts: Parts, handle: object, connection: Connection, blocks: readonly Block[]) {
     this.#parts = parts
     this.#handle = handle
@@ -69,7 +89,8 @@ export class OwnTransaction {
   async verify(): Promise<void> {
     const { caller, table, onError } = this.#parts
     const connection = this.#connection
-    // Since the draw, the server has reported nothing that could end this transaction or take a row back.
+    // No query is needed to verify the draw if the connection is idle and, since the draw, PostgreSQL has reported no
+    // error or command that could end the transaction or undo a row.
     const isUntouched = connection.controlCommands?.() === 0 && connection.takesScripts?.()
     this.#verified.clear()
     for (const { number, id, epoch } of this.#blocks) {
@@ -94,7 +115,8 @@ export class OwnTransaction {
     if (open.length === 0) return result
     queue.lookNow()
     const isCredible = () => open.every(({ number }) => this.#commits.get(number)?.isCredible)
-    // The queue needs the caller's connection to decide about a missing row, so a wait would be in vain.
+    // Do not wait for the background queue if a row was found missing and the pool has only one connection. The queue
+    // needs that connection to decide about the row, and the caller still holds it.
     const otherwise = hasRead && hasOneConnection ? 'pending' : undefined
     return queue.briefly(result, () => (isCredible() ? 'confirmed' : otherwise))
   }
@@ -103,7 +125,10 @@ export class OwnTransaction {
     if (!this.#isLost) void this.#handOver(seen, async (number) => this.#parts.queue.confirmSoon(number))
   }
 
-  /** Begins to settle each reservation of this draw. The result is `pending` unless all of them end in the same way. */
+  /**
+   * Begins to settle (confirm or return) each reservation of this draw. The result is their common outcome, or
+   * `pending` if the outcomes differ.
+   */
   async #handOver(
     { committed, error }: SettleOptions,
     confirm: (number: Reservation) => Promise<Settlement>,
@@ -123,7 +148,8 @@ export class OwnTransaction {
         this.#confirmed.set(number, confirm(number))
         return this.#confirmed.get(number)!
       }
-      // Even after `verify`, the program may have rolled back to a savepoint that it set before the draw.
+      // Read the number's row before confirming the number. Even after `verify` has passed, the program may have rolled
+      // back to a savepoint that it set before the draw.
       const commit = queue.addCommitted(number, { epoch, isVerified: found === 'kept' })
       this.#commits.set(number, commit)
       return commit.result
@@ -134,7 +160,10 @@ export class OwnTransaction {
     return others.every((other) => other === first) ? first : 'pending'
   }
 
-  /** Looks for the rows of a reported COMMIT on the caller's own connection. Returns whether it could. It never rejects. */
+  /**
+   * After the application has reported a COMMIT, reads the numbers' rows on the application's own connection, and
+   * confirms the numbers whose rows are there. Returns true if that read was made and succeeded. Never rejects.
+   */
   async #confirmPresent(): Promise<boolean> {
     const open = [...this.#commits].filter(([, commit]) => !commit.isReported)
     const present = open.length > 0 && (await this.#presentOf(open.map(([number]) => number)))
@@ -143,8 +172,10 @@ export class OwnTransaction {
   }
 
   /**
-   * Those of the numbers whose rows the caller's own connection sees. That may be the last connection of the pool. The statement
-   * leaves at once, because the caller may release it next. Undefined: it cannot be asked, and the queue must ask the pool.
+   * Returns those of the given numbers whose rows are visible on the application's own connection. That connection is
+   * used because it may be the pool's last one. The query is sent at once, because the application may release the
+   * connection next. The result is undefined if the connection cannot be queried; the background queue must then use
+   * the pool.
    */
   #presentOf(numbers: readonly Reservation[]): Promise<Reservation[] | undefined> | undefined {
     const { caller, table } = this.#parts

@@ -1,4 +1,4 @@
-/** What this file needs of a client of `pg`. */
+/** The parts of a `pg` client that are needed to observe the messages from the PostgreSQL server. */
 interface PgClient {
   readonly pipeline?: boolean
   readonly connection?: {
@@ -6,14 +6,19 @@ interface PgClient {
   }
 }
 
-/** Inside a transaction block, PostgreSQL lets none of these commands end the transaction or undo an earlier statement. */
+/**
+ * The command tags of ordinary reads and writes. Inside a PostgreSQL transaction, none of these commands can end the
+ * transaction or undo an earlier statement.
+ */
 const PLAIN_TAG = /^(?:SELECT|INSERT|UPDATE|DELETE|MERGE|SET)\b/
 
 const counters = new WeakMap<PgClient, { count: number }>()
 
 /**
- * Counts from now on the errors of a connection, and its commands that are not plain. The server names each command that it has
- * completed, so no SQL is parsed. Undefined: this client does not show them, or may have statements on their way while it seems idle.
+ * Returns a function that counts, from this call on, the errors on a `pg` connection and the commands other than
+ * ordinary reads and writes. The server reports the tag of each completed command, so no SQL is parsed. Returns
+ * undefined if the client does not expose those messages, or is in pipeline mode, where statements may be in flight
+ * while it seems idle.
  */
 export function countControlCommands(client: PgClient): (() => number) | undefined {
   if (client.pipeline || client.connection?.on === undefined) return undefined
@@ -32,8 +37,8 @@ export function countControlCommands(client: PgClient): (() => number) | undefin
 const statuses = new WeakMap<PgClient, string | undefined>()
 
 /**
- * The state of the connection after its last statement: `I` outside a transaction, `T` inside one, `E` inside a failed one.
- * The first call only begins to listen.
+ * Returns the state of a `pg` connection after its last statement: `I` outside a transaction, `T` inside one, `E`
+ * inside a failed one. The first call for a connection only installs the listener, and returns undefined.
  */
 export function transactionStatusOf(client: PgClient): string | undefined {
   if (!statuses.has(client)) {
@@ -43,7 +48,7 @@ export function transactionStatusOf(client: PgClient): string | undefined {
   return statuses.get(client)
 }
 
-/** Whether the last statement of a client of `pg` may have run outside of a transaction. */
+/** Returns true if the last statement of a `pg` client may have run outside a transaction. */
 export function mayBeOutside(client: PgClient): boolean {
   return client.connection?.on !== undefined && transactionStatusOf(client) !== 'T'
 }

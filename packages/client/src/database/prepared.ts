@@ -2,14 +2,14 @@ import { systemRandom } from '../random.ts'
 import { bind, PG_READING, type Values } from './sql.ts'
 import { randomId } from './table.ts'
 
-/** What this file needs of a client of `pg`. */
+/** The parts of a `pg` client that are needed to run prepared statements. */
 interface PgClient {
   readonly processID?: number
   readonly connection?: { on?(event: string, listener: (message: { text?: string }) => void): unknown }
   query(statement: object): Promise<{ rows: Record<string, unknown>[] }>
 }
 
-/** `invalid_sql_statement_name` */
+/** PostgreSQL's error code `invalid_sql_statement_name`: the server does not have the prepared statement. */
 const UNKNOWN_STATEMENT = '26000'
 
 interface Statement {
@@ -18,10 +18,16 @@ interface Statement {
   readonly parameters: readonly string[]
 }
 
-/** For each client, its statements by their SQL; null: the server may not keep them. */
+/**
+ * The prepared statements of each `pg` client, keyed by their SQL. The value is null if the client must not use
+ * prepared statements, because the server might not keep them.
+ */
 const names = new WeakMap<PgClient, Map<string, Statement> | null>()
 
-/** Runs a statement that PostgreSQL plans once for each connection, where that is safe. */
+/**
+ * Runs a statement as a named prepared statement, which PostgreSQL plans only once for each connection. Runs it as an
+ * ordinary statement on a connection where prepared statements are not safe.
+ */
 export async function runPrepared(client: PgClient, sql: string, given: Values): Promise<unknown> {
   if (!names.has(client)) await examine(client)
   const known = names.get(client)
@@ -48,7 +54,11 @@ function statementOf(sql: string, example: Values): Statement {
   return { name: `tranca_${randomId(systemRandom)}`, text, parameters: parameters as string[] }
 }
 
-/** A pooler such as PgBouncer changes the server's process between transactions, and greets with a process id of its own. */
+/**
+ * Detects whether a `pg` client can use prepared statements, which requires a direct connection to PostgreSQL. A pooler
+ * such as PgBouncer switches the server process between transactions. It is recognized because the process id in its
+ * handshake differs from `pg_backend_pid()`.
+ */
 async function examine(client: PgClient): Promise<void> {
   const [row = {}] = (await client.query({ ...PG_READING, text: 'SELECT pg_backend_pid()' })).rows
   const isDirect = Number(Object.values(row)[0]) === client.processID && client.connection?.on !== undefined

@@ -2,23 +2,33 @@ import { isRolledBack } from './driver-errors.ts'
 import { transactionEnded } from './mistakes.ts'
 import { type Foreign, has } from './shape.ts'
 
-// Prisma looks at a transaction only when a call begins, and a nested write is one call of several statements. Those that follow
-// a ROLLBACK would commit by themselves. So the calls and the end of a transaction take turns. Prisma's timer would not wait for
-// its turn, so it runs here. That holds for each transaction of the client, because any of them may draw later.
+// This file makes the calls of a Prisma transaction, and its COMMIT or ROLLBACK, run one after another. Prisma checks
+// that a transaction is open only when a call begins, and a nested write is one call with several statements. The
+// statements that follow a ROLLBACK would commit by themselves. Prisma's transaction timeout would not wait for the
+// running call, so a timer in this file replaces it. All this applies to every transaction of the Prisma client,
+// because any of them may draw a number later.
 
-/** The longest time of a timer. */
+/**
+ * The longest delay that a Node.js timer accepts. It is passed to Prisma as the transaction timeout, to disable
+ * Prisma's own timer.
+ */
 const NEVER_MS = 2 ** 31 - 1
-/** How long a ROLLBACK waits for a statement that pg has given up. */
+/**
+ * The longest time that a ROLLBACK waits for a statement that has timed out in `pg` but is still running on the server.
+ */
 const BUSY_MS = 60_000
 const PROBE = { action: 'executeRaw', query: { arguments: { query: 'SELECT 1', parameters: '[]' } } }
 
-/** Prisma's name for a transaction. A savepoint has the same id, and a payload of its own. */
+/**
+ * Prisma's reference to a transaction or a savepoint. A savepoint has the same `id` as its transaction, but a different
+ * `payload` object.
+ */
 interface Scope {
   readonly id: string
   readonly payload: object
 }
 
-/** The original methods of Prisma's engine. */
+/** The original methods of Prisma's engine, from before this library wrapped them. */
 interface Engine {
   transaction(action: string, headers: object, given: object): Promise<Scope>
   request(query: object, options: object): Promise<unknown>
@@ -49,7 +59,7 @@ class OrderedTransaction {
       if (this.#rolledBack !== undefined) throw this.#rolledBack
       if (this.#undone.has(scope.payload)) throw transactionEnded('query')
       const result = await send()
-      // A batch gives its errors as results.
+      // A Prisma batch returns its errors as elements of the result instead of throwing them, so inspect each element.
       if (Array.isArray(result)) for (const one of result) if (one instanceof Error) this.#note(one)
       return result
     })
@@ -78,7 +88,11 @@ class OrderedTransaction {
     })
   }
 
-  /** After its `query_timeout`, pg drops a ROLLBACK that still waits, and Prisma would put the open transaction into the pool. */
+  /**
+   * Waits until the connection has finished a statement that exceeded the `query_timeout` of `pg`. A ROLLBACK queued
+   * behind that statement would time out and be dropped too, and Prisma would return the connection to the pool with
+   * the transaction open.
+   */
   async #whenIdle(): Promise<void> {
     for (const endMs = performance.now() + BUSY_MS; this.#isBusy && performance.now() < endMs; ) {
       this.#isBusy = false
@@ -94,7 +108,7 @@ class OrderedTransaction {
 
   readonly #note = (error: Foreign): void => {
     if (isRolledBack(error)) this.#rolledBack = error
-    // This error of pg has no code.
+    // Detect the query timeout of `pg` by its message, because that error has no code.
     this.#isBusy ||= error?.message === 'Query read timeout'
     if (error?.code !== 'P2028' || this.#expiredMs === undefined) return
     error.message = `Transaction API error: A call cannot be executed on an expired transaction. The timeout for this transaction was ${this.#expiredMs} ms.`
@@ -104,7 +118,10 @@ class OrderedTransaction {
 
 const ordered = new WeakSet<object>()
 
-/** From now on, no transaction of this client ends in the middle of a call. Without a driver adapter, they run elsewhere. */
+/**
+ * Patches a Prisma client so that none of its transactions ends in the middle of a call. Does nothing for a client
+ * without a driver adapter, whose transactions run outside the patched code.
+ */
 export function orderTransactions({ _engine: engine, _engineConfig: config }: Foreign): void {
   if (!config?.adapter || !has(engine, 'transaction', 'request', 'requestBatch') || ordered.has(engine))
     return
@@ -124,7 +141,8 @@ export function orderTransactions({ _engine: engine, _engineConfig: config }: Fo
       const scope = await own.transaction(action, headers, { ...given, timeout: given.timeout && NEVER_MS })
       return { ...scope, payload: scope.payload ?? {} }
     }
-    // The engine begins the transaction of a batch by itself, without headers. No draw can join that one.
+    // Track only interactive transactions. Prisma's engine begins the transaction of a batch by itself, without
+    // headers, and no number can be drawn in such a transaction.
     if (action === 'start' && given.newTxId === undefined && Object.keys(headers).length > 0) {
       const scope = await begin()
       open.set(scope.id, new OrderedTransaction(own, scope, given.timeout))
@@ -136,7 +154,10 @@ export function orderTransactions({ _engine: engine, _engineConfig: config }: Fo
   }
 }
 
-/** Sets or releases a savepoint as a nested transaction does. Prisma prepares all other statements, and MySQL cannot prepare these. */
+/**
+ * Sets or releases a savepoint through Prisma's mechanism for nested transactions. Prisma sends all other SQL as
+ * prepared statements, and MySQL cannot prepare savepoint statements.
+ */
 export async function runSavepoint(transaction: Foreign, sql: string): Promise<void> {
   const { _engine: engine, _engineConfig: config } = transaction
   const { id } = await transaction._createPrismaPromise((scope: Scope) => scope)

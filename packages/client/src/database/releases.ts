@@ -1,17 +1,22 @@
 import { type Foreign, has } from './shape.ts'
 
-// Pools do not show who has a connection. But as long as it is not released, its user is the same.
+// This file counts how often the connections of a database pool are released. A pool does not show who holds a
+// connection, but a connection that has not been released still has the same user.
 
-/** How often each connection was released, and for each pool how often any of its connections was. */
+/** The count of releases for each database connection, and for each pool the total over its connections. */
 const releases = new WeakMap<object, number>()
-/** For each connection, the read of the library that its release waits for. */
+/**
+ * For each database connection, the library's pending read that must finish before the connection returns to its pool.
+ */
 const reads = new WeakMap<object, Promise<unknown>>()
 
 /**
- * Returns a function that says whether nothing was released since this call.
+ * Returns a function that gives true as long as the watched connection has not been released to its pool since this
+ * call.
  *
- * @param pool of pg, or of mysql2's interface with callbacks
- * @param watched a connection of that pool; the pool itself if the connection is unknown
+ * @param pool a pool of `pg`, or a pool of the callback API of `mysql2`
+ * @param watched a connection of that pool; or, if the connection is unknown, the pool itself, to watch all its
+ *   connections
  */
 export function watchReleases(pool: Foreign, watched: object = pool): () => boolean {
   if (!has(pool, 'releaseConnection') && !has(pool, '_release')) return () => false
@@ -21,9 +26,10 @@ export function watchReleases(pool: Foreign, watched: object = pool): () => bool
 }
 
 /**
- * Delays the return of a connection to its pg pool. `pool.end()` breaks off a statement on a returned connection.
+ * Delays the return of a connection to its `pg` pool until a read has finished. `pool.end()` would abort a statement
+ * that runs on a returned connection.
  *
- * @param read has a time limit, and never rejects
+ * @param read the pending read; it must have a timeout, and must never reject
  */
 export function delayRelease(pool: Foreign, connection: object, read: Promise<unknown>): void {
   if (!has(pool, '_release')) return
@@ -34,7 +40,8 @@ export function delayRelease(pool: Foreign, connection: object, read: Promise<un
 
 function countReleases(pool: Foreign): void {
   releases.set(pool, 0)
-  // mysql2 gives a connection to a waiting user without an event, and older versions of pg have no event for a release.
+  // Wrap the pool's release method instead of listening for an event. mysql2 passes a connection to a waiting caller
+  // without an event, and older versions of pg have no release event.
   const method = has(pool, 'releaseConnection') ? 'releaseConnection' : '_release'
   const release = pool[method]
   pool[method] = (connection: object, ...rest: unknown[]) => {

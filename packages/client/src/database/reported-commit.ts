@@ -3,13 +3,16 @@ import type { Reservation } from '../sequence.ts'
 import { type Epoch, hasLostNothing, type IntactEpoch } from './epoch.ts'
 import { keepInDoubt, type Result, type Settlement } from './settle.ts'
 
-/** The key of the document, in the cluster's list of numbers in doubt. */
+/**
+ * The label, shown as the document key in the cluster's list of numbers in doubt, for a number whose COMMIT the
+ * application has reported but the table has not proven.
+ */
 const UNPROVEN = 'commitUnproven'
 
-/** What the holder has seen inside its transaction. */
+/** The facts that the holder of a number has observed inside its transaction, before the COMMIT. */
 export interface Observation {
   readonly epoch: Epoch | undefined
-  /** `verify` has passed, and has not missed the row. */
+  /** True if the check before COMMIT (`verify`) has passed, and has not found the number's row missing. */
   readonly isVerified: boolean
 }
 
@@ -20,11 +23,12 @@ interface Parts {
 }
 
 /**
- * A number whose caller says that COMMIT has succeeded. If its row is missing, a savepoint has undone it or the database has
- * lost it. Only an unchanged epoch proves the first.
+ * Settles a number for which the application has reported a successful COMMIT. If the number's row is missing, either a
+ * savepoint has undone the row or the database has lost it. The savepoint is proven only if the epoch is unchanged,
+ * which means that the database server has not restarted, crashed or failed over since the draw.
  */
 export class ReportedCommit {
-  /** Never rejects. */
+  /** The outcome of settling the number: `confirmed`, `returned` or `pending`. The promise never rejects. */
   readonly result: Promise<Settlement>
   readonly #number: Reservation
   readonly #seen: Observation
@@ -52,25 +56,35 @@ export class ReportedCommit {
     this.#resolve(this.#parts.report(result))
   }
 
-  /** Whether the caller's report is enough to confirm the number if the table gives no answer. */
+  /** True if the application's report of its COMMIT is enough to confirm the number when the table cannot be read. */
   get isCredible(): boolean {
     return !this.#isRowMissing && (this.#seen.isVerified || this.#seen.epoch?.isOutermost === true)
   }
 
-  /** Takes the result of a read of the row. A missing row decides nothing yet, because the read may come from a replica. */
+  /**
+   * Records the result of reading the number's row, and confirms the number if the row is there. A missing row decides
+   * nothing yet, because the read may have come from a replica.
+   */
   noteRow(isPresent: boolean): void {
     if (isPresent) this.report('used')
     else this.#isRowMissing = true
   }
 
-  /** Settles a number whose row is missing for good. It returns only if the database cannot have lost its COMMIT. */
+  /**
+   * Settles a number whose row is definitely missing although its COMMIT was reported. The number is issued again only
+   * if the database cannot have lost that COMMIT.
+   */
   reportMissing(now: IntactEpoch | undefined): void {
     this.#isRowMissing = true
     if (this.#state === 'open' && hasLostNothing(this.#seen.epoch, now)) this.report('aborted')
     else this.reportUnproven()
   }
 
-  /** Other clients know nothing of the COMMIT, so the number must not be left to them: they would return it. */
+  /**
+   * Settles a number whose reported COMMIT the table could not prove: confirms it if the holder's own observations are
+   * enough, and otherwise flags it in the cluster as in doubt. The number must not be left to other clients, which have
+   * no record of the COMMIT and would let it be issued again.
+   */
   reportUnproven(): void {
     if (this.#seen.isVerified || this.isCredible) this.report('used')
     if (this.#state !== 'open') return

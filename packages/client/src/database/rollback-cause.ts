@@ -3,27 +3,38 @@ import type { Dialect } from './dialects.ts'
 import { violationOf } from './driver-errors.ts'
 import { type Connection, rawRowsOf, select } from './sql.ts'
 
-// Whether a number has come back because a stored document has it. The text of an error only says where to look.
+// This file finds out whether a transaction failed because a stored document already has the drawn number. The text of
+// the database error is no proof; it only shows which unique key to query.
 
 /**
- * - `numberStored`: a document has the number, so the cluster sets it aside.
- * - `numberKey`: a violated key has the number, and no look explains why. If that happens again, the cluster passes over it.
- * - `keyViolated`: a key was violated, perhaps by the number in another form.
+ * The reason why the transaction of a drawn number was rolled back.
+ *
+ * - `numberStored`: a stored document already has the number, so the cluster stops issuing that number.
+ * - `numberKey`: a violated unique key contains the number, but no query has explained why. If that happens again, the
+ *   cluster skips the number.
+ * - `keyViolated`: a unique key was violated, perhaps by the number in another format.
  * - `other`: the number is not the cause.
  */
 export type RollbackCause = 'numberStored' | 'numberKey' | 'keyViolated' | 'other'
 
-/** MariaDB names no table, so many keys may have the name in its error. */
+/**
+ * The limit on unique keys that are queried to explain one key violation. MariaDB's error names the key but not the
+ * table, so many keys may match.
+ */
 const KEYS_MAX = 200
-/** A key with more values has too many ways to divide them among fewer columns. */
+/**
+ * The limit on values in a violated key that the client investigates. With more values, there are too many ways to
+ * divide them among fewer columns.
+ */
 const VALUES_MAX = 10
 const MESSAGE_MAX = 2_000
 /**
- * A value that can be looked for. Other signs would need each engine's and each driver's escapes. An error shows `null` for no
- * value, and three dots at the end of one that is cut short.
+ * Matches a value from a key violation error that can safely be searched for in SQL. Other characters would need the
+ * escaping rules of each engine and driver. `null` is excluded because it means no value, and a value that ends in
+ * three dots because the error has truncated it.
  */
 const PLAIN_VALUE = /^(?!null$|.*\.{3}$)[\p{L}\p{N}_ ./#-]*$/u
-/** A number this far below the failing one counts as recent. */
+/** The largest distance below the failing number at which another number still counts as recently issued. */
 const RECENT_MAX = 100
 
 type Drawn = Pick<Reservation, 'value' | 'text'>
@@ -32,15 +43,18 @@ type Failed = Drawn & {
   readonly sequence: { readonly scope: { readonly company: string; readonly branch: string } }
 }
 
-/** The result of a look into one unique key. */
+/** The result of querying one unique key for the values that a key violation error has named. */
 interface KeyLook {
-  /** How many columns the key has. */
+  /** The number of columns in the unique key. */
   readonly columns: number
-  /** The columns of the row that has the error's values. Undefined: there is none. */
+  /** All column values of the stored row that has the key values from the error. Undefined if there is no such row. */
   readonly row: readonly string[] | undefined
 }
 
-/** Call it after the rollback, with the error that has ended the transaction. */
+/**
+ * Determines whether the drawn number caused its transaction to fail, by querying the violated unique key if there is
+ * one. Call this after the rollback, with the error that ended the transaction.
+ */
 export async function causeOf(
   error: unknown,
   number: Failed,
@@ -67,7 +81,10 @@ export async function causeOf(
   return isStored ? 'numberStored' : unexplained
 }
 
-/** Whether a look may find this number stored. It then joins no block, which has one cause for all its numbers. */
+/**
+ * Returns true if the transaction's error suggests that a stored document may already have this number. Such a number
+ * must be settled alone, because a group of numbers reports one rollback cause for all of them.
+ */
 export function isSuspect(error: unknown, number: Reservation, dialect: Dialect): boolean {
   const { message, key } = readViolation(error, dialect)
   return key ? isInKey(number, key) : message !== undefined && number.sequence.hasDocument !== undefined
@@ -81,7 +98,10 @@ function readViolation(
   return { message, key: message && new RegExp(keyValues).exec(message)?.[1] }
 }
 
-/** The known texts stay whole: a prefix or a company may have the separator. */
+/**
+ * Splits the values of a violated key at the separator. The strings in `known` are not split, because a number's prefix
+ * or a company code may contain the separator.
+ */
 function split(key: string, separator: string, known: readonly string[]): string[] {
   return known
     .map((one) => one.trim())
@@ -90,29 +110,39 @@ function split(key: string, separator: string, known: readonly string[]): string
     .map((part) => part.replaceAll('\0', separator))
 }
 
-/** Whether the message has this text between the signs with which engines set the values of a key apart. */
+/**
+ * Returns true if a database error message contains `text` between the characters that engines use to delimit the
+ * values of a key.
+ */
 function isValueIn(message: string, text: string): boolean {
   return new RegExp(`[(' -]${text.replace(/\W/g, '\\$&')} *[)',-]`).test(message)
 }
 
-/** Whether the values of a violated key contain the number, also without its leading zeros, as an integer column has it. */
+/**
+ * Returns true if the values of a violated key contain the drawn number, with or without its leading zeros. An integer
+ * column stores the number without them.
+ */
 function isInKey({ value }: Drawn, key: string): boolean {
   return key.includes(value) || new RegExp(`(?<!\\d)0*${value.replace(/^0+/, '')}(?!\\d)`).test(key)
 }
 
 /**
- * Whether a column has a number that the counter has issued shortly before. Its row is then probably the document of that number,
- * and the violated key is another one, such as the number of its order.
+ * Returns true if a column holds a number that the counter has issued shortly before the failing number. The column's
+ * row is then probably the document of that earlier number, and the violated key is about something else, such as the
+ * document's order number.
  */
 function isRecentNumber(column: string, { text, value }: Drawn): boolean {
   const [start, ending] = [column.slice(0, -value.length), column.slice(-value.length)]
   const isPrefix = start + value === text || !/[\d.]$/.test(start)
   const isEarlier = ending.length === value.length && /^\d[\dA-Z]*$/.test(ending) && ending < value
-  // Numbers with letters have no such distance, so all earlier ones count.
+  // For numbers that contain letters, the distance is NaN, so every earlier number counts as recent.
   return isPrefix && isEarlier && !(Number(value) - Number(ending) > RECENT_MAX)
 }
 
-/** Looks into each unique key that the message may be about. Empty: nobody can look. */
+/**
+ * Queries each unique key that a key violation message may refer to, for a row with the values from the message.
+ * Returns an empty list if such a query is not possible.
+ */
 async function lookUp(
   connection: Connection,
   { uniqueKeys, keySeparator }: Dialect,
@@ -138,7 +168,7 @@ async function lookUp(
   return looks
 }
 
-/** All ways to join neighboring values so that `columns` are left. */
+/** Returns all ways to join adjacent values with the separator so that exactly `columns` values remain. */
 function divide(values: readonly string[], columns: number, separator: string): string[][] {
   if (columns === 1) return [[values.join(separator)]]
   return Array.from({ length: values.length - columns + 1 }, (_, at) => at + 1).flatMap((size) =>

@@ -3,21 +3,28 @@ import { isRolledBack } from './driver-errors.ts'
 import { transactionEnded } from './mistakes.ts'
 import { type Foreign, has } from './shape.ts'
 
-// What the drivers need so that a failed transaction ends, and takes all of its statements along.
+// This file has workarounds for database drivers. They ensure that a failed transaction really ends, and that none of
+// its statements commits.
 
-/** mssql's own default for one request. */
+/**
+ * The longest wait for a running `mssql` request before a rollback. It equals the default request timeout of `mssql`.
+ */
 const REQUEST_MS = 15_000
 const LOOK_MS = 20
 
-/** For a connection of mysql2 or pg whose ROLLBACK has failed. Their pools drop a connection that is closed. */
+/**
+ * Closes a `mysql2` or `pg` connection whose ROLLBACK has failed. The pools of both drivers discard a closed
+ * connection.
+ */
 export function closeConnection(connection: Foreign): void {
   if (has(connection, 'destroy')) connection.destroy()
   else connection?.end?.(() => undefined)
 }
 
 /**
- * InnoDB rolls back the victim of a deadlock, and the statements in the queue of mysql2 would then commit by themselves. So a new
- * transaction goes before them. Call the result when the work has ended.
+ * Watches a `mysql2` connection, and after a deadlock begins a new transaction ahead of the queued statements. InnoDB
+ * rolls back the victim of a deadlock, so those statements would otherwise commit by themselves. Returns a function
+ * that stops watching; call it when the transaction's callback has ended.
  */
 export function chainAfterDeadlock(connection: Foreign): () => void {
   if (!has(connection, 'addCommand')) return () => undefined
@@ -36,12 +43,16 @@ export function chainAfterDeadlock(connection: Foreign): () => void {
   }
   connection.addCommand = watching
   return () => {
-    // mysql2 replaces the method when the connection closes.
+    // Restore `addCommand` only if it is still this wrapper, because mysql2 replaces the method when the connection
+    // closes.
     if (connection.addCommand === watching) connection.addCommand = addCommand
   }
 }
 
-/** While a request runs, mssql refuses a ROLLBACK and keeps the connection. It never rejects. */
+/**
+ * Rolls back an `mssql` transaction. While a request is running, `mssql` refuses a ROLLBACK and keeps the connection,
+ * so this function retries, and finally closes the connection. Never rejects.
+ */
 export async function rollBackMssql(pool: Foreign, transaction: Foreign): Promise<void> {
   const { acquire } = transaction
   for (const endMs = performance.now() + REQUEST_MS; performance.now() < endMs; await delay(LOOK_MS)) {

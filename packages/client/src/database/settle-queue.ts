@@ -17,36 +17,71 @@ import type { Connection } from './sql.ts'
 import type { NumberRow, NumberTable, Outcome } from './table.ts'
 import type { TableCheck } from './table-check.ts'
 
-/** After this time the connection goes back to its pool, so that the application gets its turn. */
+/**
+ * The time limit for one batch in which the background queue looks up numbers in the database, to confirm or return
+ * them. After it, the connection returns to its pool, so that the application can use it.
+ */
 const BATCH_MS = 200
-/** The first part of a batch belongs to the doubts. The numbers of busy callers would otherwise leave them no time. */
+/**
+ * The time at the start of each background batch in which the unresolved numbers of lost holders are processed first.
+ * Without this priority, this process's own numbers would leave no time for them when the application is busy.
+ */
 const DOUBTS_MS = 50
 const DOUBTS_MAX = 64
-/** A caller may hold the connection for which the queue waits. So it gives up when one step takes this long. */
+/**
+ * The time after which a caller stops waiting for a number to be settled, if the background queue makes no progress.
+ * The caller itself may hold the database connection that the queue is waiting for.
+ */
 const STALL_MS = 1_000
 const WAIT_MS = 5_000
-/** A caller that knows its result waits only this long for the queue to get a connection. */
+/**
+ * The longest time that a caller waits for the background queue to get a database connection, if the caller already has
+ * a fallback result for its number.
+ */
 const LEASE_MS = 100
-/** A draw waits at most this long for the numbers that its process has just rolled back. */
+/**
+ * The longest time that a draw waits for the numbers that this process has just rolled back, so that it can reuse them.
+ */
 const RETURN_MS = 500
-/** After so many suspicious rollbacks of one number, draws no longer wait for it. A stored document may have it. */
+/**
+ * The count of rollbacks of one number, for a key violation or an unknown cause, after which draws stop waiting to
+ * reuse that number. A stored document may already have it.
+ */
 const SUSPICIOUS_MAX = 3
-/** Reported commits wait this long for others, so that one statement finds the rows of many. */
+/**
+ * The time for which the commits that the application reports are collected, so that one query can read the rows of
+ * many numbers.
+ */
 const GATHER_MS = 100
-/** A connection that does not answer for this time is given up. */
+/**
+ * The timeout for one database step of the background queue that confirms and returns numbers. After the timeout, the
+ * connection is discarded.
+ */
 const STATEMENT_MS = 15_000
-/** The rounds of the settler find what does not fit. */
+/**
+ * The limit on queued numbers that wait to be confirmed or returned, for each queue. A number that does not fit is
+ * found later by the periodic background task, which asks the cluster for unresolved numbers.
+ */
 const QUEUE_MAX = 10_000
-/** A number returns without its cause if a look for its document takes longer. */
+/**
+ * The timeout for each query that checks whether a stored document has a rolled-back number. After the timeout, the
+ * number is returned to the cluster without the result of that check.
+ */
 const LOOK_MS = 2_000
-/** Stands in for a pool that does not answer. The cause of a rollback is then taken from its error alone. */
+/**
+ * A dummy connection on which every statement fails, used when the database pool does not respond. The cause of a
+ * rollback is then derived from the transaction's error alone.
+ */
 const NO_CONNECTION: Connection = { run: () => Promise.reject(new Error('the pool does not answer')) }
 
 interface Job {
   readonly number: Reservation
-  /** This process holds the number, and knows that no COMMIT of it has succeeded. */
+  /** True if this process holds the number, and the number's transaction has ended without a successful COMMIT. */
   readonly isUncommitted: boolean
-  /** It gets the table's answer, in place of the cluster. */
+  /**
+   * Set if the application has reported a COMMIT for the number. The result from the table is then passed to this
+   * object, and not directly to the cluster.
+   */
   readonly commit?: ReportedCommit
   isDue(): boolean
   onError(error: unknown): void
@@ -54,7 +89,10 @@ interface Job {
 }
 
 interface Check {
-  /** Only the cluster has asked for it, and any one client may do it. */
+  /**
+   * True if the only reason for this check of the table for lost rows is the cluster's periodic request. The check can
+   * then be skipped if another client has already done it.
+   */
   readonly isTurn: boolean
   resolve(): void
 }
@@ -68,22 +106,34 @@ interface Parts {
   readonly onError: (error: unknown) => void
 }
 
-/** Asks the database about numbers, one at a time and on one connection, and reports its answers to the cluster. */
+/**
+ * The background queue that settles (confirms or returns) numbers. It checks in the database whether each number was
+ * committed, one number at a time and on one connection, and reports the results to the cluster.
+ */
 export class SettleQueue {
   readonly #parts: Parts
   readonly #fromCallers: Job[] = []
   readonly #doubts: Job[] = []
-  /** Numbers of this process for which the database has not answered. */
+  /**
+   * The numbers of this process that could not be settled because the database query failed. They are retried in the
+   * next background round.
+   */
   readonly #unanswered: Job[] = []
-  /** For each reported commit that is held back for a common read of the rows, a function that queues it. */
+  /**
+   * The delayed reads for numbers whose COMMIT the application has reported. They are collected so that one query can
+   * read many rows. Each entry is a function that adds one number to the queue.
+   */
   readonly #gathered: (() => void)[] = []
   #gatherTimer: Timer | undefined
-  /** Numbers that callers have rolled back, until the cluster has them again. A draw waits for them until `endMs`. */
+  /**
+   * The numbers that the application has rolled back and that are still being returned to the cluster. A new draw from
+   * the same counter waits for them until `endMs`.
+   */
   readonly #returns = new Map<Reservation, { readonly result: Promise<Settlement>; readonly endMs: number }>()
-  /** How often each number was rolled back for a violated key or an unknown cause, by counter and value. */
+  /** The count of rollbacks of each number for a key violation or an unknown cause, keyed by counter and value. */
   readonly #suspicious = new Map<string, number>()
   readonly #errors = new WeakMap<Reservation, unknown>()
-  /** Those who wait for the next check of the table. */
+  /** The pending requests for a check of the table for lost rows. The next batch runs one check for all of them. */
   readonly #checks: Check[] = []
   #mustGuard = false
   #hasLease = false
@@ -92,14 +142,19 @@ export class SettleQueue {
 
   constructor(parts: Parts) {
     this.#parts = parts
-    // The loop keeps the context of this call. In that of a caller, a framework would put it into the caller's transaction.
+    // Start the worker loop in the constructor, because the loop keeps the async context in which it starts. In the
+    // context of a later caller, a framework would run the loop's statements in that caller's transaction.
     void this.#work()
   }
 
-  /** Never rejects. */
+  /**
+   * Queues a number of this process, to be confirmed or returned according to its row in the table. `isUncommitted` is
+   * true if the number's transaction has ended without a successful COMMIT. Never rejects.
+   */
   add(number: Reservation, isUncommitted: boolean): Promise<Settlement> {
     const { check, table, onError } = this.#parts
-    // The queue may wait for a check or for the database longer than this process lives.
+    // Report to the cluster at once that these reservations were not committed. This process may end while the queue is
+    // still waiting for the database or for a table check.
     if (isUncommitted)
       check.reportUncommitted(
         table,
@@ -109,15 +164,19 @@ export class SettleQueue {
   }
 
   /**
-   * For a number whose caller reports a rollback. The next draw of its counter waits for it. Never rejects.
+   * Returns a number to the cluster after the application has reported a rollback. The next draw from the same counter
+   * waits for that, to reuse the number. Never rejects.
    *
-   * @param isRowGone asks the caller's own connection, and never rejects. It is called at once or not at all.
+   * @param isRowGone checks on the application's own connection that the number's row is missing. It must never reject,
+   *   and is called either at once or not at all.
    */
   addRolledBack(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
     const { caller, table, onError } = this.#parts
     const error = this.#errors.get(number)
     const mayBeStored = [number, ...number.companions].some((one) => isSuspect(error, one, table.dialect))
-    // Only this process knows why the number failed. It must be able to report that after the program has closed its pool.
+    // If a stored document may have the number, check now, on the application's connection, that the number's row is
+    // gone. Only this process has the error that explains the failure, and it must be able to report that even after
+    // the program has closed its pool.
     const isGone = mayBeStored ? isRowGone() : undefined
     let lastResort: Promise<Settlement> | undefined
     const reportIfPending = async (settlement: Settlement): Promise<Settlement> => {
@@ -138,7 +197,8 @@ export class SettleQueue {
     isRowGone: () => Promise<boolean> | undefined,
   ): Promise<Settlement> {
     const { source, clock } = this.#parts
-    // A look for a stored document needs the pool anyway.
+    // Do not use the application's own connection if the library must search for a stored document with this number.
+    // That search needs a connection from the pool anyway.
     const needsPool = mayBeStored || number.sequence.hasDocument !== undefined
     const asked = source.isFull && !needsPool ? isRowGone() : undefined
     const result =
@@ -149,8 +209,9 @@ export class SettleQueue {
   }
 
   /**
-   * Counts a rollback, and returns whether this number has failed so often that a stored document may have it. Draws must then
-   * take other numbers without a wait, or the counter would stand still.
+   * Counts a rollback of the number, and returns true if the number has failed so often that a stored document may
+   * already have it. Draws must then take other numbers instead of waiting for this one, or no document of that counter
+   * could be stored.
    */
   #keepsFailing(number: Reservation): boolean {
     if (this.#errors.has(number) && violationOf(this.#errors.get(number)) === undefined) return false
@@ -161,7 +222,10 @@ export class SettleQueue {
     return count >= SUSPICIOUS_MAX
   }
 
-  /** Waits until the numbers that this process has just rolled back are free for its next draw. Undefined: there are none. */
+  /**
+   * Waits briefly until the numbers of this counter that this process has just rolled back can be drawn again. Returns
+   * undefined if there are no such numbers.
+   */
   whenReturned(sequence: Sequence): Promise<unknown> | undefined {
     if (this.#returns.size === 0) return undefined
     const own = [...this.#returns].filter(([number]) => isSameCounter(number.sequence, sequence))
@@ -170,14 +234,20 @@ export class SettleQueue {
     return this.briefly(returned, () => 'pending', own.at(-1)![1].endMs)
   }
 
-  /** Confirms a committed number. `confirmed` in place of a promise: the session's next request will carry the confirmation. */
+  /**
+   * Confirms a committed number to the cluster. Returns the string `confirmed` instead of a promise if the confirmation
+   * will be sent together with the session's next request.
+   */
   confirmSoon(number: Reservation): Promise<Settlement> | 'confirmed' {
     const report = () => this.report(number, 'used')
     committedNumbers.note(this.#parts.table.id, rowOf(number))
     return number.companions.length === 0 && number.confirmSoon(report) ? 'confirmed' : report()
   }
 
-  /** For a number whose caller reports a COMMIT. */
+  /**
+   * Queues a number for which the application has reported a COMMIT, so that the number's row is read before the number
+   * is confirmed.
+   */
   addCommitted(number: Reservation, seen: Observation): ReportedCommit {
     const { caller, clock, onError } = this.#parts
     const commit = new ReportedCommit(number, seen, {
@@ -201,15 +271,21 @@ export class SettleQueue {
       forget()
     })
     const job = { number, commit, isUncommitted: false, isDue: () => !commit.isReported, onError }
-    // A job with a commit resolves only if the table gives it no answer.
+    // Prepare the delayed job that reads the row of a number whose COMMIT the application has reported. The job's
+    // promise resolves only if the table gives no result. In that case, `abandon` decides about the number without the
+    // table.
     this.#gathered.push(() => void (job.isDue() && this.#push(this.#fromCallers, job).then(abandon)))
-    // The program may soon close its pool. Any other number would then stay in doubt, so it must not wait.
+    // Delay the read of the number's row only if the reported COMMIT alone is enough to confirm the number. Any other
+    // number is read at once, because it would stay in doubt if the program closed its pool first.
     if (commit.isCredible) this.#gatherTimer ??= clock.setTimer(() => this.lookNow(), GATHER_MS)
     else this.lookNow()
     return commit
   }
 
-  /** Queues the reported commits that were held back for a common read of their rows. */
+  /**
+   * Ends the delay in which commits reported by the application are collected, and queues their numbers so that their
+   * rows are read at once.
+   */
   lookNow(): void {
     if (this.#gatherTimer !== undefined) this.#parts.clock.clearTimer(this.#gatherTimer)
     this.#gatherTimer = undefined
@@ -220,13 +296,19 @@ export class SettleQueue {
     return this.#push(this.#doubts, { number, isUncommitted: false, ...hooks })
   }
 
-  /** Asks again about the numbers of this process. Their errors were reported at the first try. */
+  /**
+   * Queues again the numbers of this process whose database query has failed. New errors are not passed to `onError`,
+   * because the first attempt has already reported one.
+   */
   retry(): void {
     for (const job of this.#unanswered.splice(0))
       void this.#push(this.#doubts, { ...job, onError: () => undefined })
   }
 
-  /** Checks the table at the end of the next batch. Never rejects. */
+  /**
+   * Schedules a check of the table for lost rows at the end of the next batch, and resolves when that batch has ended.
+   * Never rejects.
+   */
   check(isTurn: boolean): Promise<void> {
     return new Promise((resolve) => {
       this.#checks.push({ isTurn, resolve })
@@ -234,16 +316,21 @@ export class SettleQueue {
     })
   }
 
-  /** Looks whether the database was declared as moved. */
+  /**
+   * Makes the next batch check the connection's server, catalog and schema even if no number is queued. That detects a
+   * database that an administrator has declared as moved.
+   */
   guardSoon(): void {
     this.#mustGuard = true
     this.#wake()
   }
 
   /**
-   * Waits for a result while the queue moves.
+   * Waits for the result of settling a number, but only until `endMs`, and only while the background queue makes
+   * progress. After that, returns the value of `fallback`, or `pending`.
    *
-   * @param fallback gives an answer that is better than a wait for the pool, whose last connection the caller may hold
+   * @param fallback returns a result that is better than waiting for the database pool, whose last connection the
+   *   caller may hold; or undefined if there is no such result
    */
   briefly(
     result: Promise<Settlement>,
@@ -269,9 +356,10 @@ export class SettleQueue {
   }
 
   /**
-   * Reports what became of a number. Never rejects.
+   * Reports the outcome of a number to the cluster, which confirms the number or takes it back. Never rejects.
    *
-   * @param statements for a look at the cause of a rollback, if the caller lends its connection until the result
+   * @param statements the connection for the queries that find the cause of a rollback. A caller passes its own
+   *   connection if it can lend it until the report has finished.
    */
   async report(
     number: Reservation,
@@ -291,7 +379,9 @@ export class SettleQueue {
     }
   }
 
-  /** Takes note of the error that has ended the number's transaction. */
+  /**
+   * Stores the error that ended the number's transaction, so that the cause of the rollback can be determined later.
+   */
   noteError(number: Reservation, error: unknown): void {
     if (error !== undefined) this.#errors.set(number, error)
   }
@@ -308,7 +398,8 @@ export class SettleQueue {
           Promise.resolve(sequence.hasDocument({ value, text, period })),
         )
         if (typeof answer === 'boolean') return answer ? 'numberStored' : 'other'
-        // An empty list of rows would otherwise count as a yes.
+        // Reject a result of the application's `hasDocument` callback that is not a boolean. An empty list of rows is
+        // truthy, and would otherwise mean that the document exists.
         throw new TrancaError(
           'invalid',
           `hasDocument: its result is of the type ${typeof answer}: expected true or false`,
@@ -355,17 +446,21 @@ export class SettleQueue {
 
   async #batch(lease: Lease, checks: readonly Check[], mustGuard: boolean): Promise<void> {
     const { clock, table, check } = this.#parts
-    // The lease of a framework has no connection until its first statement runs.
+    // Record whether the queue has a real database connection yet. With a framework's pool, it gets one only when its
+    // first statement runs.
     this.#hasLease = !lease.isPool
     await this.#confirmPresent(lease)
-    // Later numbers may belong to a transaction that has begun on this connection since the guard.
+    // Limit this batch to the application's numbers that are already queued. The batch checks only once, in
+    // `table.guard`, that its connection is in no transaction. A number that is queued later may belong to a
+    // transaction that has begun on this connection after that check.
     let guarded = this.#fromCallers.length
     if (!mustGuard && guarded + this.#doubts.length === 0) return
     await this.#step(lease, () => table.guard(lease))
     this.#hasLease = true
     let writable: Promise<unknown> | undefined
     const decide = async ({ number, isUncommitted }: Job): Promise<Outcome> => {
-      // The holder of an uncommitted number has just written on this server itself.
+      // Check that the database server is writable, because deciding about a number may insert a row. Skip the check
+      // for a number that this process has rolled back, because the process has just written on this server.
       if (!isUncommitted) {
         writable ??= mustBeWritable(lease, table.dialect)
         await writable
@@ -404,7 +499,10 @@ export class SettleQueue {
     }
   }
 
-  /** Most reported commits have their rows, so one statement for each counter settles them. */
+  /**
+   * Reads the rows of the queued numbers whose COMMIT the application has reported, with one query for each counter,
+   * and confirms the numbers whose rows are there. That settles most such numbers.
+   */
   async #confirmPresent(lease: Lease): Promise<void> {
     const counters = new Map<string, Map<NumberRow, ReportedCommit>>()
     for (const { number, commit } of this.#fromCallers.slice(0, limits.numbersPerRequestMax)) {
@@ -414,7 +512,8 @@ export class SettleQueue {
     }
     for (const commits of counters.values()) {
       const read = this.#step(lease, () => this.#parts.table.presentOf(lease, [...commits.keys()]))
-      // The error comes again when a number is settled alone.
+      // Ignore an error of the combined read. The numbers are then settled one by one, and the error is handled when it
+      // occurs again there.
       const present = await read.catch(() => undefined)
       if (present) for (const [row, commit] of commits) commit.noteRow(present.includes(row))
     }
@@ -428,8 +527,9 @@ export class SettleQueue {
   }
 
   /**
-   * A missing row may have been lost in a failover. So such a job goes to `missing`, and waits for a check of the table.
-   * False: the connection was given up.
+   * Queries the table about one number, and reports the outcome. If the number's row is missing and the transaction is
+   * not known to have failed, the job is added to `missing` and waits for a table check, because a failover may have
+   * lost the row. Returns false if the query took so long that the connection was discarded.
    */
   async #decide(job: Job, ask: () => Promise<Outcome>, missing: Job[]): Promise<boolean> {
     const { clock } = this.#parts

@@ -6,34 +6,54 @@ import { committedNumbers } from './committed-numbers.ts'
 import type { RollbackCause } from './rollback-cause.ts'
 import type { NumberRow, Outcome } from './table.ts'
 
-/** How long a caller waits for the cluster's answer. The request goes on after that. */
+/**
+ * The time that a caller waits for the cluster's response to the confirmation or rollback of a number. The request
+ * continues after this time.
+ */
 const ANSWER_MS = 2_000
 
-/** With these, somebody else has settled the number before. */
+/**
+ * The cluster's error codes that mean that the number has already been settled (confirmed or returned), for example by
+ * another client.
+ */
 const settledBefore: ReadonlySet<string> = new Set(['notReserved', 'reservationLost'])
 
-/** The key of the document, in the cluster's list of numbers in doubt. */
+/**
+ * The label, shown as the document key in the cluster's list of numbers in doubt, for a number whose transaction ended
+ * early with an unknown outcome.
+ */
 const LOST = 'transactionLost'
 
 /**
- * `confirmed`: this transaction has committed the number. `pending`: the database or the cluster did not answer in time. Any
- * living client settles the number later. After a failover it may also wait for an administrator.
+ * The outcome of settling a drawn number.
+ *
+ * - `confirmed`: the caller's transaction has committed the number.
+ * - `returned`: the caller's transaction has not committed the number.
+ * - `pending`: the database or the cluster did not respond in time. Any running client settles the number later. After
+ *   a database failover, the number may also have to wait for an administrator.
  */
 export type Settlement = 'confirmed' | 'returned' | 'pending'
 
-/** The row of a number that was reserved for a database. */
+/**
+ * Returns the values of the `tranca_numbers` row for a reservation. The number must have been reserved with a database
+ * id.
+ */
 export function rowOf({ row, value, id }: Reservation): NumberRow {
   return { counter: row!.counter, value, reservation: id, reservedMs: row!.reservedMs }
 }
 
 /**
- * Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time.
- * `writeRefused`: the database takes no writes.
+ * The holder's evidence that a number was not committed. With it, the cluster issues the number again even if the
+ * database has since been reset to older data. `notCommitted` means that the holder's transaction ended without a
+ * successful COMMIT. `writeRefused` means that the database accepts no writes.
  */
 export type Evidence = 'notCommitted' | 'writeRefused'
 export type Result = Outcome | Evidence
 
-/** Reports to the cluster what became of a number and its companions. */
+/**
+ * Confirms or rolls back a number in the cluster, according to `result`. The number's `companions` (the other numbers
+ * that are settled with it) get the same outcome.
+ */
 export async function report(
   caller: Caller,
   number: Reservation,
@@ -41,7 +61,9 @@ export async function report(
   database: number,
   cause?: RollbackCause,
 ): Promise<Settlement> {
-  // Another document has that number, which says nothing about its companions. They go into doubt, and the table decides.
+  // `taken` means that another document has this number, which proves nothing about the other numbers of its group.
+  // Leave those out of this report: the background work later confirms or returns each of them according to its own
+  // row.
   const companions = result === 'taken' ? [] : number.companions
   const options = { deadlineMs: ANSWER_MS }
   if (result === 'used' || result === 'taken') {
@@ -66,7 +88,11 @@ export async function report(
   return result === 'used' ? 'confirmed' : 'returned'
 }
 
-/** A document may have the number without its row. It stays in doubt until a person, or the documents, decide. */
+/**
+ * Asks the cluster to keep a number in doubt (neither confirmed nor issued again), because a document may have the
+ * number although the table has no row for it. The number stays in doubt until a person, or a comparison with the ERP's
+ * documents, decides.
+ */
 export async function keepInDoubt(caller: Caller, number: Reservation, document = LOST): Promise<void> {
   const options = { deadlineMs: ANSWER_MS }
   const depart = (one: Reservation) => one.depart(document, options)
@@ -74,7 +100,11 @@ export async function keepInDoubt(caller: Caller, number: Reservation, document 
   await end(caller, number, number.companions, action, depart, options)
 }
 
-/** The companions share one request. Unless that settles them all, as with an older cluster, each one gets its own. */
+/**
+ * Applies one action to a number and to its `companions` (the other numbers that are settled with it). The companions
+ * share one request. If that request does not settle all of them, as with an older cluster, each companion gets a
+ * separate request.
+ */
 function end(
   caller: Caller,
   number: Reservation,
@@ -94,7 +124,11 @@ function end(
   return Promise.all([together, alone(number)])
 }
 
-/** A cluster below feature level 8 knows only the evidence, which also says that no COMMIT has succeeded. */
+/**
+ * Converts the cause of a rollback into fields of the rollback request. A cluster below feature level 8 reads only
+ * `evidence`, and not `cause`. The evidence `duplicateKey` also asserts that no COMMIT has succeeded, so it is sent
+ * only if that is certain.
+ */
 function fieldsOf(cause: RollbackCause | undefined, result: Result): Parameters<Reservation['rollback']>[0] {
   const isOfNumber = cause === 'numberStored' || cause === 'numberKey'
   return {

@@ -11,17 +11,29 @@ import type { NumberTable } from './table.ts'
 import type { TableCheck } from './table-check.ts'
 
 const ROUND_MS = 2_000
-/** After this time a round reports that the database does not answer. */
+/**
+ * The time limit for the database work in one background round of settling numbers. After it, the round reports that
+ * the database does not respond.
+ */
 const ROUND_MAX_MS = 60_000
-/** Opening waits this long for the first round. The round goes on after that. */
+/**
+ * The longest time that `Numbers.open` waits for the first background round, which confirms or returns the numbers that
+ * lost processes have left unresolved. The round continues after this time.
+ */
 const FIRST_ROUND_MS = 2_000
 const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
-/** A cluster that is restored from a backup asks again about reservations of that time. */
+/**
+ * The time for which the rows of used numbers are kept before they are deleted. They must be kept, because a cluster
+ * that is restored from a backup asks again about the reservations from the time of that backup.
+ */
 const KEPT_MS = 90 * DAY_MS
-/** Who settles, as the cluster's lists show it. */
+/** The owner name under which the background work settles numbers, as shown in the cluster's lists. */
 const OWNER = 'settler'
-/** A holder with this many open numbers is in a long transaction. Its others wait for the next round. */
+/**
+ * The limit on failed attempts to resolve the numbers of one holder in one background round. A holder that reaches the
+ * limit is in a long transaction, so its remaining numbers wait for the next round.
+ */
 const BLOCKED_MAX = 50
 
 type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
@@ -36,10 +48,16 @@ export interface SettlerParts {
   readonly onError: (error: unknown) => void
 }
 
-/** Settles the numbers of one database whose holders were lost, and checks and prunes its table. Every living client runs one. */
+/**
+ * The periodic background task for one database. It confirms or returns the numbers whose holders were lost, checks the
+ * table `tranca_numbers` for lost rows, and deletes old rows. Every running client has one.
+ */
 export class Settler {
   readonly #parts: SettlerParts
-  /** The round in which each doubt was tried last. */
+  /**
+   * For each unresolved number, by reservation id, the last background round in which the attempt to resolve it failed.
+   * The numbers with the oldest failure, or none, are tried first.
+   */
   #tried = new Map<number, number>()
   #rounds = 0
   #timer: Timer | undefined
@@ -52,8 +70,9 @@ export class Settler {
   }
 
   /**
-   * Begins with a round, and goes on until the session ends. Opening waits for the result, which never rejects.
-   * A program that ends soon would otherwise never settle the numbers of an earlier run.
+   * Starts the periodic rounds that confirm or return the numbers of lost holders, until the session ends. Resolves
+   * after the first round or after a timeout, and never rejects. `Numbers.open` waits for this, because a short-lived
+   * program would otherwise never resolve the numbers of an earlier run.
    */
   async start(): Promise<void> {
     const { caller } = this.#parts
@@ -69,7 +88,11 @@ export class Settler {
     if (this.#timer !== undefined) this.#parts.clock.clearTimer(this.#timer)
   }
 
-  /** Settles all that can be settled now. Returns how many numbers stay in doubt. */
+  /**
+   * Runs one background round. It fetches this database's numbers in doubt (reserved numbers with an unknown outcome)
+   * from the cluster, and confirms or returns those that the table can decide now. Returns how many numbers stay in
+   * doubt.
+   */
   async round(): Promise<number> {
     const { caller, clock, table, check, source, queue } = this.#parts
     const doubts: Doubt[] = []
@@ -78,7 +101,8 @@ export class Settler {
       const after = page?.next === undefined ? {} : { after: page.next }
       const asked = { namespace: caller.namespace, limit: limits.pageMax, database: table.id, ...after }
       page = await caller.call({ op: 'sequence.inDoubt', ...asked }, {})
-      // A cluster before level 4 ignores the filter.
+      // Filter by database id in the client too, because a cluster below feature level 4 ignores the request's
+      // `database` filter.
       doubts.push(...page.numbers.filter(({ database }) => database === table.id))
     } while (page.next !== undefined)
     const limit = { deadlineMs: ROUND_MAX_MS, signal: caller.signal }
@@ -111,7 +135,7 @@ export class Settler {
         isDue: () => (blocked.get(holder) ?? 0) < BLOCKED_MAX,
         onError: (error) => {
           tried.set(found.id, round)
-          // One error of a round says enough.
+          // Report only the first error of each round to the application.
           if (blocked.size === 0) this.#fail(error)
           blocked.set(holder, (blocked.get(holder) ?? 0) + 1)
         },
@@ -120,7 +144,10 @@ export class Settler {
     return (await Promise.all(doubts.map(settle))).filter((result) => result === 'pending').length
   }
 
-  /** Confirms each number in doubt as `commitUnproven` whose row is in `tranca_numbers`. The others stay in doubt for a person. */
+  /**
+   * Confirms each number that the cluster lists as `commitUnproven` (its COMMIT was reported, but not proven), if the
+   * number's row is in `tranca_numbers`. The numbers without a row stay unresolved until a person decides.
+   */
   async #confirmUnproven(doubts: readonly Doubt[]): Promise<void> {
     const { table, source, queue } = this.#parts
     for (const counter of new Set(doubts.map(({ row }) => row!.counter))) {

@@ -1,4 +1,5 @@
-// Drivers and frameworks are known by their shapes, because none of them is a dependency.
+// The type for the objects of database drivers and frameworks. They are recognized at run time by their methods and
+// fields, because none of these packages is a dependency.
 
 // biome-ignore lint/suspicious/noExplicitAny: the types of the drivers are not installed
 export type Foreign = any

@@ -5,26 +5,38 @@ import { callbackDriver, type Driver, driverOf, type Lease } from './drivers.ts'
 import { nestedTransaction, notInTransaction, poolAsConnection } from './mistakes.ts'
 import { type Connection, connectionOf, type Query, selectNumber } from './sql.ts'
 
-/** A pool may need some time for a second connection. A longer pause is tried only if a shorter one proves nothing. */
+/**
+ * The sleep times, in seconds, for the test that detects whether a query callback uses a pool. A pool may need some
+ * time to open a second connection, so a longer sleep is tried if a shorter one gives no clear result.
+ */
 const PAUSES_S = ['0.02', '0.2', '1']
 const PROOFS_MAX = 100
 
-/** The pools of which the running task holds a connection. */
+/**
+ * The database pools from which the current async task holds a connection for a transaction. It is used to detect
+ * nested transactions.
+ */
 let holding: AsyncLocalStorage<readonly { pool: unknown }[]> | undefined
 
-/** Where the connections to the application's database come from. */
+/** Provides connections to the application's database, from a driver's pool or from a query callback. */
 export class Source {
   readonly #pool: unknown
   readonly #driver: Driver
-  /** By the text of the callback: a program makes a new one for each transaction. */
+  /**
+   * The cached results of the test that a query callback uses a single connection. The key is the callback's source
+   * text, because a program creates a new function object for each transaction.
+   */
   readonly #proofs = new Map<string, Promise<void>>()
-  /** The handles from the driver's transactions that are functions, and so look like callbacks. */
+  /**
+   * The transaction objects of the driver that are functions. They are recorded so that they are not mistaken for query
+   * callbacks.
+   */
   readonly #handles = new WeakSet<object>()
   #background: Promise<unknown> = Promise.resolve()
 
   /**
-   * @param given the pool of a driver, or an object whose `query` commits each statement
-   * @throws TrancaError `invalid`
+   * @param given the pool of a database driver, or an object whose `query` function commits each statement
+   * @throws TrancaError `invalid` if `given` is neither of these
    */
   constructor(given: unknown, field: string) {
     const { query, connect, execute, transaction, $queryRaw } = (given ?? {}) as Record<string, unknown>
@@ -41,23 +53,32 @@ export class Source {
     this.#driver = isCallback ? callbackDriver(query as Query) : driverOf(given, field)
   }
 
-  /** Runs work of the library on a connection, after all such work before it. So the library takes one connection at most. */
+  /**
+   * Runs background work of the library on a connection from the pool, after all earlier background work has finished.
+   * So the background work uses at most one connection at a time.
+   */
   background<T>(work: (lease: Lease) => Promise<T>): Promise<T> {
     const result = this.#background.then(() => this.#leased(work))
     this.#background = result.catch(() => undefined)
     return result
   }
 
-  /** The same for each statement alone. */
+  /**
+   * A `Connection` that runs each statement as a separate piece of background work, which borrows a connection from the
+   * pool only for that statement.
+   */
   readonly statements: Connection = {
     run: (sql, values) => this.background((lease) => lease.run(sql, values)),
   }
 
-  /** Takes a connection for a transaction of the application. */
+  /**
+   * Borrows a connection from the pool for a transaction of the application, and releases it when `work` has finished.
+   */
   async hold<T>(work: (lease: Lease) => Promise<T>): Promise<T> {
     holding ??= new AsyncLocalStorage()
     const outer = (holding.getStore() ?? []).filter(({ pool }) => pool !== undefined)
-    // With a full pool, the inner one would wait for the outer one.
+    // Refuse a transaction inside another transaction on the same pool. If the pool is full, the inner transaction
+    // would wait forever for the outer one's connection.
     if (outer.some(({ pool }) => pool === this.#pool)) throw nestedTransaction()
     const held = { pool: this.#pool }
     try {
@@ -67,7 +88,11 @@ export class Source {
     }
   }
 
-  /** @param handle a callback, or the driver's object for a connection or a transaction */
+  /**
+   * Wraps the application's connection in the library's `Connection` interface.
+   *
+   * @param handle a query callback, or the driver's object for a connection or a transaction
+   */
   connectionOf(handle: unknown): Connection {
     if (handle === this.#pool) {
       const expected = "one that runs on the transaction's own connection"
@@ -76,7 +101,10 @@ export class Source {
     return this.#isCallback(handle) ? connectionOf(handle) : this.#driver.connectionOf(handle)
   }
 
-  /** A transaction of Knex is a function with `client`, and one of postgres.js is a function with `unsafe`. */
+  /**
+   * Returns true if `handle` is a query callback. Some transaction objects are functions too, and are excluded: that of
+   * Knex has `client`, and that of postgres.js has `unsafe`.
+   */
   #isCallback(handle: unknown): handle is Query {
     return (
       typeof handle === 'function' && !('client' in handle || 'unsafe' in handle || this.#handles.has(handle))
@@ -87,27 +115,34 @@ export class Source {
     return this.#driver.size === 1
   }
 
-  /** Whether all connections of the pool are known to be taken. */
+  /** True if the driver reports that all connections of the database pool are in use. */
   get isFull(): boolean {
     return this.#driver.isFull?.() === true
   }
 
-  /** Whether somebody is known to wait for a connection of the pool. */
+  /** True if the driver reports that a caller is waiting for a connection of the database pool. */
   get hasWaiters(): boolean {
     return this.#driver.hasWaiters?.() === true
   }
 
-  /** The same for a draw in a transaction of the application. */
+  /**
+   * Returns the `Connection` for a draw in a transaction that the application has begun. It includes the methods that
+   * observe the connection's state, where the driver supports them.
+   */
   connectionOfDraw(handle: unknown): Connection {
     if (handle === this.#pool) throw notInTransaction()
     const connection = this.connectionOf(handle)
     if (!this.#isCallback(handle)) return { ...connection, ...this.#driver.watch?.(handle) }
-    // A callback hides its connection. While the full pool has got none back, the caller still has it.
+    // A query callback does not reveal its connection. But if the pool is full and no connection has been released to
+    // it since the draw, the caller must still hold the same connection.
     const hasKeptAll = this.#driver.watchPool?.()
     return { ...connection, isFree: () => this.isFull && hasKeptAll?.() === true }
   }
 
-  /** Refuses the callback of a pool, before a BEGIN would stay behind on one of its connections. */
+  /**
+   * Checks that a query callback runs all statements on a single connection, and rejects if it uses a pool. The check
+   * comes before the BEGIN, which would otherwise leave a transaction open on one of the pool's connections.
+   */
   proveSingle(query: Query, dialect: Dialect): Promise<void> {
     const text = String(query)
     let proof = this.#proofs.get(text)
@@ -124,7 +159,8 @@ export class Source {
     const lease = await this.#driver.lease()
     let released: Promise<unknown> | undefined
     const release = (isBroken: boolean) => {
-      // The result of the work stands, whatever becomes of its connection.
+      // Release the connection only once, and ignore an error of the release, because it must not change the result of
+      // `work`.
       released ??= (async () => lease.release(isBroken))().catch(() => undefined)
       return released
     }
@@ -144,7 +180,11 @@ export class Source {
   }
 }
 
-/** One connection answers in order. Behind PgBouncer its id changes, so other ids alone prove nothing. */
+/**
+ * Throws if the statements of `connection` really run on a pool. The test sends a slow query and then a fast one; a
+ * single connection responds in order. Different connection ids alone prove nothing, because the id of one connection
+ * changes behind PgBouncer.
+ */
 async function proveSingle(connection: Connection, dialect: Dialect): Promise<void> {
   const sql = sessionSqlOf(dialect)?.connectionAfter
   if (sql === undefined) return
@@ -154,7 +194,8 @@ async function proveSingle(connection: Connection, dialect: Dialect): Promise<vo
       const id = await selectNumber(connection, sql, { value })
       answers.push({ value, id })
     }
-    // A connection may refuse a second statement while it is busy.
+    // Send a slow and a fast query at the same time, and tolerate errors. A single connection may refuse a second
+    // statement while it is busy.
     await Promise.allSettled([ask(pause), ask('0')])
     const [first, second] = answers
     if (first === undefined || second === undefined || first.id === second.id) return

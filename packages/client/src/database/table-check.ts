@@ -8,38 +8,56 @@ import { mistake } from './mistakes.ts'
 import { mustBeWritable } from './server.ts'
 import { type Connection, messageOf, select } from './sql.ts'
 
-/** How long a check waits for each answer of the cluster. */
+/** The timeout for each response of the cluster during a check of the table for lost rows. */
 const ANSWER = { deadlineMs: 2_000 }
-/** The cluster hears of a failed check at most this often. */
+/** The minimum interval between two reports of a failed table check to the cluster. */
 const FAILURE_MS = 10_000
 const TEXT_BYTES_MAX = 200
-/** A check that writes no mark looks for this row instead. */
+/**
+ * The key of the row that holds the database id. A table check that inserts no marker row, as on SQLite, makes its
+ * counting queries look for this row instead.
+ */
 const ID_ROW = { counter: '#database', mark: '#' }
 
 type Request = RequestOf<'sequence.checkTable'>
 type Task = NonNullable<ResultOf<'sequence.checkTable'>['task']>
 
-/** The table that is checked. */
+/** The database id and the SQL dialect of the `tranca_numbers` table that is checked for lost rows. */
 export interface CheckedTable {
   readonly id: number
   readonly dialect: Dialect
 }
 
-/** `notOffered`: the feature level of the cluster is too low, or another client has taken the turn. */
+/**
+ * The result of a table check. `copy` means that the table belongs to a copy of the database. `notOffered` means that
+ * no check ran, because the cluster's feature level is too low, or because another client has already taken this
+ * periodic check.
+ */
 export type CheckResult = 'checked' | 'copy' | 'notOffered'
 
-/** Lets the cluster compare a table with what it remembers. The cluster says which rows to count, and it alone decides. */
+/**
+ * Checks the table `tranca_numbers` for lost rows, by letting the cluster compare it with the cluster's record of
+ * confirmed numbers. The cluster specifies which rows to count, and only the cluster decides the result.
+ */
 export class TableCheck {
   readonly #caller: Caller
   readonly #clock: Clock
-  /** Whether the last list of doubts had `checkDue`. */
+  /**
+   * True if the cluster supports table checks, as shown by the field `checkDue` in its last response to
+   * `sequence.inDoubt`. Undefined before the first response.
+   */
   #isOffered: boolean | undefined
-  /** Whether it had `checkLevel`. */
+  /**
+   * True if the cluster accepts the table check fields of feature level 7, as shown by the field `checkLevel` in its
+   * last response to `sequence.inDoubt`.
+   */
   #takesDetails = false
   #hasPassed = false
   #hidesTimeline = false
   #failedMs = Number.NEGATIVE_INFINITY
-  /** The last restore after which the cluster was told the committed numbers. */
+  /**
+   * The time of the cluster's last restore for which this client has already reported its largest committed numbers.
+   */
   #restoredMs: number | undefined
 
   constructor({ caller, clock }: { readonly caller: Caller; readonly clock: Clock }) {
@@ -47,7 +65,10 @@ export class TableCheck {
     this.#clock = clock
   }
 
-  /** Takes note of an answer to `sequence.inDoubt`, and returns whether it asks for a check. */
+  /**
+   * Processes the cluster's response to `sequence.inDoubt`, and returns true if this client should now check the table
+   * for lost rows. If the response shows a new restore of the cluster, first reports the largest committed numbers.
+   */
   async note({ id, dialect }: CheckedTable, page: ResultOf<'sequence.inDoubt'>): Promise<boolean> {
     const { checkDue, restoredMs } = page
     this.#isOffered = checkDue !== undefined
@@ -57,11 +78,12 @@ export class TableCheck {
     return checkDue === true && !this.#isFinal(dialect) && !this.#wouldLock(dialect)
   }
 
-  /** Lets `tranca doctor` name the error. */
+  /** Reports the error of a failed table check to the cluster, so that `tranca doctor` can show it. */
   reportFailure({ id: database }: CheckedTable, error: unknown): void {
     if (this.#clock.now() < this.#failedMs + FAILURE_MS) return
     this.#failedMs = this.#clock.now()
-    // A framework puts the statement before the driver's message.
+    // Keep only the last part of the error message, because a framework puts the SQL statement before the driver's
+    // message.
     const message = messageOf((error as Error)?.cause ?? error)
       .split(' - ')
       .at(-1)!
@@ -76,14 +98,20 @@ export class TableCheck {
     })
   }
 
-  /** Lets other clients return these reservations after a failover, if this process has ended by then. */
+  /**
+   * Reports to the cluster that these reservations were not committed. Other clients can then return the numbers even
+   * after a database failover, if this process has ended by then.
+   */
   reportUncommitted({ id: database, dialect }: CheckedTable, ids: readonly number[]): void {
     if (isFile(dialect)) return
     for (let at = 0; at < ids.length; at += limits.numbersPerRequestMax)
       this.#tell({ database, uncommitted: ids.slice(at, at + limits.numbersPerRequestMax) })
   }
 
-  /** The cluster is safe without these reports, and the application has already heard of the error. */
+  /**
+   * Sends an optional report to the cluster, and ignores a failure. The cluster is safe without these reports, and the
+   * application has already been notified of the underlying error.
+   */
   #tell(fields: Omit<Request, 'op'>): void {
     if (this.#takesDetails) this.#ask(fields).catch(() => undefined)
   }
@@ -100,9 +128,13 @@ export class TableCheck {
   }
 
   /**
-   * @param connection is in no transaction
-   * @param cause `turn`: only the cluster's `checkDue` asks for it, so the check of another client does as well
-   * @throws what the database or the cluster says: nothing was checked then
+   * Checks the table for lost rows: inserts a marker row, counts the rows that the cluster asks for, and returns the
+   * cluster's decision.
+   *
+   * @param connection a connection that is in no transaction
+   * @param cause `turn` if the only reason for the check is the cluster's `checkDue`, so that a check by another client
+   *   is enough
+   * @throws the error of the database or the cluster; the table was not checked in that case
    */
   async run(
     table: CheckedTable,
@@ -148,7 +180,10 @@ export class TableCheck {
     return verdict
   }
 
-  /** A server that cannot be named fails the check, because it may be another one. */
+  /**
+   * Returns a string that changes when another database server takes over. If the queries for that string fail, the
+   * error makes the table check fail, because the server may have changed.
+   */
   async #timelineOf(connection: Connection, { timeline, started }: Dialect): Promise<string> {
     if (timeline === '') return '-'
     const read = async (sql: string) => (await select(connection, sql))[0]?.[0] ?? '-'
@@ -162,12 +197,19 @@ export class TableCheck {
     return name
   }
 
-  /** A file does not go back while it is open. */
+  /**
+   * Returns true if the database is an SQLite file that has already passed a table check. It needs no further check,
+   * because a file cannot be reset to older data while it is open.
+   */
   #isFinal(dialect: Dialect): boolean {
     return isFile(dialect) && this.#hasPassed
   }
 
-  /** Below feature level 7 each check writes a mark. So a file is checked only before a number in doubt returns. */
+  /**
+   * Returns true if a table check would write to an SQLite file, which would make the application's transactions fail.
+   * That is so below feature level 7, where every check inserts a marker row. The file is then checked only before a
+   * number in doubt is returned.
+   */
   #wouldLock(dialect: Dialect): boolean {
     return isFile(dialect) && !this.#takesDetails
   }

@@ -27,7 +27,7 @@ import {
   selectNumber,
 } from './sql.ts'
 
-/** One reservation, as the table knows it. */
+/** The values that describe one reservation of a number in the table `tranca_numbers`. */
 export type NumberRow = {
   readonly counter: string
   readonly value: string
@@ -35,33 +35,51 @@ export type NumberRow = {
   readonly reservedMs: number
 }
 
-/** `taken`: the number is on a document, but not by this reservation. */
+/**
+ * The outcome of a reservation according to the table. `used` means that the reservation has committed its number.
+ * `taken` means that a different reservation has committed the same number. `aborted` means that the number was not
+ * committed.
+ */
 export type Outcome = 'used' | 'taken' | 'aborted'
 
-/** A row that was inserted. */
+/** The result of inserting the row that records a number as used. */
 export interface Use {
-  /** The id of its transaction. */
+  /** The id of the database transaction that has inserted the number's row. */
   readonly id: string
-  /** It is known to be in no savepoint, so it commits if that transaction does. */
+  /**
+   * True if the number's row is known to have been inserted outside any savepoint, so that the row commits if its
+   * transaction commits.
+   */
   readonly isOutermost: boolean
 }
 
-/** The rows that one statement has inserted. Without rows there is no id. */
+/**
+ * The rows that one INSERT has written, and the id of their transaction. The id is undefined if no row was inserted.
+ */
 export interface Written {
   readonly id: string | undefined
   readonly rows: readonly NumberRow[]
 }
 
-/** The rows of a draw in a transaction of the application. */
+/**
+ * The rows that a draw has inserted in a transaction begun by the application, with the state of the database server at
+ * that moment.
+ */
 export interface WrittenInEpoch extends Written {
-  /** Undefined: this server does not say. */
+  /**
+   * The state of the database server at the time of the INSERT, used to detect a later restart or failover. Undefined
+   * if the server does not provide it.
+   */
   readonly epoch?: Epoch | undefined
 }
 
 const keyOf = ({ value, reservation }: Pick<NumberRow, 'value' | 'reservation'>): string =>
   `${value} ${reservation}`
 
-/** Fills in a statement for many rows of one counter. */
+/**
+ * Replaces the placeholders `{counter}`, `{values}`, `{reservations}` and `{rows}` in an SQL statement with literals
+ * from the given rows. All rows must belong to one counter.
+ */
 function withRows(sql: string, rows: readonly NumberRow[]): string {
   const counter = literal(rows[0]!.counter)
   const items: Readonly<Record<string, (row: NumberRow) => string>> = {
@@ -75,36 +93,53 @@ function withRows(sql: string, rows: readonly NumberRow[]): string {
   )
 }
 
-/** A whole number from 1 to 2^40 that every client can read. */
+/** Returns a random integer from 1 to 2^40, a range that the clients in all languages can read. */
 export function randomId(random: Random): number {
   return 1 + Buffer.from(random.bytes(5)).readUIntBE(0, 5)
 }
 
 /**
- * The table `tranca_numbers` in the application's database: the record of which numbers were committed.
+ * Gives access to the table `tranca_numbers` in the application's database, which records which numbers were committed.
  *
- * A used number has a row with `aborted = 0`, written in the transaction of its document. The unique key lets each number be
- * used once. A reservation that was not committed gets a tombstone, `aborted = reservation`. Both have the same primary key.
- * So the database refuses a tombstone while the transaction is open, and refuses a transaction that comes after it.
+ * A used number has a row with `aborted = 0`, inserted in the transaction of its document. A unique key lets each
+ * number be used only once. A reservation that was not committed gets a tombstone: a row with `aborted = reservation`.
+ * Both rows have the same primary key. So the database refuses the tombstone while the document's transaction is open,
+ * and refuses the document's row once the tombstone exists.
  *
- * Only a committed row decides. A missing row never does: the read may be old, or come from a replica.
+ * Only a committed row decides the outcome of a reservation. A missing row never does, because the read may be stale,
+ * or come from a replica.
  */
 export class NumberTable {
   readonly dialect: Dialect
   readonly #quick: SessionSql['quick']
-  /** For each connection of the pool, the table that was found in the right place. */
+  /**
+   * For each pooled connection, the name of the table whose server, catalog and schema were verified on it. A later
+   * draw that writes to the same table skips that verification.
+   */
   #checked = new WeakMap<object, string>()
-  /** Tells this database from others that use the same sequences. */
+  /** The id of the database, which distinguishes it from other databases that use the same sequences. */
   readonly id: number
-  /** Its id is the one that the table had at the last look: another one, or 0, after a migration. */
+  /**
+   * The database id and the allowed servers, catalogs and schemas, as last read from the table. After a migration has
+   * emptied or recreated the table, this id may be 0, or differ from the id at opening.
+   */
   #identity: Identity
-  /** False since an INSERT has written its row without giving it. */
+  /**
+   * True until an INSERT with RETURNING has written its row without returning it, which shows that the server or driver
+   * does not support RETURNING.
+   */
   #givesRows = true
   #hasMoved = false
   #hasEpoch = false
-  /** Whether the INSERT of a draw can give the epoch: see {@link Dialect.returningEpoch}. */
+  /**
+   * True if the INSERT of a draw can also return the epoch (the state of the database server), which saves a query. See
+   * {@link Dialect.returningEpoch}.
+   */
   #returnsEpoch = false
-  /** A further column for that INSERT, which proves the transaction where the driver cannot. It may be empty. */
+  /**
+   * An extra RETURNING column for the INSERT of a draw, which proves that a transaction is open when the driver cannot
+   * report that. Empty if the server does not support the column.
+   */
   #insideColumn = ''
 
   private constructor(dialect: Dialect, identity: Identity, quick: SessionSql['quick']) {
@@ -114,7 +149,12 @@ export class NumberTable {
     this.#identity = identity
   }
 
-  /** @param connection is in no transaction */
+  /**
+   * Opens the table `tranca_numbers`, creates it if it is missing, and tests which optional statements the server
+   * supports.
+   *
+   * @param connection a connection that is in no transaction
+   */
   static async open(connection: Connection, random: Random, mayMove?: MayMove): Promise<NumberTable> {
     const [dialect, identity] = await openDatabase(connection, randomId(random), mayMove)
     const quick = sessionSqlOf(dialect)?.quick
@@ -131,7 +171,10 @@ export class NumberTable {
     return table
   }
 
-  /** A draw has met another server with this table, and {@link guard} has not followed it yet. */
+  /**
+   * True if a draw has found this table on a different database server, as after a failover, and {@link guard} has not
+   * handled that change yet.
+   */
   get hasMoved(): boolean {
     return this.#hasMoved
   }
@@ -145,7 +188,10 @@ export class NumberTable {
     return (await select(connection, this.#quick.transactionId))[0]![0]!
   }
 
-  /** Undefined: the server has no epoch, or {@link refresh} has found the table emptied. */
+  /**
+   * Returns the current database server and the time of its last crash recovery; no COMMIT was lost since then. Returns
+   * undefined if the server does not provide this, or if {@link refresh} has found that the table was emptied.
+   */
   async intactEpoch(connection: Connection): Promise<IntactEpoch | undefined> {
     if (!this.#hasEpoch || this.#identity.id !== this.id) return undefined
     const { epoch, recovered } = this.dialect
@@ -155,9 +201,11 @@ export class NumberTable {
   }
 
   /**
-   * Before the holder's COMMIT. `undone`: a savepoint has taken the row back. `lost`: the transaction of the draw may have ended.
+   * Checks a drawn number just before its holder commits. Returns `kept` if all is well, `undone` if a rollback to a
+   * savepoint has removed the number's row, and `lost` if the transaction of the draw may have ended.
    *
-   * @param id and `epoch` are those of the draw
+   * @param id the transaction id at the time of the draw
+   * @param epoch the state of the database server at the time of the draw
    */
   async verify(
     connection: Connection,
@@ -177,17 +225,22 @@ export class NumberTable {
     return isSame && (await stateOf(connection, this.dialect, columns)).isInside ? found : 'lost'
   }
 
-  /** One text that commits this transaction and no other; undefined: the engine has none. */
+  /**
+   * Returns an SQL script that commits only if the current transaction has the given id, or undefined if the engine has
+   * no such script.
+   */
   commitOf(id: string): string | undefined {
     return this.#quick?.commit.replace(':transaction', String(BigInt(id)))
   }
 
   /**
-   * Records a number as used, in the transaction of its document.
+   * Records a number as used, by inserting its row in the transaction of its document.
    *
-   * @param pooled the driver's object for the connection, if the library has taken it and begun the transaction
-   * @returns undefined: a document has the number, or this reservation has a tombstone
-   * @throws TrancaError `notInTransaction`, `wrongDatabase`: the row is gone again
+   * @param pooled the driver's object for the connection, if the library has borrowed the connection and begun the
+   *   transaction
+   * @returns undefined if a document already has the number, or if this reservation has a tombstone (a row that records
+   *   it as not committed)
+   * @throws TrancaError `notInTransaction`, `wrongDatabase`; the inserted row is deleted again in both cases
    */
   async use(connection: Connection, row: NumberRow, pooled?: object): Promise<Use | undefined> {
     if (
@@ -199,7 +252,8 @@ export class NumberTable {
       return this.#useAndPlace(connection, row)
     if (pooled === undefined || this.#quick === undefined) {
       const count = await execute(connection, this.dialect.use, row)
-      // A server that sends no counts, as with NOCOUNT, makes some drivers say 0.
+      // Read the row if the INSERT reports no affected rows. Some drivers report 0 when the server sends no counts, as
+      // with SQL Server's NOCOUNT.
       return this.#checkUse(connection, (count ?? 0) > 0 || (await this.hasRow(connection, row)) ? [row] : [])
     }
     const { use } = this.#quick
@@ -213,7 +267,8 @@ export class NumberTable {
   }
 
   /**
-   * As {@link use}, for rows of one counter in one statement. Gives the rows that it has written, and the id of their transaction.
+   * Records several numbers of one counter as used, with one INSERT. Returns the rows that were inserted, and the id of
+   * their transaction. See {@link use} for the errors.
    */
   async useMany(connection: Connection, rows: readonly NumberRow[]): Promise<Written> {
     if (rows.length === 1) {
@@ -226,7 +281,11 @@ export class NumberTable {
     return { id: (await this.#checkUse(connection, written))?.id, rows: written }
   }
 
-  /** As {@link useMany}, in a transaction that the application has begun. On most servers, one statement also gives the epoch. */
+  /**
+   * Records numbers as used like {@link useMany}, in a transaction that the application has begun. Also returns the
+   * epoch (the state of the database server, used to detect a later restart or failover). On most servers, one
+   * statement does both.
+   */
   async useInEpoch(connection: Connection, rows: readonly NumberRow[]): Promise<WrittenInEpoch> {
     if (!this.#hasEpoch) return this.useMany(connection, rows)
     const result = await this.#insertReturningEpoch(connection, rows)
@@ -236,7 +295,8 @@ export class NumberTable {
     if (returned.length === 0 && written.length > 0) this.#returnsEpoch = false
 
     const columns = returned[0] ?? (await select(connection, this.dialect.epoch))[0]!
-    // An INSERT with autocommit shows the id of a transaction too. Only the word `open`, or the driver, proves a BEGIN.
+    // Trust the transaction state that the INSERT has returned only if a column says `open`, or if the driver reports a
+    // transaction. An INSERT with autocommit also returns a transaction id, so an id does not prove a BEGIN.
     const isStateKnown = returned.length === 0 || columns.slice(3).includes('open') || connection.isInside?.()
     const use = await this.#checkUse(connection, written, isStateKnown ? columns : undefined)
     return { id: use?.id, rows: written, epoch: epochOf(columns) }
@@ -253,8 +313,10 @@ export class NumberTable {
   }
 
   /**
-   * The values of these rows that no transaction has committed. Only for their holder, after the end of its transaction, on a
-   * connection that has passed {@link guard}. The last row gets a tombstone, and a read that sees it is not too old for the others.
+   * Returns those numbers of the given rows that no transaction has committed. Only their holder may call this, after
+   * its transaction has ended, on a connection that has passed {@link guard}. The method first inserts a tombstone (a
+   * "not committed" row) for the last number. A read that sees that tombstone is recent enough for the other numbers
+   * too.
    */
   async unusedOf(connection: Connection, rows: readonly NumberRow[]): Promise<ReadonlySet<string>> {
     const last = rows.at(-1)!
@@ -266,7 +328,10 @@ export class NumberTable {
     return unused
   }
 
-  /** {@link hasRow} for rows of one counter. */
+  /**
+   * Returns those of the given rows that the table has as used numbers, like {@link hasRow} but with one query. All
+   * rows must belong to one counter.
+   */
   async presentOf(connection: Connection, rows: readonly NumberRow[]): Promise<NumberRow[]> {
     const found = await this.#list(connection, rows)
     const used = new Set(found.filter(({ aborted }) => aborted === 0).map(({ key }) => key))
@@ -292,7 +357,12 @@ export class NumberTable {
     return this.#checkUse(connection, isInserted ? [row] : [])
   }
 
-  /** @param known see {@link stateOf} */
+  /**
+   * Checks, after the INSERT of a draw, that the connection is inside a transaction and reaches the right database. If
+   * not, deletes the inserted rows and throws.
+   *
+   * @param known the columns of {@link Dialect.place}, if a statement has just returned them
+   */
   async #checkUse(
     connection: Connection,
     inserted: readonly NumberRow[],
@@ -313,25 +383,35 @@ export class NumberTable {
     throw wrong === undefined ? notInTransaction() : wrongDatabase(...wrong)
   }
 
-  /** Only for the holder: inside its transaction, or after its COMMIT. */
+  /**
+   * Returns true if the table has the row that records this reservation's number as used. Only the reservation's holder
+   * may call this, inside its transaction or after its COMMIT.
+   */
   async hasRow(connection: Connection, row: NumberRow): Promise<boolean> {
     return (await selectNumber(connection, this.dialect.hasRow, row)) > 0
   }
 
-  /** Only for the holder, when it will never commit the row. */
+  /**
+   * Deletes the row of a reservation. Only the reservation's holder may call this, and only when it will never commit
+   * the row.
+   */
   async deleteRow(connection: Connection, row: NumberRow): Promise<void> {
     await connection.run(this.dialect.deleteRow, row)
   }
 
-  /** The same for rows of one counter. */
+  /**
+   * Deletes the rows of several reservations of one counter. Only their holder may call this, and only when it will
+   * never commit the rows.
+   */
   async deleteRows(connection: Connection, rows: readonly NumberRow[]): Promise<void> {
     if (rows.length === 1) await this.deleteRow(connection, rows[0]!)
     else await connection.run(withRows(this.dialect.deleteRows, rows))
   }
 
   /**
-   * Makes sure that the library may use this connection for itself. It follows a failover, and a database that was
-   * declared as moved.
+   * Checks that the library may use this connection for its own statements: the connection must be outside a
+   * transaction, and reach the right database. Accepts the new location after a failover, or after an administrator has
+   * declared the database as moved.
    *
    * @throws TrancaError `sharedConnection`, `wrongDatabase`, `databaseCopied`
    */
@@ -341,7 +421,8 @@ export class NumberTable {
     const wrong = mismatch(this.#identity, place)
     this.#hasMoved = false
     if (wrong === undefined) return
-    // A pooler may lead a known connection to another server.
+    // Forget which connections were already verified, because a pooler may now route such a connection to another
+    // database server.
     this.#checked = new WeakMap()
     const identity = await identify(connection, this.dialect, async (found) => this.#isOwn(found))
     if (!this.#isOwn(identity)) throw wrongDatabase(...wrong)
@@ -349,8 +430,8 @@ export class NumberTable {
   }
 
   /**
-   * Notes the id that the table has now, so that it is recognized after a failover although a migration has created it again. The
-   * connection has passed {@link guard}.
+   * Reads and stores the database id that the table has now. The table is then recognized after a failover even if a
+   * migration has recreated it with a new id. The connection must have passed {@link guard}.
    */
   async refresh(connection: Connection): Promise<void> {
     const { id } = await readIdentity(connection, this.dialect)
@@ -362,15 +443,18 @@ export class NumberTable {
   }
 
   /**
-   * Decides what became of a reservation, whatever its holder does. The connection has passed {@link guard}.
+   * Determines whether a reservation was committed. If the reservation has no row, inserts a tombstone row, which stops
+   * the holder from committing the number later. The connection must have passed {@link guard}.
    *
-   * @param hasEnded the caller is the holder, and will not commit the row any more
-   * @throws what the database says if the holder's transaction is still open, or the database is away
+   * @param hasEnded true if the caller is the reservation's holder, and will never commit the row
+   * @throws the database's error if the holder's transaction is still open, or if the database is unreachable
    */
   async decide(connection: Connection, row: NumberRow, hasEnded = false): Promise<Outcome> {
     let aborted = await this.#read(connection, row)
     if (aborted === undefined && !(hasEnded && isFile(this.dialect))) {
-      // Drivers name a violated key in many ways. The row that violated it says the same everywhere.
+      // Insert the tombstone (the row that records the reservation as not committed), and then read the reservation's
+      // row instead of interpreting an error. Drivers report a key violation in many ways, but the conflicting row
+      // shows the outcome on every engine.
       const failure = await connection.run(this.dialect.tombstone, row).then(
         () => undefined,
         (error: unknown) => error,
@@ -384,7 +468,10 @@ export class NumberTable {
     return (await this.isUsed(connection, row)) ? 'taken' : 'aborted'
   }
 
-  /** Whether any transaction has committed the number. It may fail while one has it open. */
+  /**
+   * Returns true if any transaction has committed the number. The query may fail while an open transaction has an
+   * uncommitted row for the number.
+   */
   async isUsed(
     connection: Connection,
     { counter, value }: Pick<NumberRow, 'counter' | 'value'>,
@@ -393,9 +480,9 @@ export class NumberTable {
   }
 
   /**
-   * Deletes the rows of used numbers that were reserved before this time; all of these must be settled. The largest number of
-   * each counter stays, because emergency mode counts on from it. Tombstones stay, because nobody knows how long a process
-   * sleeps.
+   * Deletes the rows of used numbers that were reserved before `reservedMs`. All those numbers must already be settled.
+   * The largest number of each counter is kept, because emergency mode continues counting from it. Tombstones (the rows
+   * that block a late commit) are kept too, because a paused process may resume at any time.
    */
   async prune(connection: Connection, reservedMs: number): Promise<void> {
     for (const [counter = '', largest = ''] of await select(connection, this.dialect.listCounters, {
@@ -406,11 +493,15 @@ export class NumberTable {
     }
   }
 
-  /** The same for the rows of one counter below `value`. */
+  /**
+   * Deletes, in batches, the rows of one counter's used numbers that are smaller than `below.value` and were reserved
+   * before `below.reservedMs`.
+   */
   async pruneCounter(connection: Connection, below: Omit<NumberRow, 'reservation'>): Promise<void> {
     for (let before = '#'; ; ) {
       const value = (await select(connection, this.dialect.pruneBound, below))[0]![0]!
-      // A replica may show the same rows again.
+      // Stop if no old rows are left, or if the batch is the same as the previous one. A lagging replica may still
+      // return rows that were already deleted.
       if (value === '#' || value === before) return
       await connection.run(this.dialect.prune, { ...below, value })
       before = value
@@ -420,7 +511,8 @@ export class NumberTable {
   async #read(connection: Connection, row: NumberRow): Promise<number | undefined> {
     const [found] = await select(connection, this.dialect.readRow, row)
     if (found === undefined) return undefined
-    // The statements of a pool may each run in another schema.
+    // Check the server, catalog and schema of this read too, because each statement of a pool may run in a different
+    // schema.
     const wrong = mismatch(this.#identity, found.slice(1))
     if (wrong !== undefined) throw wrongDatabase(...wrong)
     return Number(found[0])

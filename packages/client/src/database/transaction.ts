@@ -14,32 +14,50 @@ import type { Source } from './source.ts'
 import { type Connection, messageOf, type Query, selectNumber } from './sql.ts'
 import type { NumberRow, NumberTable, Written } from './table.ts'
 
-/** How a transaction has ended. */
+/** The outcome of a database transaction, as passed to the handlers that confirm or return the numbers that it drew. */
 export interface End {
-  /** Outside of the transaction; undefined if it has failed. */
+  /** The transaction's connection, which is now outside the transaction. Undefined if the connection is broken. */
   readonly connection: Connection | undefined
   readonly isCommitted: boolean
-  /** No COMMIT has succeeded, and none can be on its way. */
+  /**
+   * True if the client has seen no COMMIT succeed, and no COMMIT can still be running on another connection of the
+   * pool.
+   */
   readonly isAborted: boolean
-  /** Why it has failed. */
+  /** The error that made the transaction fail. */
   readonly error?: unknown
-  /** It ended before its time, so its documents may have been committed without their rows. */
+  /**
+   * True if the transaction ended early, for example by a deadlock. Its documents may then have been committed without
+   * the rows that record their numbers.
+   */
   readonly isLost: boolean
-  /** The form with a callback returns only after the cluster has confirmed its numbers. */
+  /**
+   * True for the overload `transaction(query, work)`, which returns only after the cluster has confirmed the drawn
+   * numbers.
+   */
   readonly waitsForCluster: boolean
-  /** The reservations whose rows are known to be committed. For the others, only the table knows it. */
+  /**
+   * The ids of the reservations whose rows are known to be committed. For any other reservation, the table must be
+   * read.
+   */
   readonly committed: ReadonlySet<number>
-  /** The transaction waits for this after its connection is back in the pool. It must not reject. */
+  /**
+   * Registers a promise that the `transaction` call awaits after its connection is back in the pool. The promise must
+   * not reject.
+   */
   later(work: Promise<unknown>): void
 }
 
-/** PostgreSQL's `invalid_text_representation` and `in_failed_sql_transaction`. */
+/** PostgreSQL's error codes `invalid_text_representation` and `in_failed_sql_transaction`. */
 const [BAD_TEXT, FAILED_TRANSACTION] = ['22P02', '25P02']
 
-/** The transactions of this process that have drawn, by database and id. */
+/**
+ * The open transactions of this process that have drawn a number, keyed by database id and transaction id. A duplicate
+ * key shows that two transactions share one connection.
+ */
 const open = new Set<string>()
 
-/** A transaction of the application that the library begins and ends. */
+/** The state of an application's database transaction that the library begins and ends, in `Numbers.transaction`. */
 export class Transaction {
   readonly table: NumberTable
   readonly connection: Connection
@@ -50,39 +68,52 @@ export class Transaction {
   #committed: ReadonlySet<number> = new Set()
   #last: Promise<unknown> = Promise.resolve()
   #isOpen = true
-  /** The first call that was refused because the work had ended. */
+  /** The name of the first call that was refused because the transaction's callback had already ended. */
   #refused: string | undefined
   #hasSteps = false
   #id: string | undefined
   #key: string | undefined
   #lost: TrancaError | undefined
 
-  /** @param pooled see {@link NumberTable.use} */
+  /**
+   * @param pooled the driver's object for the physical connection, if the driver has a stable one; see
+   *   {@link NumberTable.use}
+   */
   constructor(table: NumberTable, connection: Connection, pooled: object | undefined) {
     this.#pooled = pooled
     this.table = table
     this.connection = connection
   }
 
-  /** Whether the application's work still runs. If not, the call must fail, and no COMMIT is sent any more. */
+  /**
+   * Returns true while the application's transaction callback is still running. After that, the call named `what` must
+   * fail, and this method records the refusal so that no COMMIT is sent afterwards.
+   */
   admits(what: string): boolean {
     if (!this.#isOpen) this.#refused ??= what
     return this.#isOpen
   }
 
-  /** Runs statements of the library, after those of the steps before. `what` names the step in an error. */
+  /**
+   * Runs statements of the library in the transaction, after all earlier steps have finished. `what` is the step's name
+   * for error messages.
+   */
   async step<T>(what: string, statements: () => Promise<T>): Promise<T> {
     if (!this.admits(what)) throw transactionEnded(what)
     this.#hasSteps = true
     const result = this.#last.then(statements)
     this.#last = result.catch(() => undefined)
     const value = await result
-    // The work has ended meanwhile. A number that the caller got now would be issued again, or commit without its document.
+    // Fail if the transaction's callback has ended while this step was running. A number returned to the caller now
+    // would either be issued again, or be committed without its document.
     if (!this.admits(what)) throw transactionEnded(what)
     return value
   }
 
-  /** Records a number as used. False: a document has it, or its reservation has a tombstone. */
+  /**
+   * Records a number as used in this transaction. Returns false if a document already has the number, or if another
+   * client has already recorded this reservation as not committed.
+   */
   async use(row: NumberRow): Promise<boolean> {
     const used = await this.table.use(this.connection, row, this.#pooled).catch(this.#failUse)
     if (used === undefined) return false
@@ -97,21 +128,23 @@ export class Transaction {
     const written = await this.table.useMany(this.connection, rows).catch(this.#failUse)
     if (written.id === undefined) return written
     this.#drewIn(written.id)
-    // The last row stands for its block.
+    // Remember only the last row. The numbers that one statement has inserted are settled as a group, and the last one
+    // represents the group.
     this.#rows.push(written.rows.at(-1)!)
     return written
   }
 
-  /** The handler runs after COMMIT or ROLLBACK, and must not reject. */
+  /** Registers a handler that runs after the COMMIT or ROLLBACK. The handler must not reject. */
   afterEnd(handler: (end: End) => Promise<unknown>): void {
     this.#handlers.push(handler)
   }
 
   /**
-   * Runs the application's work, and fails unless a COMMIT now would commit the transaction of its draws. No step runs after
-   * that, where its statements would commit alone, even if the work did not wait for it.
+   * Runs the application's callback `work`, checks that the transaction in which it drew numbers is still the open one,
+   * and commits. After `work` has ended, no further step of the library runs, even if `work` did not await it, because
+   * that step's statements would commit by themselves.
    *
-   * @param commits false: a framework sends the COMMIT
+   * @param commits false if a framework sends the COMMIT instead of this method
    */
   async run<T>(work: () => Promise<T>, commits: boolean): Promise<T> {
     const { mark } = this.table.dialect
@@ -132,7 +165,8 @@ export class Transaction {
     const script = takesScript && this.#id !== undefined && this.table.commitOf(this.#id)
     if (script) await this.#verifyAndCommit(script)
     else {
-      // Its answer comes after those of the statements that the work did not wait for.
+      // Verify the transaction before checking for refused calls. The response to this query arrives after the
+      // responses to any statements that the application's callback did not await.
       if (this.#hasSteps) await this.#verify()
       if (this.#refused !== undefined) throw workEndedEarly(this.#refused)
       if (commits) await this.connection.run('COMMIT')
@@ -149,8 +183,9 @@ export class Transaction {
   }
 
   /**
-   * The reservations that no savepoint has taken back. After its COMMIT a framework keeps the connection, and another one may lead
-   * to a server that has lost the rows.
+   * Returns the ids of the reservations whose rows no savepoint has undone. The rows are read before the COMMIT,
+   * because the library cannot use the framework's connection afterwards, and another connection may reach a server
+   * that has lost the rows.
    */
   async #keptRows(): Promise<Set<number>> {
     const kept = new Set<number>()
@@ -160,15 +195,22 @@ export class Transaction {
     return kept
   }
 
-  /** Since its BEGIN, the server has reported nothing that could end this transaction or take a row back. */
+  /**
+   * Commits without a query that verifies the transaction. This is safe when, since the BEGIN, PostgreSQL has reported
+   * no error or command that could end the transaction or undo a row.
+   */
   async #commitPlainly(): Promise<void> {
     await this.connection.run('COMMIT')
-    // A wrapper around the driver may have held a statement of the application back until now.
+    // Check that BEGIN and COMMIT were the only commands that could affect the transaction. A wrapper around the driver
+    // may have delayed a statement of the application until just before the COMMIT.
     if (this.#hasSteps && this.connection.controlCommands?.() !== 2) this.#lose()
     this.#committed = new Set(this.#rows.map(({ reservation }) => reservation))
   }
 
-  /** No statement of the application can come between the two. So a success proves that this transaction has committed. */
+  /**
+   * Runs one SQL script that verifies the transaction id and then commits. No statement of the application can run
+   * between these two steps, so a success proves that this transaction has committed.
+   */
   async #verifyAndCommit(script: string): Promise<void> {
     try {
       await this.connection.run(script)
@@ -184,7 +226,8 @@ export class Transaction {
     const { verify } = this.table.dialect
     if (verify !== '')
       return void (await this.connection.run(verify).catch(async (error: unknown) => {
-        // A connection that broke has lost its savepoint too, but that is no mistake of the program.
+        // The verification by savepoint has failed, so test whether the connection still works. A broken connection
+        // also loses its savepoint, but must not be reported as a mistake of the program.
         await this.table.state(this.connection).catch(() => Promise.reject(transactionFailed(error)))
         this.#lose(error)
       }))
@@ -219,26 +262,31 @@ export class Transaction {
   }
 }
 
-/** What {@link inTransaction} needs. */
+/** The dependencies of {@link inTransaction}. */
 interface TransactionParts {
   readonly source: Source
-  /** Gets the connection before the transaction begins. */
+  /**
+   * Returns the `tranca_numbers` table. It is called with the transaction's connection, before the transaction begins.
+   */
   tableOf(connection: Connection): Promise<NumberTable>
-  /** The last arguments of the work, such as `draw`. */
+  /** Returns the extra arguments, such as `draw`, that are passed last to the application's transaction callback. */
   toolsOf(transaction: Transaction): readonly unknown[]
 }
 
 interface Plan<T> extends TransactionParts {
-  /** Runs on one connection; undefined: the connection comes from the source. */
+  /**
+   * The application's callback that runs statements on one connection. Undefined if the connection is borrowed from the
+   * pool instead.
+   */
   readonly query: Query | undefined
-  /** For the framework that begins the transaction. */
+  /** The transaction options that are passed to the framework that begins the transaction. */
   readonly options: object
   work(handle: unknown, transaction: Transaction): Promise<T>
 }
 
 /**
- * Runs the work between BEGIN and COMMIT, or ROLLBACK if it throws. The first two arguments are the application's:
- * `work, options`, or `query, work`.
+ * Runs the application's callback between BEGIN and COMMIT, or ROLLBACK if the callback throws. `first` and `second`
+ * are the arguments that the application has passed: either `work, options`, or `query, work`.
  */
 export async function inTransaction<T>(first: unknown, second: object, parts: TransactionParts): Promise<T> {
   if (typeof first !== 'function')
@@ -287,7 +335,8 @@ async function transact<T>(
   let hasWorked = false
   let failure: unknown
   const cleanUp = async (sql: string): Promise<void> => {
-    // The caller must see the result of the transaction.
+    // If a clean-up statement fails, mark the connection as broken instead of throwing, because the caller must get the
+    // transaction's own result or error.
     if (!isBroken)
       isBroken = await lease.run(sql).then(
         () => false,
@@ -319,9 +368,11 @@ async function transact<T>(
     return result
   } catch (error) {
     failure = error
-    // Switching autocommit on would commit what a framework has left open.
+    // Send ROLLBACK if the library began the transaction. Also send it before autocommit is switched back on, because
+    // that switch would commit a transaction that a framework has left open.
     if (lease.transaction === undefined || switchesAutocommit) await cleanUp('ROLLBACK')
-    // The framework does not say whether its ROLLBACK has succeeded.
+    // Treat the connection as broken if it is still inside a transaction, because the framework does not report whether
+    // its ROLLBACK has succeeded.
     else if (!lease.isPool)
       isBroken = await table.state(lease).then(
         ({ isInside }) => isInside === true,

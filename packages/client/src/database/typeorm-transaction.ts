@@ -6,10 +6,11 @@ import { closeConnection } from './rollback.ts'
 import type { Foreign } from './shape.ts'
 import type { Query } from './sql.ts'
 
-// Follows a transaction of TypeORM from its first draw to its end.
+// This file tracks a TypeORM transaction from its first draw of a number to its end.
 //
-// TypeORM's subscribers hear neither of a release nor of a failed COMMIT, and cannot tell a COMMIT from the end of a savepoint
-// before it is sent. So three public methods are wrapped, on the one runner that has drawn.
+// TypeORM's subscribers are notified neither of a release nor of a failed COMMIT, and cannot distinguish a COMMIT from
+// the end of a savepoint before it is sent. So this file wraps three public methods instead, only on the `QueryRunner`
+// that has drawn a number.
 
 interface QueryRunner {
   readonly isTransactionActive: boolean
@@ -24,10 +25,17 @@ type Drawn = Pick<DrawnNumber, 'verify' | 'settle' | 'settleLater'>
 type Warn = (message: string) => void
 
 const followed = new WeakMap<QueryRunner, () => TypeOrmTransaction>()
-/** The turn in which a task runs. A subscriber's statement belongs to the turn of the statement that it has heard of. */
+/**
+ * Identifies the turn (the slot in a transaction's queue of statements) in which the current async task runs. A
+ * statement that a TypeORM subscriber sends runs in the turn of the statement that triggered the subscriber, and does
+ * not queue behind it.
+ */
 const turns = new AsyncLocalStorage<object>()
 
-/** The runner must be in a transaction. */
+/**
+ * Returns the object that tracks the current transaction of a TypeORM `QueryRunner`, and creates it on first use. The
+ * runner must be in a transaction.
+ */
 export function transactionOf(runner: QueryRunner, warn: Warn): TypeOrmTransaction {
   if (!followed.has(runner)) followed.set(runner, follow(runner, warn))
   return followed.get(runner)!()
@@ -44,7 +52,8 @@ function follow(runner: QueryRunner, warn: Warn): () => TypeOrmTransaction {
     return startTransaction(...args)
   }
   runner.release = async (...args) => {
-    // TypeORM would put the open transaction into its pool, and any later user could commit it.
+    // Roll back if the `QueryRunner` is released while its transaction is open. TypeORM would return the connection to
+    // the pool as it is, and any later user could commit the transaction.
     if (last?.isOpen) {
       await last.query('ROLLBACK').catch(() => undefined)
       warn('Tranca has rolled back a transaction with numbers: its QueryRunner was released before its end')
@@ -59,20 +68,33 @@ function follow(runner: QueryRunner, warn: Warn): () => TypeOrmTransaction {
 }
 
 /**
- * Its statements run in turn. So none comes between the verification and the COMMIT, and none waits in the driver when the
- * transaction fails: there it would commit alone, with a number that goes to another document.
+ * Tracks one TypeORM transaction that has drawn numbers, and runs its statements one at a time. So no statement runs
+ * between the verification of the numbers and the COMMIT. And no statement is queued in the driver when the transaction
+ * fails; such a statement would commit by itself, with a number that is given to another document.
  */
 export class TypeOrmTransaction {
-  /** After a failure: its numbers are free for the next try, or the wait for that is over. It never rejects. */
+  /**
+   * Set after the transaction has failed. Resolves when the drawn numbers are free for the next attempt, or when the
+   * wait for that has timed out. Never rejects.
+   */
   returned: Promise<unknown> | undefined
   readonly #runner: QueryRunner
   readonly #send: QueryRunner['query']
   readonly #drawn: Drawn[] = []
-  /** The draws to verify. MySQL cannot always tell an undone draw from a lost transaction, so those are left out. */
+  /**
+   * The draws to verify before the COMMIT. Draws that a rollback to a savepoint has undone are left out, because MySQL
+   * cannot always distinguish an undone draw from a transaction that ended early.
+   */
   readonly #kept: Drawn[] = []
-  /** The length of `#kept` at each savepoint since the first draw. */
+  /**
+   * For each savepoint that was set since the first draw, by name, how many draws `#kept` held at that moment. A
+   * rollback to the savepoint cuts the list to that length.
+   */
   readonly #savepoints = new Map<string, number>()
-  /** The draws that are under way. A rollback cancels them, also one to a savepoint. */
+  /**
+   * The draws of numbers that have been requested and have not finished. Any rollback cancels them, including a
+   * rollback to a savepoint.
+   */
   readonly #pending = new Set<object>()
   #drawing: object | undefined
   #lastDraw: Promise<unknown> = Promise.resolve()
@@ -80,7 +102,10 @@ export class TypeOrmTransaction {
   #lastTurn: Promise<unknown> = Promise.resolve()
   #status: 'open' | 'committed' | 'failed' = 'open'
   #failure: unknown
-  /** Of a failed statement. A violated key stays, because PostgreSQL also fails each statement after it. */
+  /**
+   * The error of the transaction's first failed statement, or of its latest unique key violation. Other errors do not
+   * replace it, because PostgreSQL also fails every statement after the first failure.
+   */
   #queryError: unknown
 
   constructor(runner: QueryRunner, send: QueryRunner['query']) {
@@ -92,7 +117,10 @@ export class TypeOrmTransaction {
     return this.#status === 'open'
   }
 
-  /** Draws run in the order of their calls, so the entities of one `save` get their numbers in order. */
+  /**
+   * Runs a draw in this transaction. Draws run in the order of their calls, so the entities of one TypeORM `save` get
+   * their numbers in order.
+   */
   draw<T extends Drawn>(draw: (query: Query) => Promise<T>): Promise<T> {
     this.#pending.add(draw)
     const result = this.#lastDraw.then(async () => {
@@ -113,7 +141,10 @@ export class TypeOrmTransaction {
     return result
   }
 
-  /** Runs a statement of TypeORM or of the application. */
+  /**
+   * Runs a statement from TypeORM or from the application, after the transaction's earlier statements. Before a COMMIT,
+   * verifies the drawn numbers.
+   */
   query(sql: string, ...rest: unknown[]): Promise<Foreign> {
     const send = () => this.#send(sql, ...rest)
     if (this.#hasTurn()) return send()
@@ -121,7 +152,8 @@ export class TypeOrmTransaction {
     return this.#inTurn(async () => {
       if (this.#status === 'committed') return send()
       if (sql === 'ROLLBACK') return this.#rollBack(send)
-      // The savepoint is undone already. After an error, TypeORM would never reach the end of the outer transaction.
+      // Skip a rollback to a savepoint if the whole transaction is already rolled back. If this statement threw an
+      // error, TypeORM would never finish the outer transaction.
       if (!this.isOpen && sql.startsWith('ROLLBACK TO')) return undefined
       if (!this.isOpen) throw this.#refusal('query')
       if (sql === 'COMMIT') return this.#commit(send)
@@ -138,7 +170,11 @@ export class TypeOrmTransaction {
     else this.#savepoints.set(name, this.#kept.length)
   }
 
-  /** Runs the statements of draws, and those of `verify` in the turn of the COMMIT. */
+  /**
+   * Runs the library's own statements in the TypeORM transaction. A draw's statement queues behind the earlier
+   * statements. A statement of `verify` runs at once, because the COMMIT that triggered it is already at the head of
+   * the queue.
+   */
   readonly #ownQuery: Query = async (sql) => {
     const send = () => this.#send(sql, undefined, true)
     const sendForDraw = () => {
@@ -182,7 +218,8 @@ export class TypeOrmTransaction {
   async #commit(send: () => Promise<unknown>): Promise<unknown> {
     try {
       if (this.#pending.size > 0) throw workEndedEarly('draw')
-      // Each number of a lost transaction must stay in doubt, so a failure does not end the loop.
+      // Verify every draw even after one has failed, and collect the errors. If the transaction ended early, `verify`
+      // must put each of its numbers in doubt.
       const errors: unknown[] = []
       for (const drawn of this.#kept) await drawn.verify().catch((error: unknown) => errors.push(error))
       if (errors.length > 0) throw errors[0]
@@ -196,7 +233,10 @@ export class TypeOrmTransaction {
     }
   }
 
-  /** The application gets the first error, and may never roll back by itself. */
+  /**
+   * Records the error that made the transaction fail, and rolls back at once, because the application might never roll
+   * back by itself. A failure of the ROLLBACK is ignored, so that the application gets the original error.
+   */
   async #fail(error: unknown): Promise<void> {
     this.#failure = error
     await this.#rollBack(() => this.#send('ROLLBACK')).catch(() => undefined)

@@ -12,11 +12,12 @@ export type TypeOrmHandle =
   | { readonly queryRunner?: object | undefined }
   | { readonly isTransactionActive: boolean }
 
-/** These drivers end a transaction with a statement, which the client can see. */
+/** The supported TypeORM drivers. They end a transaction with an SQL statement, which the library can intercept. */
 const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
 
 /**
- * Draws a number in a transaction that TypeORM begins and ends. The number is verified before COMMIT, and settled after the end.
+ * Draws a number in a transaction that TypeORM begins and ends. The library verifies the number before the COMMIT, and
+ * settles (confirms or returns) it after the transaction has ended.
  *
  * ```ts
  * await dataSource.transaction(async (manager) => {
@@ -26,7 +27,8 @@ const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
  * ```
  *
  * @param numbers the result of `await tranca.numbers(dataSource)`
- * @throws TrancaError `notInTransaction`, `wrongDatabase`; `invalid` for another database than PostgreSQL, MariaDB or MySQL
+ * @throws TrancaError `notInTransaction`, `wrongDatabase`; `invalid` for a database other than PostgreSQL, MariaDB or
+ *   MySQL
  */
 export function drawInTypeOrm(
   numbers: Numbers,
@@ -46,7 +48,10 @@ export function drawInTypeOrm(
   return toAwait(drawing)
 }
 
-/** As {@link drawInTypeOrm}, for up to 10,000 numbers: all or none. */
+/**
+ * Draws up to 10,000 numbers, all or none, in a transaction that TypeORM begins and ends. See {@link drawInTypeOrm} for
+ * the parameters and errors.
+ */
 export function drawManyInTypeOrm(
   numbers: Numbers,
   manager: TypeOrmHandle,
@@ -71,7 +76,7 @@ function transactionFor(numbers: unknown, given: Foreign): TypeOrmTransaction {
     throw invalid('manager', given, "the EntityManager or QueryRunner of the document's transaction")
   const runner = has(given, 'getRepository') ? given.queryRunner : given
   if (!runner?.isTransactionActive || runner.isReleased) throw notInTransaction()
-  // TypeORM 0.3 has only the second name.
+  // Fall back to `runner.connection`, because a runner of TypeORM 0.3 has no `dataSource` property.
   const { options, logger } = runner.dataSource ?? runner.connection
   if (!DRIVERS.includes(options.type)) {
     const expected = `one of ${DRIVERS.join(', ')}; with others, use numbers.transaction`

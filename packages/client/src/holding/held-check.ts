@@ -11,7 +11,10 @@ export type AskHeld = (
 type Asked = readonly [holding: Holding, key: string | number]
 
 const againMs = 500
-/** A repeated request may wait in a queue of the cluster for hours. The check waits this long for it. */
+/**
+ * The longest time that the check for lost grants waits for the requests that were resent after a reconnection. A limit
+ * is needed, because a resent request may wait in a queue of the cluster for hours.
+ */
 const postponeMaxMs = 250
 
 const countFields = {
@@ -22,13 +25,16 @@ const countFields = {
   reservation: 'reservations',
 } as const satisfies Record<HeldKind, keyof ResultOf<'session.get'>>
 
-/** Asks the cluster whether things are still held, one request at a time. */
+/**
+ * Asks the cluster whether the session still holds its locks, licenses and other grants, and reports each lost one to
+ * `onLost`. At most one such request is in flight.
+ */
 export class HeldCheck {
   readonly #clock: Clock
   readonly #ask: AskHeld
   readonly #onLost: (...asked: Asked) => void
   readonly #due = new Set<Holding>()
-  /** Those of the request that is on its way. They are due again if it fails. */
+  /** The grants that the request in flight is checking. If that request fails, they are queued to be checked again. */
   readonly #asked = new Set<Holding>()
   #status: 'idle' | 'busy' | 'stopped' = 'idle'
   #timer: Timer | undefined
@@ -45,7 +51,10 @@ export class HeldCheck {
     this.#start()
   }
 
-  /** What these requests grant must be checked too, and what they give back need not be. So one check follows their answers. */
+  /**
+   * Delays the check for lost grants until these resent requests have their responses, or until a short timeout. One
+   * check then covers whatever the requests have granted, and skips whatever they have released.
+   */
   postpone(requests: readonly AnyRequest[]): void {
     if (requests.length === 0 || this.#status === 'stopped') return
     const timer = this.#postponed?.timer ?? this.#clock.setTimer(() => this.#proceed(), postponeMaxMs)
@@ -103,7 +112,10 @@ export class HeldCheck {
     )
   }
 
-  /** One lock may have more names than one request. */
+  /**
+   * Asks the cluster whether the listed resources are still held, in as many requests as needed. A single lock may have
+   * more names than fit into one request.
+   */
   async #askInPages(held: Parameters<AskHeld>[0], asked: readonly Asked[]): Promise<void> {
     for (let from = 0; from < held.length; from += limits.heldAskedMax) {
       const to = from + limits.heldAskedMax
@@ -126,7 +138,10 @@ export class HeldCheck {
   }
 }
 
-/** A member of an older version only counts: then a loss shows if nothing of its kind is left. */
+/**
+ * Returns the entries of `asked` that the cluster's response shows as lost. A member of an older version returns only a
+ * count for each kind of resource. A loss is then detected only if the session holds nothing of that kind.
+ */
 function lostIn(answer: ResultOf<'session.get'>, asked: readonly Asked[]): Asked[] {
   if (answer.lost === undefined)
     return asked.filter(([{ granted }]) => answer[countFields[granted.kind]] === 0)

@@ -1,28 +1,35 @@
 import type { Holding } from './holding.ts'
 import { type HeldLossReason, reasonOf } from './loss.ts'
 
-/** A lock, permits, a code, a license or a reserved number. */
+/**
+ * The base class for a resource that the program holds: a lock, semaphore permits, a reserved code, a license or a
+ * reserved number.
+ */
 export class Held {
   readonly #holding: Holding | undefined
 
-  /** @param holding undefined: this program does not hold it, and never did */
+  /** @param holding the tracked state of the grant, or undefined if this program has never held the resource */
   constructor(holding: Holding | undefined) {
     this.#holding = holding
   }
 
   /**
-   * False when it was given back or lost. Also false after this machine has slept, until the cluster has answered again.
+   * True while the program holds the resource, and false after the resource was released or lost. Also false after this
+   * machine has been suspended, until the cluster has responded again.
    */
   get isHeld(): boolean {
     return this.#holding?.isHeld ?? false
   }
 
-  /** Fires when it is lost, alone or with the session: pass it to the work. Its `reason` is a `TrancaError`. */
+  /**
+   * A signal that aborts when the held resource is lost, alone or together with the session. Pass it to the work that
+   * depends on the resource. Its `reason` is a `TrancaError`.
+   */
   get signal(): AbortSignal {
     return this.#holding?.signal ?? new AbortController().signal
   }
 
-  /** Why it was lost; undefined if it was not. */
+  /** The reason why the held resource was lost, or undefined if it was not lost. */
   get lossReason(): HeldLossReason | undefined {
     const error = this.#holding?.error
     return error === undefined ? undefined : reasonOf(error)

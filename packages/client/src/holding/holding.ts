@@ -1,35 +1,48 @@
 import type { Timer } from '../clock.ts'
 import type { HeldKind } from './loss.ts'
 
-/** What a new grant consists of. */
+/** The description of a resource that the cluster has just granted, such as a lock or a license. */
 export interface Granted {
   readonly kind: HeldKind
   readonly owner: string
-  /** Its names, or the number of a grant or reservation. */
+  /**
+   * The keys that identify the granted resource: the names of a lock, code or semaphore, or the numeric id of a license
+   * grant or a reservation.
+   */
   readonly keys: readonly (string | number)[]
-  /** Only of a license. */
+  /** The token of a license grant. Undefined for other kinds of resource. */
   readonly token?: number
   readonly lockToken?: number
-  /** For each key: the owner had nothing of it before this grant. */
+  /**
+   * Returns true if, according to the cluster, the owner did not already hold the key at index `at` before this grant.
+   */
   readonly isFirst?: (at: number) => boolean
-  /** A lock that re-entrant calls of its owner do not enter. */
+  /**
+   * True for a non-reentrant lock. Other lock calls of the same owner must wait for it, even if they are re-entrant.
+   */
   readonly isAlone?: boolean
-  /** Such a lock, if the client cannot see which task holds it. */
+  /**
+   * True for a non-reentrant lock that was taken with `lock()` instead of `withLock()`, so that the client cannot
+   * determine which async task holds it.
+   */
   readonly isPlain?: boolean
   readonly expiresInMs?: number | undefined
 }
 
-/** The part of the table that one entry needs. */
+/** The operations that one tracked grant needs from `Holdings`, the registry of all grants of its session. */
 interface Table {
   readonly sessionSignal: AbortSignal
   isGuaranteed(holding: Holding): boolean
   remove(holding: Holding): void
 }
 
-/** The state of one grant. Most programs never read its signal, so the controller is made on first use. */
+/**
+ * The state of one grant, such as a lock or a license: held, released or lost. Most programs never read the grant's
+ * abort signal, so the `AbortController` is created on first use.
+ */
 export class Holding {
   readonly granted: Granted
-  /** When a reservation ends by itself. */
+  /** The time on the client's clock at which a reserved number expires. Infinite for grants that do not expire. */
   expiresMs = Number.POSITIVE_INFINITY
   timer: Timer | undefined
   readonly #table: Table
@@ -46,12 +59,12 @@ export class Holding {
     return this.#status === 'held' && this.#table.isGuaranteed(this)
   }
 
-  /** It was neither given back nor lost. */
+  /** True if the grant has been neither released nor lost. */
   get isOpen(): boolean {
     return this.#status === 'held'
   }
 
-  /** Why it was lost; undefined if it was not. */
+  /** The error that describes why the grant was lost, or undefined if it was not lost. */
   get error(): unknown {
     return this.#error
   }
@@ -72,7 +85,10 @@ export class Holding {
     this.#controller?.abort(error)
   }
 
-  /** The program gives it back. From now on only the answer says what became of it. */
+  /**
+   * Marks the grant as released by the program, and stops tracking it. A later loss is reported only by the response to
+   * the release request, and not by the grant's signal.
+   */
   giveBack(): void {
     if (this.#status === 'held') this.#status = 'givenBack'
     this.#table.remove(this)

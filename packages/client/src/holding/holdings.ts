@@ -10,39 +10,59 @@ import { type HeldKind, lossError, notHeldCodes } from './loss.ts'
 export interface HoldingsOptions {
   readonly clock: Clock
   readonly signal: AbortSignal
-  /** Calls that may wait for other tasks of their own owner. */
+  /** The limit on lock calls in the client's local queue, where they wait for other tasks of the same owner. */
   readonly queuedMax: number
-  /** Whether the session is guaranteed now. */
+  /** Returns true if the session is certain to be still alive in the cluster at this moment. */
   readonly isGuaranteed: () => boolean
-  /** Absent: the cluster cannot be asked. */
+  /** Asks the cluster which grants the session still holds. If this function is absent, no such check is made. */
   readonly ask?: AskHeld
 }
 
-/** A request as it was when it left for the first time. */
+/**
+ * The time at which a request was first sent, and the value of the counter of possible losses (`Holdings.epoch`) at
+ * that time.
+ */
 export interface FirstSent {
   readonly atMs: number
-  /** See {@link Holdings.epoch}. */
+  /**
+   * The value of {@link Holdings.epoch}, the counter of session resumes and loss events, when the request was first
+   * sent.
+   */
   readonly epoch: number
 }
 
 type OfOwner = Map<string, Set<Holding>>
 
-/** Everything that the program holds through one session, so that each loss reaches its holder. */
+/**
+ * The registry of all locks, licenses and other grants that the program holds through one session. It notifies the
+ * holder of a grant when that grant is lost.
+ */
 export class Holdings {
   readonly clock: Clock
   readonly sessionSignal: AbortSignal
   readonly lockQueue: LockQueue
-  /** A shared lock may have been asked for. Until then all grants are exclusive, and a release need not name its mode. */
+  /**
+   * True once the session may have requested a shared lock. Until then, all its locks are exclusive, and a release
+   * request can omit the lock mode.
+   */
   hasShared = false
   readonly #isGuaranteed: () => boolean
   readonly #check: HeldCheck | undefined
-  /** By owner, then by kind and key. */
+  /** All tracked grants, keyed first by owner, and then by the kind and key of the resource. */
   readonly #owners = new Map<string, OfOwner>()
-  /** By owner: see {@link Granted.isPlain}. */
+  /**
+   * For each owner, the non-reentrant locks for which the client cannot determine the holding task: see
+   * {@link Granted.isPlain}.
+   */
   readonly #plainLocks = new Map<string, Set<Holding>>()
-  /** By token, because an older member names only that in the event of a revoked license. */
+  /**
+   * The license grants, keyed by token. A member of an older version identifies a revoked license only by its token.
+   */
   readonly #licenses = new Map<number, Set<Holding>>()
-  /** The owners that held something at the last `owner.keep`: the next one releases them unless it names them. */
+  /**
+   * The owners that held something at the time of the last `owner.keep` request, which lists the owners that are still
+   * alive. The next `owner.keep` releases each of these owners that it does not list.
+   */
   #atLastKeep: ReadonlySet<OfOwner> = new Set()
   #epoch = 0
   #answered: FirstSent | undefined
@@ -53,7 +73,8 @@ export class Holdings {
     this.sessionSignal = signal
     this.#isGuaranteed = isGuaranteed
     this.lockQueue = new LockQueue(queuedMax, (owner, name) => {
-      // A lock that is held alone is the oldest of its name.
+      // Look up only the owner's oldest grant of this lock name. If a non-reentrant grant exists, it is always the
+      // oldest.
       const [oldest] = this.#of(owner, 'lock', name) ?? []
       return oldest?.granted
     })
@@ -61,14 +82,18 @@ export class Holdings {
   }
 
   /**
-   * Grows with each resume and each event of a loss. If it has grown since a request left, the grant may have ended before its
-   * answer came.
+   * A counter that increases each time the session resumes after a broken connection, and with each event that reports
+   * a lost grant. If it has increased since a request was sent, that request's grant may have been lost before the
+   * response arrived.
    */
   get epoch(): number {
     return this.#epoch
   }
 
-  /** Call it while the answer is handled: see {@link done}. */
+  /**
+   * Starts to track a new grant, and returns its state object. Call this while the response that granted it is being
+   * handled, because it uses the send time that {@link done} has stored for that request.
+   */
   add(granted: Granted): Holding {
     const { kind, owner, keys, token, isFirst, expiresInMs } = granted
     const holding = new Holding(granted, this)
@@ -113,7 +138,10 @@ export class Holdings {
     this.#check?.remove(holding)
   }
 
-  /** The cluster has done a request. Grants that are added next come from it. */
+  /**
+   * Updates the tracked grants after the cluster has executed a request. Also stores when the request was first sent,
+   * because the grants that are added next come from its response.
+   */
   done(request: AnyRequest, sent?: FirstSent): void {
     if (request.op === 'owner.keep') this.#kept(request.owners)
     else this.givesUp(request)
@@ -121,7 +149,11 @@ export class Holdings {
     if (sent?.epoch !== this.#epoch) this.#check?.answered(request)
   }
 
-  /** What the request gives up is held no more: when it leaves, and again at its answer for what was granted in between. */
+  /**
+   * Marks the grants that a request releases as no longer held. This is called when the response arrives. For requests
+   * that affect other tasks, it is also called when the request is sent; the second call then covers what was granted
+   * in between.
+   */
   givesUp(request: AnyRequest): void {
     switch (request.op) {
       case 'owner.release':
@@ -143,14 +175,20 @@ export class Holdings {
     }
   }
 
-  /** The program has released locks by a plain request. Their objects end with the last count. */
+  /**
+   * Handles a `lock.release` that the program has sent as a raw request. If the owner's hold count for a name has
+   * dropped to zero, the lock objects for that name are marked as lost.
+   */
   released({ owner, names }: RequestOf<'lock.release'>, { counts }: ResultOf<'lock.release'>): void {
     for (const [at, name] of names.entries()) {
       if (counts[at] === 0) this.#loseKey(owner, 'lock', name, 'ownerReleased')
     }
   }
 
-  /** A refusal may show that something has ended, and that its event was missed. */
+  /**
+   * Handles a request that the cluster has refused. The refusal may reveal that a license or a lock was lost, and that
+   * the client missed the event for that loss.
+   */
   refused(request: AnyRequest, cause: string): void {
     this.#check?.answered(request)
     if (cause === notHeldCodes.license && 'owner' in request && 'grant' in request) {
@@ -167,7 +205,10 @@ export class Holdings {
     this.#loseKey(owner, kind as HeldKind, name, 'forced')
   }
 
-  /** The licenses of a bundle share a token. An older member does not say which of them is meant. */
+  /**
+   * Marks a license as lost after the cluster has revoked it. The licenses of one bundle share a token. A member of an
+   * older version sends only the token, and then all of the owner's licenses with that token are marked as lost.
+   */
   revoked(event: { owner: string; token: number; reason: string; grant?: number | undefined }): void {
     const { owner, token, reason, grant } = event
     this.#epoch++
@@ -178,9 +219,10 @@ export class Holdings {
   }
 
   /**
-   * Events that were due while there was no connection never come.
+   * Checks all grants with the cluster after the session has resumed on a new connection. Loss events from the time
+   * without a connection are never delivered.
    *
-   * @param repeated the commands that are sent again
+   * @param repeated the commands that are sent again on the new connection
    */
   resumed(repeated: readonly AnyRequest[] = []): void {
     this.#epoch++
@@ -188,14 +230,20 @@ export class Holdings {
     for (const holding of this.#all()) this.#check?.add(holding)
   }
 
-  /** The cluster's time has gone on while this machine's stood still. */
+  /**
+   * Moves the expiry of each reserved number earlier by `sleptMs` after this machine was suspended. The cluster's clock
+   * kept running while the local clock was stopped.
+   */
   slept(sleptMs: number): void {
     for (const holding of this.#all()) {
       if (holding.timer !== undefined) this.#expireAt(holding, holding.expiresMs - sleptMs)
     }
   }
 
-  /** The session has ended, or is being closed. */
+  /**
+   * Marks all grants as lost with the given error, and fails the waiting lock calls. It is called when the session has
+   * ended, or is being closed.
+   */
   end(error: unknown): void {
     if (this.#end !== undefined) return
     this.#end = { error }
@@ -246,7 +294,11 @@ export class Holdings {
     if (some !== undefined) for (const holding of [...some]) this.#lose(holding, key, reason)
   }
 
-  /** After a resume, the answer of a later grant of a lock can come before that of the first. Only an older token proves a loss. */
+  /**
+   * Marks the owner's earlier grants for a key as lost, after the cluster has reported a new grant as the first for
+   * that key. For a lock, only a grant with a smaller fencing token is lost: after a reconnection, the response for a
+   * later grant can arrive before the response for the first.
+   */
   #loseOlder({ owner, kind, lockToken = Number.POSITIVE_INFINITY }: Granted, key: string | number): void {
     const some = this.#of(owner, kind, key)
     if (some === undefined) return
@@ -255,7 +307,10 @@ export class Holdings {
     }
   }
 
-  /** The other names of a lock stay in the table: the cluster has them until the lock is released. */
+  /**
+   * Marks a grant as lost because one of its keys was lost. The other names of a lock with several names stay tracked,
+   * because the cluster keeps them locked until the lock is released.
+   */
   #lose(holding: Holding, key: string | number, reason: string): void {
     this.#removeKey(holding, key)
     const { kind, keys, isPlain } = holding.granted
@@ -304,7 +359,10 @@ function slotOf(kind: HeldKind, key: string | number): string {
 
 const ofOtherCallers = new WeakMap<object, Holdings>()
 
-/** A caller that is no `Session` gets a table that hears only of its end. */
+/**
+ * Returns the registry of grants for a caller. A caller that is not a `Session` gets a simple registry that receives no
+ * loss events, and only reacts to the caller's abort signal.
+ */
 export function holdingsOf(caller: {
   readonly signal: AbortSignal
   readonly holdings?: Holdings | undefined

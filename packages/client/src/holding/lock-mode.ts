@@ -1,16 +1,19 @@
-// The grants of one owner may share a token. So a release names the mode of its grant, and the cluster knows whether the name
-// stays exclusive.
+// Several lock grants of one owner may share a token. So a release request includes the mode of its grant, which lets
+// the cluster determine whether the lock name stays exclusive.
 
 type Mode = 'exclusive' | 'shared'
 
-/** The names that a request wants exclusively. */
+/** Returns the lock names that a request asks for in exclusive mode. */
 export function exclusiveOf(
   locks: readonly { readonly name: string; readonly mode?: Mode | undefined }[],
 ): string[] {
   return locks.filter(({ mode }) => mode !== 'shared').map(({ name }) => name)
 }
 
-/** The field `mode` for a grant of so many names. It is absent if the names differ: then the cluster errs towards exclusive. */
+/**
+ * Returns the `mode` field for the release of a lock with `nameCount` names, of which `exclusiveCount` are exclusive.
+ * The field is omitted if the modes are mixed; when in doubt, the cluster then keeps a name exclusive.
+ */
 export function modeField(nameCount: number, exclusiveCount: number): { readonly mode?: Mode } {
   if (exclusiveCount === nameCount) return { mode: 'exclusive' }
   return exclusiveCount === 0 ? { mode: 'shared' } : {}

@@ -2,34 +2,50 @@ import { QueueFullError, RefusedError } from '../errors.ts'
 import type { Granted } from './holding.ts'
 
 /**
- * `alone` waits for all tasks of its owner, and they all wait for it. `reentrant` waits only for `alone`. `chain` waits like `alone`,
- * but lets `reentrant` in: the work of a chain may take the chain's lock again.
+ * The way in which a lock call interacts with other tasks of the same owner.
+ *
+ * - `alone` (non-reentrant) waits for all other tasks of its owner, and they all wait for it.
+ * - `reentrant` waits only for `alone`.
+ * - `chain` (the lock for chained documents) waits like `alone`, but lets `reentrant` calls in, because the work inside
+ *   a chain may take the chain's lock again.
  */
 export type LockForm = 'reentrant' | 'alone' | 'chain'
 
 type GrantOf = (owner: string, name: string) => Granted | undefined
 
-/** One call that may have to wait for tasks of its owner. It keeps its place until it has the lock, or has given up. */
+/**
+ * The entry of one lock call in the client's local queue, where it may have to wait for other tasks of its owner. The
+ * entry stays in the queue until the call has the lock, or has given up.
+ */
 export interface Place {
   readonly owner: string
   readonly names: readonly string[]
   readonly form: LockForm
-  /** The tokens of the locks in whose work its task is. */
+  /** The fencing tokens of the locks inside whose callbacks (as in `withLock`) this lock call was made. */
   readonly within: readonly number[]
   isOverdue?: boolean
-  /** The index of its last obstacle. The next search begins there, so names that come free one by one cost one pass in all. */
+  /**
+   * The index in `names` of the lock name that last blocked this call. The next search for a blocking name starts
+   * there, so names that become free one by one cost only one pass in total.
+   */
   at: number
   waiting?: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined
 }
 
-/** Tasks of one owner are the same holder for the cluster. Those that must exclude each other wait here. */
+/**
+ * The client's local queue for lock calls. The cluster treats all tasks of one owner as the same holder, so tasks of
+ * one owner that must exclude each other wait in this queue.
+ */
 export class LockQueue {
   readonly #sizeMax: number
   readonly #grantOf: GrantOf
-  /** By owner and name, in the order of the calls. */
+  /** The queued lock calls for each owner and lock name, in the order of the calls. */
   readonly #queues = new Map<string, Set<Place>>()
   readonly #places = new Set<Place>()
-  /** How many places have several names. Only those can wait at the front of a name that is free. */
+  /**
+   * The number of queued lock calls that ask for several names. Only such a call can be first in the queue of a free
+   * name and still wait.
+   */
   #lists = 0
   readonly #changedOwners = new Set<string>()
   #end: { readonly error: unknown } | undefined
@@ -39,7 +55,11 @@ export class LockQueue {
     this.#grantOf = grantOf
   }
 
-  /** @throws QueueFullError, or the error with which the session has ended */
+  /**
+   * Adds a lock call to the local queue of each of its names, and returns its entry.
+   *
+   * @throws QueueFullError, or the error with which the session has ended
+   */
   enter(owner: string, names: readonly string[], form: LockForm, within: readonly number[]): Place {
     if (this.#end !== undefined) throw this.#end.error
     if (this.#places.size >= this.#sizeMax) throw new QueueFullError('lock.acquire', this.#sizeMax)
@@ -53,7 +73,10 @@ export class LockQueue {
     return place
   }
 
-  /** A name for which it has to wait, and how many others want that name. */
+  /**
+   * Returns a lock name for which the queued call must wait, and how many other local calls want that name. Returns
+   * undefined if the call can proceed.
+   */
   obstacle(place: Place): { readonly name: string; readonly queued: number } | undefined {
     const { names } = place
     for (let tried = 0; tried < names.length; tried++, place.at = (place.at + 1) % names.length) {
@@ -72,7 +95,11 @@ export class LockQueue {
     return this.#grantOf(owner, name)?.isAlone === true
   }
 
-  /** Whether a re-entrant call must wait. It passes those that wait for a re-entrant holder: it may be that holder's own call. */
+  /**
+   * Returns true if a re-entrant lock call must wait, because a non-reentrant call of the same owner holds the name or
+   * is ahead in the queue. If the current holder is re-entrant, the call overtakes the waiting calls, because it may
+   * come from that holder's own task.
+   */
   barsReentry(owner: string, name: string, place?: Place): boolean {
     const grant = this.#grantOf(owner, name)
     if (grant !== undefined || this.#places.size === 0) return grant?.isAlone === true
@@ -83,7 +110,10 @@ export class LockQueue {
     return false
   }
 
-  /** Resolves when the obstacle is gone, or when the call may pass it. */
+  /**
+   * Resolves when no other task of the same owner blocks the queued lock call, or when the call may overtake the calls
+   * ahead of it.
+   */
   wait(place: Place): Promise<void> {
     return new Promise((resolve, reject) => {
       place.waiting = { resolve, reject }
@@ -91,7 +121,10 @@ export class LockQueue {
     })
   }
 
-  /** It has waited so long that its task may be the holder of a plain lock. */
+  /**
+   * Marks a queued lock call as having waited so long that a deadlock is suspected. The call's task is then assumed to
+   * be a possible holder of the owner's non-reentrant locks from `lock()`, whose task the client cannot determine.
+   */
   markOverdue(place: Place): void {
     place.isOverdue = true
     this.#changed(place.owner)
@@ -109,7 +142,10 @@ export class LockQueue {
     for (const name of place.names) this.freed(place.owner, name)
   }
 
-  /** The owner holds the name no more. */
+  /**
+   * Wakes the queued lock calls that can proceed after the owner has stopped holding, or waiting for, the given lock
+   * name.
+   */
   freed(owner: string, name: string): void {
     if (this.#places.size === 0) return
     this.#changed(owner)
@@ -119,7 +155,10 @@ export class LockQueue {
     }
   }
 
-  /** The owner is released: the calls that wait here are refused like those that wait in the cluster. */
+  /**
+   * Rejects the owner's lock calls that wait in the local queue, when the owner is released. They get the same
+   * `canceled` error as calls that wait in the cluster.
+   */
   cancel(owner: string): void {
     for (const place of this.#places) {
       if (place.owner === owner) place.waiting?.reject(new RefusedError('lock.acquire', 'canceled', {}))
@@ -131,7 +170,10 @@ export class LockQueue {
     for (const place of this.#places) place.waiting?.reject(error)
   }
 
-  /** The release of many names leads to one search. */
+  /**
+   * Schedules a search for the owner's queued lock calls that may overtake others. The search runs in a microtask, so
+   * that the release of many names causes only one search.
+   */
   #changed(owner: string): void {
     if (this.#lists === 0 || this.#changedOwners.has(owner)) return
     this.#changedOwners.add(owner)
@@ -141,7 +183,10 @@ export class LockQueue {
     })
   }
 
-  /** A task whose lock keeps a call waiting passes the calls that wait here. Otherwise its place could cause a deadlock. */
+  /**
+   * Lets a queued lock call overtake the calls ahead of it, if all its names are free and its task holds a lock that a
+   * queued call is waiting for. Keeping the order in that case could cause a deadlock.
+   */
   #pass(owner: string): void {
     const own = [...this.#places].filter((place) => place.owner === owner)
     const waiting = own.filter((place) => place.waiting !== undefined)
@@ -166,7 +211,11 @@ export class LockQueue {
   }
 }
 
-/** Whether the grant counts as one of the call's task. A re-entrant lock belongs to all tasks of its owner. */
+/**
+ * Returns true if the granted lock may be held by the task that made the queued call. A re-entrant lock counts as held
+ * by all tasks of its owner. A lock whose task is unknown (`isPlain`) counts only after the call has waited for a long
+ * time.
+ */
 function mayHold({ within, isOverdue = false }: Place, { isAlone, isPlain, lockToken }: Granted): boolean {
   return isPlain ? isOverdue : !isAlone || within.some((one) => one === lockToken)
 }
@@ -176,7 +225,10 @@ function wake(place: Place): void {
   place.waiting = undefined
 }
 
-/** Names have no control characters. */
+/**
+ * Builds the map key for an owner and a lock name. The NUL separator is unambiguous, because names contain no control
+ * characters.
+ */
 function keyOf(owner: string, name: string): string {
   return `${owner}\0${name}`
 }

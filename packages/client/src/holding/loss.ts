@@ -3,8 +3,9 @@ import { RefusedError, TrancaError } from '../errors.ts'
 export type HeldKind = 'lock' | 'code' | 'semaphore' | 'license' | 'reservation'
 
 /**
- * Why something is held no more. `unknown`: it was gone when the client asked, for example after a broken connection. A newer
- * cluster may have more reasons.
+ * The reason why a held resource, such as a lock or a license, was lost. `unknown` means that the resource was already
+ * gone when the client asked the cluster, for example after a broken connection. A newer cluster may report more
+ * reasons.
  */
 export type HeldLossReason =
   | 'forced'
@@ -16,7 +17,10 @@ export type HeldLossReason =
   | 'closed'
   | 'unknown'
 
-/** The code with which the cluster refuses a request about a thing that is not held. */
+/**
+ * For each kind of resource, the error code with which the cluster refuses a request if the caller does not hold the
+ * resource.
+ */
 export const notHeldCodes = {
   lock: 'notHolder',
   code: 'notHolder',
@@ -33,7 +37,11 @@ const sentences: Readonly<Record<string, (what: string) => string>> = {
   ownerReleased: (what) => `${what} was released by its owner`,
 }
 
-/** @param key the name, or the number of a grant or reservation */
+/**
+ * Builds the error that tells the holder that a resource was lost.
+ *
+ * @param key the name of the lock, code or semaphore, or the numeric id of the license grant or reservation
+ */
 export function lossError(kind: HeldKind, key: string | number, reason: string): TrancaError {
   const what = typeof key === 'string' ? `the ${kind} ${key}` : `the ${kind}`
   const field = { lock: 'name', code: 'code', semaphore: 'name', license: 'grant', reservation: 'id' }[kind]
@@ -42,20 +50,27 @@ export function lossError(kind: HeldKind, key: string | number, reason: string):
 }
 
 /**
- * Permits and codes have no token. If the release of lost ones were sent, it could give back a newer grant of the same owner,
- * so the client refuses it as the cluster would.
+ * Builds the error for an attempt to release semaphore permits or a code that were already lost. The client refuses
+ * that release itself, as the cluster would. Permits and codes have no token, so sending the request could release a
+ * newer grant of the same owner.
  */
 export function refusalOfLost(operation: string, error: unknown): unknown {
   if (!(error instanceof TrancaError) || error.code !== 'notHolder') return error
   return new RefusedError(operation, error.code, { ...error.detail, holders: [] })
 }
 
-/** Whether the reason of a grant's signal says that this grant has ended, and not the whole session. */
+/**
+ * Returns true if the abort reason of a license's signal means that only this license was lost, and not the whole
+ * session.
+ */
 export function isRevocation(reason: unknown): boolean {
   return reason instanceof TrancaError && reason.code === 'unknownGrant'
 }
 
-/** The reason in the error of a signal: that of one thing, or that of the whole session. */
+/**
+ * Derives the loss reason from the error of an aborted signal. The error may describe the loss of one resource, or the
+ * end of the whole session.
+ */
 export function reasonOf(error: unknown): HeldLossReason {
   if (!(error instanceof TrancaError)) return 'unknown'
   if (error.code === 'sessionLost' || error.code === 'closed' || error.code === 'expired') return error.code

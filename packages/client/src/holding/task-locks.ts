@@ -1,8 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { limits } from '@tranca/protocol'
 
-// The cluster knows owners, and not their tasks. To tell a deadlock from two tasks that take one lock each, it needs to know
-// inside which locks a request waits.
+// This file tracks which locks each async task holds. The cluster sees only owners, and not their tasks. To distinguish
+// a deadlock from two tasks that each take one lock, the cluster needs the list of locks that a request's task already
+// holds.
 
 interface TaskLock {
   readonly owner: string
@@ -11,26 +12,41 @@ interface TaskLock {
   readonly isHeld: boolean
 }
 
-/** The locks around the running work, the innermost last. It is made at its first use, because the playground's browser has none. */
+/**
+ * The locks inside whose callbacks the current async task runs, with the innermost last. The storage is created on
+ * first use, because the playground runs in a browser, which has no `AsyncLocalStorage`.
+ */
 let around: AsyncLocalStorage<readonly TaskLock[]> | undefined
 
-/** Marks the options of a lock whose work will run in {@link runWithin}. */
+/**
+ * An option key that marks a lock call whose callback will run inside {@link runWithin}, so that the client can
+ * determine which task holds the lock.
+ */
 export const isScoped = Symbol('isScoped')
 
-/** Requests for locks that begin in `work` count as waits of the task that holds `lock`. */
+/**
+ * Runs `work` in an async context that records `lock` as held. Lock requests that begin inside `work` then count as
+ * waits of the task that holds `lock`, for deadlock detection.
+ */
 export function runWithin<T>(lock: TaskLock, work: () => T): T {
   around ??= new AsyncLocalStorage()
   const held = (around.getStore() ?? []).filter(({ isHeld }) => isHeld)
   return around.run([...held, lock].slice(-limits.withinMax), work)
 }
 
-/** The field `within` of a request of the running task; undefined if the task holds no lock of this owner. */
+/**
+ * Returns the fencing tokens of this owner's locks that the current async task holds, for the `within` field of a
+ * request. Returns undefined if the task holds no lock of this owner.
+ */
 export function tokensAround(owner: string): number[] | undefined {
   const held = around?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
   return held?.length ? held.map(({ token }) => token) : undefined
 }
 
-/** The names of this owner's locks in whose work the running task is. */
+/**
+ * Returns the names of this owner's locks that the current async task holds, because it runs inside their callbacks (as
+ * in `withLock`).
+ */
 export function namesWithin(owner: string): ReadonlySet<string> {
   const held = around?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
   return new Set(held?.flatMap(({ names }) => names))
