@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rerunInOwnNetwork } from '@tranca/drills/network/own-network'
-import { checkWritable, told, UsageError } from '@tranca/tool'
+import { checkWritable, UsageError } from '@tranca/tool'
+import { formatError } from '@tranca/tool/internal'
 import { adversityLines } from './adversity/print.ts'
 import { runAdversity } from './adversity/run.ts'
 import { billingLines, runBilling } from './billing/billing.ts'
@@ -98,7 +99,7 @@ async function main(args: readonly string[]): Promise<number> {
       process.stderr.write('interrupted\n')
       return exitCodes.interrupted
     }
-    process.stderr.write(`${told(error, 'npm run bench')}\n`)
+    process.stderr.write(`${formatError(error, 'npm run bench')}\n`)
     if (error instanceof BusyError) return exitCodes.busy
     return error instanceof UsageError ? exitCodes.usage : exitCodes.failed
   }

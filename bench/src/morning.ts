@@ -2,7 +2,8 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Lab } from '@tranca/drills/address/lab'
 import { outcomeOf } from '@tranca/observe'
-import { checkWritable, told, UsageError } from '@tranca/tool'
+import { checkWritable, UsageError } from '@tranca/tool'
+import { formatError } from '@tranca/tool/internal'
 import { helpText, parseArguments } from './demo/arguments.ts'
 import { runDemo } from './demo/demo.ts'
 import { Display } from './demo/display.ts'
@@ -45,7 +46,7 @@ async function main(args: readonly string[]): Promise<number> {
       return exitCodes.interrupted
     }
     const usage = error instanceof UsageError || error instanceof WorkloadError
-    process.stderr.write(`\n${told(error, 'npm start')}\n`)
+    process.stderr.write(`\n${formatError(error, 'npm start')}\n`)
     return usage ? exitCodes.usage : exitCodes.failed
   } finally {
     await lab?.remove()

@@ -8,12 +8,12 @@ import { clusterState, lockOf, nextOf, Story } from '@tranca/observe/sample'
 import { UsageError } from '@tranca/tool'
 import t from 'tap'
 import { parseArguments } from '../src/demo/arguments.ts'
+import { DemoVendor } from '../src/demo/demo-vendor.ts'
 import { Display } from '../src/demo/display.ts'
 import { LeaderKill } from '../src/demo/failover.ts'
 import { fits } from '../src/demo/install-key.ts'
 import { loadState, saveState } from '../src/demo/keepsake.ts'
 import { closingLines, summaryLines } from '../src/demo/summary.ts'
-import { VendorDesk } from '../src/demo/vendor-desk.ts'
 import { parseWorkload } from '../src/workload/parse.ts'
 import { smallWorkload } from './small-workload.ts'
 
@@ -102,10 +102,10 @@ await t.test("the vendor's desk", async (t) => {
   const plan = parseWorkload(JSON.parse(JSON.stringify(smallWorkload)), 'small').licenses!
   const folder = mkdtempSync(join(tmpdir(), 'tranca-desk-'))
   t.teardown(() => rmSync(folder, { recursive: true, force: true }))
-  const desk = new VendorDesk(folder)
-  const publicKeyPem = readFileSync(await desk.publicKeyFile(), 'utf8')
+  const vendor = new DemoVendor(folder)
+  const publicKeyPem = readFileSync(await vendor.publicKeyFile(), 'utf8')
   const issued = async () => {
-    const parsed = parseKeyFile(await desk.issue(plan, ['n1', 'n2']))
+    const parsed = parseKeyFile(await vendor.issue(plan, ['n1', 'n2']))
     if (!parsed.ok || parsed.key.body.kind !== 'license') throw new Error('no license was issued')
     t.ok(verifyKey(parsed.key, publicKeyPem).ok)
     return parsed.key.body
@@ -121,7 +121,7 @@ await t.test("the vendor's desk", async (t) => {
     })
     t.equal((await issued()).serial, 3)
     t.equal(
-      readFileSync(await new VendorDesk(folder).publicKeyFile(), 'utf8'),
+      readFileSync(await new DemoVendor(folder).publicKeyFile(), 'utf8'),
       publicKeyPem,
       'the pair is kept',
     )

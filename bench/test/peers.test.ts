@@ -109,10 +109,10 @@ await t.test('a drill takes peers with the two faults that are done to them', as
 
 await t.test("a peer's silence is told with Tranca's of the same run", async (t) => {
   const about = { name: 'etcd', version: '3.4', settings: 'as shipped', fault: 'kill-leader' } as const
-  const told = gapLine({ ...about, gapsMs: [900, 1_000, 1_100], medianMs: 1_000, unanswered: 1 }, 50)
+  const printed = gapLine({ ...about, gapsMs: [900, 1_000, 1_100], medianMs: 1_000, unanswered: 1 }, 50)
   const silent = gapLine({ ...about, gapsMs: [900, 5_700, 5_700], medianMs: 5_700, unanswered: 2 }, 57)
   t.match(silent, /^ {2}etcd .*no answer for more than 5,700 ms, .*, less than 0\.01 of it/)
-  t.match(told, /no answer for 1,000 ms, median of 3 trials; Tranca 50\.0 ms, 0\.05 of it/)
+  t.match(printed, /no answer for 1,000 ms, median of 3 trials; Tranca 50\.0 ms, 0\.05 of it/)
 })
 
 await t.test('a drill says before its first trial that a peer cannot be installed here', async (t) => {

@@ -17,6 +17,7 @@ import { startDevGateway } from 'tranca/dev-gateway'
 import { limits } from '../limits.ts'
 import { type RunResult, runWorkload } from '../workload/run.ts'
 import { tasksOf, type Workload } from '../workload/workload.ts'
+import { DemoVendor } from './demo-vendor.ts'
 import type { Display } from './display.ts'
 import { LeaderKill } from './failover.ts'
 import { installLicenses } from './install-key.ts'
@@ -26,7 +27,6 @@ import { holdSomething, lookAroundLines } from './look-around.ts'
 import { workThroughTheNight } from './night-shift.ts'
 import { whoCouldLead } from './successors.ts'
 import { closingLines, summaryLines } from './summary.ts'
-import { VendorDesk } from './vendor-desk.ts'
 
 const hourMs = 3_600_000
 
@@ -61,7 +61,7 @@ export async function runDemo(options: DemoOptions): Promise<AuditReport> {
     fresh: options.fresh,
     ports: options.ports,
     ...(lab && { ...lab.members, ports: 'free' }),
-    vendorPublicKey: licenses === undefined ? undefined : (at) => new VendorDesk(at).publicKeyFile(),
+    vendorPublicKey: licenses === undefined ? undefined : (at) => new DemoVendor(at).publicKeyFile(),
     hardlockFolder: licenses && ((member) => softHardlockFolder(directory, member)),
     onExit: (member, end, expected) => {
       if (expected) return
@@ -90,9 +90,9 @@ export async function runDemo(options: DemoOptions): Promise<AuditReport> {
     const earlier = loadState(keepsake)
     const onEvent = (text: string): void => display.event(text)
     if (licenses !== undefined) {
-      const desk = new VendorDesk(cluster.directory)
+      const vendor = new DemoVendor(cluster.directory)
       const names = members.map(({ name }) => name)
-      await installLicenses({ plan: licenses, desk, members: names, addresses, namespace, onEvent })
+      await installLicenses({ plan: licenses, vendor, members: names, addresses, namespace, onEvent })
       display.event(await whoCouldLead(addresses))
     }
     // The usage report has whole hours, so it begins with the hour of the start.

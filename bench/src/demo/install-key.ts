@@ -2,7 +2,7 @@ import { connect, openAdmin, RefusedError } from '@tranca/client'
 import { addDays, checkLicense, dayOf, type LicenseKey } from '@tranca/license-key'
 import { limits } from '../limits.ts'
 import type { LicensesPlan } from '../workload/workload.ts'
-import type { VendorDesk } from './vendor-desk.ts'
+import type { DemoVendor } from './demo-vendor.ts'
 
 /** A key that ends sooner is renewed, so that the validity does not change during a run. */
 const daysLeftMin = 20
@@ -13,14 +13,14 @@ const daysLeftMin = 20
  */
 export async function installLicenses(options: {
   readonly plan: LicensesPlan
-  readonly desk: VendorDesk
+  readonly vendor: DemoVendor
   /** The names of the members. Each gets a hardlock. */
   readonly members: readonly string[]
   readonly addresses: readonly string[]
   readonly namespace: string
   readonly onEvent: (text: string) => void
 }): Promise<void> {
-  const { plan, desk, members, addresses, namespace, onEvent } = options
+  const { plan, vendor, members, addresses, namespace, onEvent } = options
   const admin = openAdmin(addresses, { client: 'license-desk', deadlineMs: limits.connectMs })
   try {
     const { body } = await admin.request({ op: 'key.show' })
@@ -28,7 +28,7 @@ export async function installLicenses(options: {
     if (installed !== undefined && fits(installed, plan, Date.now())) {
       onEvent(`license key ${installed.serial} is installed, valid until ${installed.validUntil}`)
     } else {
-      const result = await admin.request({ op: 'key.install', file: await desk.issue(plan, members) })
+      const result = await admin.request({ op: 'key.install', file: await vendor.issue(plan, members) })
       const products = plan.products.length
       onEvent(
         `tranca-vendor issued development key ${result.serial} for ${products} products; it is installed (${result.validity})`,

@@ -13,14 +13,14 @@ export function licenseReportLines(
   after: LicenseState | undefined,
 ): string[] {
   if (after === undefined) return []
-  const told = new Map<number, { taken: number; shared: number; units: Set<number> }>()
+  const byProduct = new Map<number, { taken: number; shared: number; units: Set<number> }>()
   for (const call of calls) {
     const result = doneAs(call, 'license.checkout')?.result
     if (result === undefined || result.status === 'query') continue
-    let product = told.get(result.product)
+    let product = byProduct.get(result.product)
     if (product === undefined) {
       product = { taken: 0, shared: 0, units: new Set() }
-      told.set(result.product, product)
+      byProduct.set(result.product, product)
     }
     product.taken++
     if (result.status === 'waived') product.shared++
@@ -35,7 +35,7 @@ export function licenseReportLines(
       return count > 0 ? [`${whole(count)} ${cause}`] : []
     })
     if (checkouts === 0 && denials.length === 0) return []
-    const { taken, shared, units } = told.get(product) ?? nothing
+    const { taken, shared, units } = byProduct.get(product) ?? nothing
     return [
       [
         `${product} ${name}`,

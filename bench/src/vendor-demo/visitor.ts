@@ -1,5 +1,5 @@
 import { codeAt, stepAt } from '@tranca/portal'
-import type { Answer, Deeds, Question, Reads } from '@tranca/portal/api'
+import type { Actions, Answer, Question, Reads } from '@tranca/portal/api'
 
 export const password = 'demonstracao-123'
 
@@ -36,7 +36,7 @@ export class Visitor {
     return (await this.#fetch(`${name}?${query}`)) as Answer<Name>
   }
 
-  async do<Name extends keyof Deeds>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+  async do<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
     const answer = await this.#fetch(name, { method: 'POST', body: JSON.stringify(question) })
     if (typeof answer === 'object' && answer !== null && 'page' in answer) this.#page = String(answer.page)
     return answer as Answer<Name>

@@ -9,7 +9,7 @@ import {
 } from '@tranca/observe'
 import { Random } from '@tranca/tool'
 import { ApplicationServer, type Life } from './application-server.ts'
-import type { Surprise } from './desk.ts'
+import type { Surprise } from './task-context.ts'
 import type { DbAccessPlan, SlavePlan, Workload } from './workload.ts'
 
 // The master leases data connections at its start and hands them out; for a slave's machine

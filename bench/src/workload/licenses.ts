@@ -1,5 +1,5 @@
 import { Random } from '@tranca/tool'
-import type { Desk } from './desk.ts'
+import type { TaskContext } from './task-context.ts'
 import type { LicensesPlan } from './workload.ts'
 
 /** Expected refusals: the workload has more users than units, and rules that reserve some units. */
@@ -27,11 +27,11 @@ export class Badge {
   }
 
   /** Takes a unit for each function, or shares the unit that the user already has. It does not wait. */
-  async logIn(desk: Desk): Promise<void> {
+  async logIn(context: TaskContext): Promise<void> {
     this.#grants = []
     this.#isRefused = false
     for (const feature of this.#features) {
-      if (await this.#checkOut(desk, feature, 0)) continue
+      if (await this.#checkOut(context, feature, 0)) continue
       this.#isRefused = feature === this.#features[0]
       break
     }
@@ -40,26 +40,26 @@ export class Badge {
   /**
    * After a refusal, the user works without a license, and tries again from time to time. Then it waits in the queue.
    */
-  async askAgain(desk: Desk): Promise<void> {
+  async askAgain(context: TaskContext): Promise<void> {
     const { againPercent, waitMs } = this.#plan.logIn
     const [feature] = this.#features
-    if (!this.#isRefused || feature === undefined || !desk.random.chance(againPercent / 100)) return
-    this.#isRefused = !(await this.#checkOut(desk, feature, waitMs))
+    if (!this.#isRefused || feature === undefined || !context.random.chance(againPercent / 100)) return
+    this.#isRefused = !(await this.#checkOut(context, feature, waitMs))
   }
 
-  async logOut(desk: Desk): Promise<void> {
-    const { owner } = desk
-    for (const grant of this.#grants) await desk.ask({ op: 'license.checkin', owner, grant })
+  async logOut(context: TaskContext): Promise<void> {
+    const { owner } = context
+    for (const grant of this.#grants) await context.ask({ op: 'license.checkin', owner, grant })
     this.#grants = []
   }
 
-  async #checkOut(desk: Desk, feature: string, waitMs: number): Promise<boolean> {
-    const { owner, server } = desk
+  async #checkOut(context: TaskContext, feature: string, waitMs: number): Promise<boolean> {
+    const { owner, server } = context
     const { company, branch } = server
     const who = { user: this.#user, group: company, company, host: this.#host, about: { branch } }
     const how = { product: 0, units: 1, mode: 'use', waitMs, priority: 0 } as const
     const expected = waitMs === 0 ? expectedRefusals : [...expectedRefusals, 'timeout']
-    const reply = await desk.ask({ op: 'license.checkout', owner, feature, ...who, ...how }, expected)
+    const reply = await context.ask({ op: 'license.checkout', owner, feature, ...who, ...how }, expected)
     if (reply.ok) this.#grants.push(reply.value.grant)
     return reply.ok
   }

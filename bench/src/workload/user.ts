@@ -3,8 +3,8 @@ import { SessionLostError } from '@tranca/client'
 import { ClientGoneError, type Recorder } from '@tranca/observe'
 import { Random } from '@tranca/tool'
 import type { ApplicationServer, Life } from './application-server.ts'
-import { Desk, type Surprise } from './desk.ts'
 import { Badge } from './licenses.ts'
+import { type Surprise, TaskContext } from './task-context.ts'
 import { leave, logIn, perform } from './tasks.ts'
 import type { Workload } from './workload.ts'
 
@@ -35,8 +35,8 @@ export async function runUser(options: UserOptions): Promise<void> {
   const badge = workload.licenses === undefined ? undefined : new Badge(workload.licenses, user, number)
   let known: Life | undefined
 
-  const deskFor = (life: Life): Desk =>
-    new Desk({
+  const contextFor = (life: Life): TaskContext =>
+    new TaskContext({
       owner,
       server: server.plan,
       random: random.fork(),
@@ -48,17 +48,17 @@ export async function runUser(options: UserOptions): Promise<void> {
     })
 
   /** Does work in the running process of the server. Work that ends with this process is not repeated. */
-  const at = async (step: (desk: Desk, life: Life) => Promise<void>): Promise<void> => {
+  const at = async (step: (context: TaskContext, life: Life) => Promise<void>): Promise<void> => {
     signal.throwIfAborted()
     try {
       const life = await server.life()
-      const desk = deskFor(life)
+      const context = contextFor(life)
       if (known !== life) {
-        await logIn(desk, user)
-        await badge?.logIn(desk)
+        await logIn(context, user)
+        await badge?.logIn(context)
         known = life
-      } else await badge?.askAgain(desk)
-      await step(desk, life)
+      } else await badge?.askAgain(context)
+      await step(context, life)
     } catch (error) {
       if (!(error instanceof ClientGoneError || error instanceof SessionLostError)) throw error
     }
@@ -71,16 +71,16 @@ export async function runUser(options: UserOptions): Promise<void> {
       const name = random.weighted(phase.mix)
       const task = workload.tasks.get(name)
       if (task === undefined) throw new RangeError(`no task ${name}`)
-      await at(async (desk, life) => {
-        const end = await perform(desk, task)
+      await at(async (context, life) => {
+        const end = await perform(context, task)
         // After a crash of the thread, the next task begins with a log-in.
         if (end === 'crashed' && known === life) known = undefined
       })
       onTask(position)
     }
   }
-  await at(async (desk) => {
-    await badge?.logOut(desk)
-    await leave(desk)
+  await at(async (context) => {
+    await badge?.logOut(context)
+    await leave(context)
   })
 }

@@ -497,10 +497,10 @@ await t.test('a watch tells what happens, in order, as lines of JSON', async (t)
   )
   watching.kill('SIGINT')
   t.equal((await watching.ended).code, 0)
-  const told = events()
-  t.ok(told.every((event, at) => at === 0 || event.revision > told[at - 1]!.revision))
-  t.ok(told.every((event) => event.name.startsWith('seen.')))
-  t.equal(told.filter((event) => event.kind === 'lock.granted' && event.name === 'seen.1').length, 1)
+  const reported = events()
+  t.ok(reported.every((event, at) => at === 0 || event.revision > reported[at - 1]!.revision))
+  t.ok(reported.every((event) => event.name.startsWith('seen.')))
+  t.equal(reported.filter((event) => event.kind === 'lock.granted' && event.name === 'seen.1').length, 1)
   t.match(await tranca(['watch', '--kinds', 'lock.granted,lock.taken'], here), {
     code: 2,
     stderr: /'lock.taken', expected .*lock.granted/s,

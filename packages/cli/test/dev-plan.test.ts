@@ -18,10 +18,10 @@ await t.test(
       t.equal(io.out(), '')
       return io.err()
     }
-    const told = await said('--port', '7100')
-    t.match(told, `${directory} contains a cluster that listens on 127.0.0.1:7000, 127.0.0.1:7001`)
-    t.match(told, '--port 7100')
-    t.match(told, '--fresh')
+    const reported = await said('--port', '7100')
+    t.match(reported, `${directory} contains a cluster that listens on 127.0.0.1:7000, 127.0.0.1:7001`)
+    t.match(reported, '--port 7100')
+    t.match(reported, '--fresh')
     t.match(await said('--port', '7100', '--lang', 'pt-BR'), 'contém um cluster que atende em 127.0.0.1:7000')
     t.match(await said('--members', '5'), '--members 5')
   },

@@ -244,15 +244,15 @@ await t.test('people of the directory and local users at a member', async (t) =>
       const { lines } = await admin.request({ op: 'history.list', limit: 100 })
       return lines.some(({ reason }) => reason === 'noRole') && lines
     })
-    const told = lines.map(({ kind, name, value, reason }) => [kind, name, value, reason].join(' '))
+    const reported = lines.map(({ kind, name, value, reason }) => [kind, name, value, reason].join(' '))
     for (const line of [
       'signIn.accepted ldap:josé keyUser directory',
       'signIn.refused ldap:ana  wrong',
       'signIn.refused ldap:outsider  noRole',
     ]) {
-      t.ok(told.includes(line), line)
+      t.ok(reported.includes(line), line)
     }
-    t.notMatch(told.join(), /an\*|senha/)
+    t.notMatch(reported.join(), /an\*|senha/)
   })
 
   await t.test('all the ways to write a name have five attempts together', async (t) => {

@@ -110,9 +110,9 @@ await t.test(
     }
     const over = keyFile(20, [full], -2)
     for (const how of ['--dry-run', '--yes']) {
-      const told = await refused(over, how)
-      t.match(told, `The key was valid until ${dateIn(-2)}, and the cluster's calendar says `)
-      t.match(told, /says \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\. Ask the vendor for a renewed one/)
+      const reported = await refused(over, how)
+      t.match(reported, `The key was valid until ${dateIn(-2)}, and the cluster's calendar says `)
+      t.match(reported, /says \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\. Ask the vendor for a renewed one/)
     }
     t.match(
       await refused(over, '--yes', '--lang', 'pt-BR'),

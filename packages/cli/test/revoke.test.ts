@@ -236,7 +236,7 @@ t.test(
     for (const each of [till, scale])
       await until('it is refused', async () => (await each.ask(`${url}/v1/me`)).status === 401)
     await httpClient(cluster.trust, {}, '127.0.0.9').ask(`${url}/v1/sign-in`, { token })
-    const told = async () => {
+    const reported = async () => {
       const { lines } = await json<ResultOf<'history.list'>>('history', '--limit', '1000')
       const refusals = lines.filter(
         ({ kind, name }) => kind.endsWith('.refused') && /^(till|scale)$/.test(name),
@@ -246,9 +246,9 @@ t.test(
       ].sort()
     }
     await until('the sign-in is in the history', async () =>
-      (await told()).some((line) => /^signIn/.test(line)),
+      (await reported()).some((line) => /^signIn/.test(line)),
     )
-    t.strictSame(await told(), [
+    t.strictSame(await reported(), [
       'connection.refused scale revoked gateway, 127.0.0.8',
       'connection.refused till revoked gateway, 127.0.0.7',
       'signIn.refused till revoked gateway, 127.0.0.9',

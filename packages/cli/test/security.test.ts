@@ -464,11 +464,12 @@ await t.test('three members with TLS', async (t) => {
     })
     const [host, port] = gone.peer.split(':')
     await new Promise<void>((resolve) => stranger.listen(Number(port), host, resolve))
-    const told = `"address":"${gone.peer}"`
+    const reported = `"address":"${gone.peer}"`
     await until('both complain', () => {
       const complaints = cluster.logs().split('\n')
       return (
-        complaints.filter((line) => line.includes(told) && line.includes('a stranger answers')).length >= 2
+        complaints.filter((line) => line.includes(reported) && line.includes('a stranger answers')).length >=
+        2
       )
     })
     t.equal(heard, 0, 'it was told nothing')

@@ -112,10 +112,16 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     'Engines',
     'OwnTransactions',
   ].map((name) => `tranca.${name}Test`)
-  const told = await run('java', [...quick, ...defined, ...classPath, 'org.junit.runner.JUnitCore', ...tests])
+  const junitRun = await run('java', [
+    ...quick,
+    ...defined,
+    ...classPath,
+    'org.junit.runner.JUnitCore',
+    ...tests,
+  ])
     .then(({ stdout }) => stdout)
     .catch((error: { stdout?: string }) => error.stdout ?? String(error))
-  t.match(told, /^OK \(\d+ tests\)$/m)
+  t.match(junitRun, /^OK \(\d+ tests\)$/m)
 
   const noJava21 = java21 === undefined && 'Java 21 is not installed here'
   await t.test('no call pins a virtual thread', { skip: noJava21 }, async (t) => {

@@ -1,12 +1,12 @@
+import type { Endpoint } from './endpoint.ts'
 import { type AddressReports, ConnectionError } from './errors.ts'
 import type { LeaderHint, Link } from './link.ts'
-import type { Spot } from './spot.ts'
 
 /**
  * The node addresses of a client: the configured addresses, and a limited number of addresses that nodes have reported.
  */
 export class AddressBook {
-  readonly #entries = new Map<string, Spot>()
+  readonly #entries = new Map<string, Endpoint>()
   readonly #sizeMax: number
   readonly #leaderAddress: () => string | undefined
 
@@ -18,7 +18,7 @@ export class AddressBook {
   }
 
   /** The state of each known node address, keyed by address. The configured addresses are first. */
-  get entries(): ReadonlyMap<string, Spot> {
+  get entries(): ReadonlyMap<string, Endpoint> {
     return this.#entries
   }
 
@@ -26,7 +26,7 @@ export class AddressBook {
    * Adds an address that a node has reported, unless the address is known, and returns its entry. Returns undefined if
    * the address book is full and no entry can be evicted.
    */
-  learn(address: string): Spot | undefined {
+  learn(address: string): Endpoint | undefined {
     const known = this.#entries.get(address)
     if (known === undefined) return this.#makeSpace() ? this.#add(address, true) : undefined
     if (known.isLearnt) {
@@ -46,8 +46,9 @@ export class AddressBook {
   }
 
   /** Returns the addresses that have a connection on which the node has answered the `hello` request. */
-  ready(): (Spot & { readonly link: Link })[] {
-    const isReady = (entry: Spot): entry is Spot & { readonly link: Link } => entry.link?.status === 'ready'
+  ready(): (Endpoint & { readonly link: Link })[] {
+    const isReady = (entry: Endpoint): entry is Endpoint & { readonly link: Link } =>
+      entry.link?.status === 'ready'
     return [...this.#entries.values()].filter(isReady)
   }
 
@@ -75,15 +76,15 @@ export class AddressBook {
     )
   }
 
-  #reportOf({ address, link, lastError }: Spot): string {
+  #reportOf({ address, link, lastError }: Endpoint): string {
     if (address === this.#leaderAddress()) return 'said that it leads, and is silent'
     if (link?.status === 'ready') return `follows ${link.leader?.address ?? 'nobody'}`
     if (lastError instanceof ConnectionError) return String(lastError.detail.reason)
     return lastError?.message ?? 'no answer yet'
   }
 
-  #add(address: string, isLearnt: boolean): Spot {
-    const entry: Spot = {
+  #add(address: string, isLearnt: boolean): Endpoint {
+    const entry: Endpoint = {
       address,
       isLearnt,
       link: undefined,

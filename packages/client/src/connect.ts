@@ -1,7 +1,7 @@
 import { Admin, type AdminOptions } from './admin.ts'
 import type { CallOptions } from './caller.ts'
 import { type EmergencyOptions, emergencyAfterMs } from './emergency/emergency.ts'
-import { SteadySession } from './emergency/steady-session.ts'
+import { EmergencyAwareSession } from './emergency/emergency-aware-session.ts'
 import { isOfRole } from './needing.ts'
 import type { SessionOptions } from './options.ts'
 import { Session } from './session.ts'
@@ -16,24 +16,24 @@ import { Session } from './session.ts'
 export async function connect(options: SessionOptions & CallOptions): Promise<Session>
 /**
  * Opens a session with emergency mode, which lets the program continue while the cluster is unreachable: see
- * {@link SteadySession}.
+ * {@link EmergencyAwareSession}.
  */
 export async function connect(
   options: SessionOptions & CallOptions & { readonly emergency: EmergencyOptions },
-): Promise<SteadySession>
+): Promise<EmergencyAwareSession>
 export async function connect(
   options: SessionOptions & CallOptions & { readonly emergency?: EmergencyOptions },
-): Promise<Session | SteadySession> {
+): Promise<Session | EmergencyAwareSession> {
   const { emergency, signal, deadlineMs } = options
   if (emergency === undefined) {
     const session = new Session(options)
     return whenReady(session, session.opened({ signal, deadlineMs: deadlineMs ?? 30_000 }))
   }
-  const steady = new SteadySession(options, emergency)
+  const emergencyAware = new EmergencyAwareSession(options, emergency)
   // Emergency mode starts only after the cluster has been unreachable for some time, so add that time to the default
   // deadline.
   const waitMs = deadlineMs ?? emergencyAfterMs(options, emergency) + 30_000
-  return whenReady(steady, steady.ready({ signal, deadlineMs: waitMs }))
+  return whenReady(emergencyAware, emergencyAware.ready({ signal, deadlineMs: waitMs }))
 }
 
 /**
@@ -60,7 +60,10 @@ export async function withSession<T>(
   }
 }
 
-async function whenReady<S extends Session | SteadySession>(session: S, ready: Promise<unknown>): Promise<S> {
+async function whenReady<S extends Session | EmergencyAwareSession>(
+  session: S,
+  ready: Promise<unknown>,
+): Promise<S> {
   try {
     await ready
     return session

@@ -9,9 +9,9 @@ import type { NumberTable } from './database/table.ts'
 import { emergencyDraws } from './emergency/draws.ts'
 import {
   Emergency,
+  type EmergencyEvents,
   type EmergencyOptions,
   emergencyAfterMs,
-  type SteadyEvents,
 } from './emergency/emergency.ts'
 import { EmergencyOwner } from './emergency/emergency-owner.ts'
 import { type SessionLostError, TrancaError } from './errors.ts'
@@ -41,7 +41,7 @@ export interface ConnectorOptions extends SessionOptions {
 }
 
 export interface ConnectorEvents
-  extends Omit<SteadyEvents, 'notRegranted'>,
+  extends Omit<EmergencyEvents, 'notRegranted'>,
     Pick<SessionEvents, 'unreturned'> {
   /**
    * Emitted when the cluster is reachable again and refuses to take over a license that was granted in emergency mode.
@@ -89,7 +89,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     const patienceMs = within('patienceMs', options.patienceMs ?? defaultMs, 0, delayMaxMs)
     const onSession = (session: Session): void => {
       session.once('leader', () => this.emit('connected', session))
-      session.on('unreturned', (...told) => this.emit('unreturned', ...told))
+      session.on('unreturned', (...args) => this.emit('unreturned', ...args))
       session.once('lost', (error) => this.emit('lost', error))
     }
     this.#emergency =

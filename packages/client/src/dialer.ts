@@ -1,9 +1,9 @@
 import type { Clock } from './clock.ts'
+import { type Endpoint, pauseBefore } from './endpoint.ts'
 import { ConnectionError } from './errors.ts'
 import type { Limits } from './limits.ts'
 import { Link, type LinkOptions, type LinkOwner } from './link.ts'
 import type { Random } from './random.ts'
-import { pauseBefore, type Spot } from './spot.ts'
 import type { Transport } from './transport.ts'
 
 export interface DialOptions {
@@ -41,13 +41,13 @@ export class Dialer {
    * Starts a connection to the endpoint. Returns false if the attempt failed immediately; the endpoint's `lastError`
    * then has the reason.
    */
-  dial(spot: Spot, relay: boolean): boolean {
+  dial(endpoint: Endpoint, relay: boolean): boolean {
     const { transport, clock, hello, limits } = this.#options
-    const { address } = spot
+    const { address } = endpoint
     try {
-      spot.link = new Link(this.#owner, {
+      endpoint.link = new Link(this.#owner, {
         address,
-        attempt: spot.dials++,
+        attempt: endpoint.dials++,
         transport,
         clock,
         hello,
@@ -56,15 +56,19 @@ export class Dialer {
       })
       return true
     } catch (error) {
-      spot.lastError = new ConnectionError(address, `cannot be dialed: ${(error as Error).message}`, error)
-      this.postpone(spot)
+      endpoint.lastError = new ConnectionError(
+        address,
+        `cannot be dialed: ${(error as Error).message}`,
+        error,
+      )
+      this.postpone(endpoint)
       return false
     }
   }
 
-  drop(spot: Spot): void {
-    spot.link?.close()
-    spot.link = undefined
+  drop(endpoint: Endpoint): void {
+    endpoint.link?.close()
+    endpoint.link = undefined
   }
 
   /**
@@ -85,24 +89,25 @@ export class Dialer {
    * handshakes are a node's most expensive work. If clients timed out early, the node would only work on handshakes of
    * closed connections, and no client could connect.
    */
-  deadlineOf(spot: Spot, link: Link): number {
-    return link.dialedMs + this.#limitMs(spot, link)
+  deadlineOf(endpoint: Endpoint, link: Link): number {
+    return link.dialedMs + this.#limitMs(endpoint, link)
   }
 
   /** Closes a connection attempt that has timed out, and records the failure for the endpoint. */
-  giveUp(spot: Spot, link: Link): void {
-    this.drop(spot)
-    spot.lastError = new ConnectionError(spot.address, 'no answer to hello')
-    if (link.isReached) spot.slowAnswers++
-    if (link.isReached || this.#stepMs(link) === undefined) this.postpone(spot)
+  giveUp(endpoint: Endpoint, link: Link): void {
+    this.drop(endpoint)
+    endpoint.lastError = new ConnectionError(endpoint.address, 'no answer to hello')
+    if (link.isReached) endpoint.slowAnswers++
+    if (link.isReached || this.#stepMs(link) === undefined) this.postpone(endpoint)
   }
 
-  postpone(spot: Spot): void {
+  postpone(endpoint: Endpoint): void {
     const { clock, limits, random } = this.#options
-    spot.dueMs = clock.now() + pauseBefore(spot.failures++, limits.backoffMinMs, limits.backoffMaxMs, random)
+    endpoint.dueMs =
+      clock.now() + pauseBefore(endpoint.failures++, limits.backoffMinMs, limits.backoffMaxMs, random)
   }
 
-  #limitMs({ failures, slowAnswers }: Spot, link: Link): number {
+  #limitMs({ failures, slowAnswers }: Endpoint, link: Link): number {
     const { connectMinMs, dialTimeoutMs, dialTimeoutMaxMs } = this.#options.limits
     const patientMs = Math.min(dialTimeoutMaxMs, dialTimeoutMs * 2 ** Math.min(slowAnswers, 16))
     if (link.isReached) return Math.max(dialTimeoutMs, patientMs)

@@ -1,8 +1,8 @@
 import type { Timer } from './clock.ts'
+import { pauseBefore } from './endpoint.ts'
 import type { Link } from './link.ts'
 import type { SessionSettings } from './options.ts'
 import { Pacer } from './pacer.ts'
-import { pauseBefore } from './spot.ts'
 
 /**
  * A safety factor. After a failover, an idle session delays its resume only if the time until its `atRisk` warning is

@@ -4,9 +4,9 @@ export { countBetween, prefixOf } from '@tranca/protocol/internal'
 export { type Dialect, dialects, sessionSqlOf } from './database/dialects.ts'
 export { errorCodes } from './database/driver-errors.ts'
 export { mistakeTexts } from './database/mistake-texts.ts'
-export { endLostSession } from './farewell.ts'
 export { lastMarkOf } from './last-mark.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'
+export { endLostSession } from './lost-session-closer.ts'
 export { valueIn } from './reconcile/cells.ts'
 export {
   type CounterName,

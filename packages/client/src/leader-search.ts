@@ -3,13 +3,13 @@ import { AddressBook } from './address-book.ts'
 import type { Clock } from './clock.ts'
 import { Dialer, type DialOptions } from './dialer.ts'
 import { DueTimer } from './due-timer.ts'
+import type { Endpoint } from './endpoint.ts'
 import { type AddressReports, ConnectionError, RefusedError } from './errors.ts'
 import type { LastMark } from './last-mark.ts'
 import { LeaderSilence } from './leader-silence.ts'
 import type { Limits } from './limits.ts'
 import type { Answer, LeaderHint, Link, LinkOwner } from './link.ts'
 import type { AnyOperation } from './operations.ts'
-import type { Spot } from './spot.ts'
 import { Standbys } from './standbys.ts'
 import { compareTerms, isReplaced } from './terms.ts'
 
@@ -91,7 +91,7 @@ export class LeaderSearch implements LinkOwner {
   readonly #limits: Limits
   readonly #owner: SearchOwner
   readonly #book: AddressBook
-  readonly #spots: ReadonlyMap<string, Spot>
+  readonly #endpoints: ReadonlyMap<string, Endpoint>
   readonly #silence: LeaderSilence
   readonly #dialer: Dialer
   #leader: Link | undefined
@@ -129,17 +129,17 @@ export class LeaderSearch implements LinkOwner {
     this.#soughtMs = options.clock.now()
     this.#relayAtMs = this.#soughtMs + options.limits.relayAfterMs
     this.#book = new AddressBook(options.addresses, options.limits.addressesMax, () => this.#leader?.address)
-    this.#spots = this.#book.entries
+    this.#endpoints = this.#book.entries
     this.#silence = new LeaderSilence(options.limits, options.keepAliveMs, () => owner.isWaiting())
     this.#timer = new DueTimer(options.clock, () => this.#pump())
     this.#dialer = new Dialer(this, options)
     this.#standbys = new Standbys({
-      spots: this.#spots,
+      endpoints: this.#endpoints,
       clock: options.clock,
       limits: options.limits,
       random: options.random,
-      dial: (spot) => this.#dial(spot),
-      drop: (spot) => this.#dialer.drop(spot),
+      dial: (endpoint) => this.#dial(endpoint),
+      drop: (endpoint) => this.#dialer.drop(endpoint),
     })
   }
 
@@ -154,7 +154,7 @@ export class LeaderSearch implements LinkOwner {
 
   /** All known node addresses. The configured addresses are first. */
   get addresses(): string[] {
-    return [...this.#spots.keys()]
+    return [...this.#endpoints.keys()]
   }
 
   start(): void {
@@ -167,7 +167,7 @@ export class LeaderSearch implements LinkOwner {
     this.#timer.set(Number.POSITIVE_INFINITY)
     this.#leader?.close(gently)
     this.#leader = undefined
-    for (const spot of this.#spots.values()) this.#dialer.drop(spot)
+    for (const endpoint of this.#endpoints.values()) this.#dialer.drop(endpoint)
   }
 
   /** Returns one text with the last status or error of each node address, for use in an error message. */
@@ -211,16 +211,16 @@ export class LeaderSearch implements LinkOwner {
 
   /** Resets the failure counters of all node addresses. Call it when the leader has served a request. */
   settle(): void {
-    for (const spot of this.#spots.values()) {
-      spot.failures = 0
-      spot.slowAnswers = 0
+    for (const endpoint of this.#endpoints.values()) {
+      endpoint.failures = 0
+      endpoint.slowAnswers = 0
     }
   }
 
   onReady(link: Link): void {
     const cluster = link.welcome?.cluster
-    const spot = this.#spots.get(link.address)
-    if (spot !== undefined) spot.node = link.node
+    const endpoint = this.#endpoints.get(link.address)
+    if (endpoint !== undefined) endpoint.node = link.node
     if (this.#clusterId === undefined || cluster === this.#clusterId) {
       this.#book.learnAll(link.welcome?.members ?? [])
       this.onNews(link)
@@ -286,11 +286,11 @@ export class LeaderSearch implements LinkOwner {
    */
   #expect(link: Link, { node, address }: { readonly node: number; readonly address: string }): void {
     if (link !== this.#leader || address === link.address) return
-    const spot = this.#book.ready().find((one) => one.link.node === node) ?? this.#book.learn(address)
-    if (spot === undefined) return
-    this.#next = spot.address
+    const endpoint = this.#book.ready().find((one) => one.link.node === node) ?? this.#book.learn(address)
+    if (endpoint === undefined) return
+    this.#next = endpoint.address
     this.#scoutsUntilMs = this.#clock.now() + this.#limits.scoutMs
-    if (spot.link === undefined) this.#dial(spot)
+    if (endpoint.link === undefined) this.#dial(endpoint)
     this.#pump()
   }
 
@@ -304,15 +304,15 @@ export class LeaderSearch implements LinkOwner {
    * Without TLS a connection is cheap, so the lost leader is dialed immediately.
    */
   #waitForNext(lost: string, isRefused: boolean): void {
-    const next = this.#next === undefined ? undefined : this.#spots.get(this.#next)
+    const next = this.#next === undefined ? undefined : this.#endpoints.get(this.#next)
     this.#next = undefined
     const isExpected = next?.link !== undefined
     if (!isExpected && !this.#isStoodBy()) return
     const { handOverMs, electionMs } = this.#limits
-    for (const spot of this.#spots.values()) {
-      const isLost = !isExpected && spot.address === lost
-      if (spot === next || (isLost && (isRefused || this.#options.transport.isPlain))) continue
-      spot.dueMs = Math.max(spot.dueMs, this.#clock.now() + (isLost ? electionMs : handOverMs))
+    for (const endpoint of this.#endpoints.values()) {
+      const isLost = !isExpected && endpoint.address === lost
+      if (endpoint === next || (isLost && (isRefused || this.#options.transport.isPlain))) continue
+      endpoint.dueMs = Math.max(endpoint.dueMs, this.#clock.now() + (isLost ? electionMs : handOverMs))
     }
   }
 
@@ -360,10 +360,10 @@ export class LeaderSearch implements LinkOwner {
       this.#leader = undefined
       this.#owner.onLeaderGone(error)
     }
-    const spot = this.#spots.get(link.address)
-    if (spot?.link === link) {
-      spot.link = undefined
-      spot.lastError = undefined
+    const endpoint = this.#endpoints.get(link.address)
+    if (endpoint?.link === link) {
+      endpoint.link = undefined
+      endpoint.lastError = undefined
     }
     this.#leader = link
     // After a failover with standby connections, give the new leader more time to respond. If the client suspected it
@@ -400,8 +400,8 @@ export class LeaderSearch implements LinkOwner {
     this.#hint = hint
     if (hint.address === undefined) return
     const now = this.#clock.now()
-    for (const spot of this.#spots.values()) {
-      const link = spot.link
+    for (const endpoint of this.#endpoints.values()) {
+      const link = endpoint.link
       if (link?.status !== 'ready' || link.node !== hint.node) continue
       // The reported leader is already connected, and should announce its leadership itself. If that announcement does
       // not arrive within the grace period, the client reconnects, and the `hello` response has the node's role.
@@ -409,9 +409,13 @@ export class LeaderSearch implements LinkOwner {
       return
     }
     if (this.#status === 'following') this.#beginSuspicion()
-    const spot = this.#book.learn(hint.address)
-    if (spot !== undefined && spot.link === undefined && spot.failures < (news ? hintedFailuresMax : 1))
-      this.#dial(spot)
+    const endpoint = this.#book.learn(hint.address)
+    if (
+      endpoint !== undefined &&
+      endpoint.link === undefined &&
+      endpoint.failures < (news ? hintedFailuresMax : 1)
+    )
+      this.#dial(endpoint)
   }
 
   #loseLeader(link: Link, error: Error, refused: boolean): void {
@@ -422,20 +426,20 @@ export class LeaderSearch implements LinkOwner {
     this.#hintUntilMs = Number.POSITIVE_INFINITY
     this.#scoutsUntilMs = Number.POSITIVE_INFINITY
     if (this.#hint?.node === link.node) this.#hint = undefined
-    for (const spot of this.#spots.values()) {
-      if (spot.address !== link.address) {
+    for (const endpoint of this.#endpoints.values()) {
+      if (endpoint.address !== link.address) {
         if (refused) continue
-        spot.failures = 0
-        spot.dueMs = 0
+        endpoint.failures = 0
+        endpoint.dueMs = 0
         continue
       }
-      spot.lastError = error
+      endpoint.lastError = error
       // A node may accept connections and then refuse requests, or its connections may break repeatedly. Apply a
       // backoff in these cases, so that the node is not dialed in a tight loop.
-      if (refused || spot.failures > 0) this.#dialer.postpone(spot)
+      if (refused || endpoint.failures > 0) this.#dialer.postpone(endpoint)
       else {
-        spot.failures = 1
-        spot.dueMs = 0
+        endpoint.failures = 1
+        endpoint.dueMs = 0
       }
     }
     this.#waitForNext(link.address, refused)
@@ -443,27 +447,27 @@ export class LeaderSearch implements LinkOwner {
   }
 
   #fail(link: Link, error: Error): void {
-    const spot = this.#spots.get(link.address)
-    if (spot === undefined || spot.link !== link) return
-    spot.link = undefined
-    spot.lastError = error
-    this.#standbys.postpone(spot, this.#clock.now())
-    this.#dialer.postpone(spot)
+    const endpoint = this.#endpoints.get(link.address)
+    if (endpoint === undefined || endpoint.link !== link) return
+    endpoint.link = undefined
+    endpoint.lastError = error
+    this.#standbys.postpone(endpoint, this.#clock.now())
+    this.#dialer.postpone(endpoint)
     const now = this.#clock.now()
     // With standby connections, the other nodes report the next leader immediately. So delay the next attempt at the
     // failed address, because fast retries would only take CPU time from those nodes.
-    if (this.#isStoodBy()) spot.dueMs = Math.max(spot.dueMs, now + this.#limits.handOverMs)
+    if (this.#isStoodBy()) endpoint.dueMs = Math.max(endpoint.dueMs, now + this.#limits.handOverMs)
     // If the node has refused `hello`, wait longer before the next attempt, because an immediate retry would most
     // likely be refused too.
     if (!(error.cause instanceof RefusedError)) return
-    spot.dueMs = now + this.#limits.refusedMs
+    endpoint.dueMs = now + this.#limits.refusedMs
     if (error.cause.code === 'denied' && this.#leader === undefined) this.#owner.onDenied?.(error.cause)
   }
 
-  #dial(spot: Spot): void {
+  #dial(endpoint: Endpoint): void {
     const now = this.#clock.now()
     const relay = this.#status !== 'following' && now >= this.#relayAtMs
-    if (!this.#dialer.dial(spot, relay)) this.#standbys.postpone(spot, now)
+    if (!this.#dialer.dial(endpoint, relay)) this.#standbys.postpone(endpoint, now)
   }
 
   /**
@@ -471,10 +475,10 @@ export class LeaderSearch implements LinkOwner {
    * become a standby connection, because the handshake would otherwise be repeated.
    */
   #dropDials(): void {
-    for (const spot of this.#spots.values()) {
-      const { link } = spot
+    for (const endpoint of this.#endpoints.values()) {
+      const { link } = endpoint
       if (link === undefined || link.status === 'ready') continue
-      if (!this.#options.standby || !link.isReached || link.relay) this.#dialer.drop(spot)
+      if (!this.#options.standby || !link.isReached || link.relay) this.#dialer.drop(endpoint)
     }
   }
 
@@ -566,9 +570,9 @@ export class LeaderSearch implements LinkOwner {
     this.#dialer.expectMove(leader)
     this.#status = 'suspecting'
     this.#beginSearch(this.#isStoodBy() ? this.#limits.busyLeaderMs * this.#silence.patience : 0)
-    for (const spot of this.#spots.values()) {
-      spot.failures = 0
-      spot.dueMs = this.#soughtMs
+    for (const endpoint of this.#endpoints.values()) {
+      endpoint.failures = 0
+      endpoint.dueMs = this.#soughtMs
     }
   }
 
@@ -581,24 +585,24 @@ export class LeaderSearch implements LinkOwner {
     let dueMs = Number.POSITIVE_INFINITY
     let dials = 0
     const hintDue = nowMs >= this.#hintUntilMs
-    for (const spot of this.#spots.values()) {
-      const link = spot.link
+    for (const endpoint of this.#endpoints.values()) {
+      const link = endpoint.link
       if (link === undefined) continue
       const ready = link.status === 'ready'
       const misled = ready && hintDue && link.node === this.#hint?.node
       // Measure the idle time of a connection from its last received bytes or the start of the search, not from its
       // dial. Otherwise a connection with a slow handshake would be closed as soon as it is ready.
       const quietMs = Math.max(link.heardMs, this.#soughtMs)
-      const untilMs = ready ? quietMs + scoutMs : this.#dialer.deadlineOf(spot, link)
+      const untilMs = ready ? quietMs + scoutMs : this.#dialer.deadlineOf(endpoint, link)
       // If this follower reports a leader that the client cannot reach, the follower may be able to relay the
       // connection to that leader.
       const mayRelay = ready && !link.relay && link.leader !== undefined && !this.#book.isReached(link.leader)
       if (mayRelay) dueMs = Math.min(dueMs, Math.max(nowMs, this.#relayAtMs))
       if (nowMs >= untilMs || misled || (mayRelay && nowMs >= this.#relayAtMs)) {
         if (ready) {
-          this.#dialer.drop(spot)
-          spot.dueMs = 0
-        } else this.#dialer.giveUp(spot, link)
+          this.#dialer.drop(endpoint)
+          endpoint.dueMs = 0
+        } else this.#dialer.giveUp(endpoint, link)
       } else {
         dueMs = Math.min(dueMs, untilMs)
         if (!ready) dials++
@@ -606,13 +610,16 @@ export class LeaderSearch implements LinkOwner {
     }
     if (hintDue) this.#hintUntilMs = Number.POSITIVE_INFINITY
     else dueMs = Math.min(dueMs, this.#hintUntilMs)
-    for (const spot of this.#spots.values()) {
-      if (spot.link !== undefined || dials >= dialsMax) continue
-      if (spot.dueMs <= nowMs) {
-        this.#dial(spot)
+    for (const endpoint of this.#endpoints.values()) {
+      if (endpoint.link !== undefined || dials >= dialsMax) continue
+      if (endpoint.dueMs <= nowMs) {
+        this.#dial(endpoint)
         dials++
-        dueMs = Math.min(dueMs, spot.link ? this.#dialer.deadlineOf(spot, spot.link) : spot.dueMs)
-      } else dueMs = Math.min(dueMs, spot.dueMs)
+        dueMs = Math.min(
+          dueMs,
+          endpoint.link ? this.#dialer.deadlineOf(endpoint, endpoint.link) : endpoint.dueMs,
+        )
+      } else dueMs = Math.min(dueMs, endpoint.dueMs)
     }
     return dueMs
   }
@@ -625,10 +632,10 @@ export class LeaderSearch implements LinkOwner {
     if (!leader.isRelayed) return Number.POSITIVE_INFINITY
     if (nowMs >= this.#directAtMs) {
       this.#directAtMs = nowMs + this.#limits.directMs
-      const spot = this.#hint?.address === undefined ? undefined : this.#book.learn(this.#hint.address)
-      if (spot !== undefined && spot.link === undefined) {
+      const endpoint = this.#hint?.address === undefined ? undefined : this.#book.learn(this.#hint.address)
+      if (endpoint !== undefined && endpoint.link === undefined) {
         this.#scoutsUntilMs = nowMs + this.#limits.scoutMs
-        this.#dial(spot)
+        this.#dial(endpoint)
       }
     }
     return this.#directAtMs
@@ -636,11 +643,11 @@ export class LeaderSearch implements LinkOwner {
 
   #dismissScouts(nowMs: number): number {
     let some = false
-    for (const spot of this.#spots.values()) if (spot.link !== undefined) some = true
+    for (const endpoint of this.#endpoints.values()) if (endpoint.link !== undefined) some = true
     if (!some) return Number.POSITIVE_INFINITY
     if (nowMs < this.#scoutsUntilMs) return this.#scoutsUntilMs
-    for (const spot of this.#spots.values()) {
-      this.#dialer.drop(spot)
+    for (const endpoint of this.#endpoints.values()) {
+      this.#dialer.drop(endpoint)
     }
     return Number.POSITIVE_INFINITY
   }

@@ -1,11 +1,11 @@
 import { limits, nodeCauses, type ServerEvent } from '@tranca/protocol'
 import { Deadline } from './deadline.ts'
 import { BadAnswerError, ClosedError, type LossReason, RefusedError, SessionLostError } from './errors.ts'
-import { Farewell } from './farewell.ts'
 import type { Holdings } from './holding/holdings.ts'
 import { IdleResume } from './idle-resume.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { type Answer, hintOf, type Link } from './link.ts'
+import { LostSessionCloser } from './lost-session-closer.ts'
 import { type AnyOperation, type AnyRequest, operationNamed, type ResultOf } from './operations.ts'
 import type { SessionSettings } from './options.ts'
 import { RequestTable } from './request-table.ts'
@@ -41,7 +41,7 @@ export class SessionBinding {
    * The background job that closes a lost session at the cluster. Before this session opens, the job is for the
    * client's previous session. After this session is lost, the job is for this session.
    */
-  farewell: Farewell | undefined
+  lostSessionCloser: LostSessionCloser | undefined
   readonly #settings: SessionSettings
   readonly #holdings: Holdings
   readonly #listener: Listener
@@ -53,8 +53,8 @@ export class SessionBinding {
   #takeovers = 0
   #isProofAsked = false
 
-  constructor(settings: SessionSettings, holdings: Holdings, listener: Listener, before?: Farewell) {
-    this.farewell = before
+  constructor(settings: SessionSettings, holdings: Holdings, listener: Listener, before?: LostSessionCloser) {
+    this.lostSessionCloser = before
     this.#settings = settings
     this.#holdings = holdings
     this.#listener = listener
@@ -82,7 +82,8 @@ export class SessionBinding {
           if (this.#binding?.id === id) return this.#binding.operation
           return this.requests.link === undefined ? undefined : this.requests.get(id)?.operation
         },
-        isWaiting: () => this.#binding !== undefined || this.requests.size > 0 || this.farewell !== undefined,
+        isWaiting: () =>
+          this.#binding !== undefined || this.requests.size > 0 || this.lostSessionCloser !== undefined,
         isBound: () => false,
         isIdle: () => this.status === 'uncertain' && this.requests.size === 0,
         passiveUntilMs: () => this.#idleResume.turnAtMs,
@@ -107,20 +108,20 @@ export class SessionBinding {
   }
 
   #bind(link: Link): void {
-    if (this.farewell === undefined) this.#ask(link)
-    else void this.#openAfter(this.farewell, link)
+    if (this.lostSessionCloser === undefined) this.#ask(link)
+    else void this.#openAfter(this.lostSessionCloser, link)
   }
 
   /**
    * Closes the client's previous, lost session at the cluster, and then opens this session. The resources of the lost
    * session must be free before the new session requests any.
    */
-  async #openAfter(farewell: Farewell, link: Link): Promise<void> {
-    await farewell.again()
+  async #openAfter(lostSessionCloser: LostSessionCloser, link: Link): Promise<void> {
+    await lostSessionCloser.again()
     if (this.search.leader !== link) return
     // The previous session is gone even if its close request got no response, because this leader has had enough time
     // to expire it.
-    this.farewell = undefined
+    this.lostSessionCloser = undefined
     this.#ask(link)
   }
 
@@ -338,7 +339,10 @@ export class SessionBinding {
       // session's locks stay blocked). Work under a lock may still be running, so the close must not free the locks
       // early.
       const { marginMs, lockDelayMs, ttlMs: lastsMs } = this.#settings
-      this.farewell = new Farewell(this.#settings, session, { beginsMs: marginMs + lockDelayMs, lastsMs })
+      this.lostSessionCloser = new LostSessionCloser(this.#settings, session, {
+        beginsMs: marginMs + lockDelayMs,
+        lastsMs,
+      })
     }
     this.finish(error)
     this.#listener.tell('lost', error)

@@ -85,7 +85,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
       settings,
       this.#holdings,
       { tell: (event, ...args) => this.#tell(event, ...args), onEnd: (error) => this.#onEnd(error) },
-      before === undefined ? undefined : before.#binding.farewell,
+      before === undefined ? undefined : before.#binding.lostSessionCloser,
     )
     this.#requests = this.#binding.requests
     this.#binding.search.start()
@@ -299,16 +299,16 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   }
 
   async #close(options: CallOptions): Promise<void> {
-    if (this.#binding.end !== undefined) return this.#binding.farewell?.stop()
+    if (this.#binding.end !== undefined) return this.#binding.lostSessionCloser?.stop()
     this.confirmations.flush()
     this.#requests.isClosing = true
     const error = new ClosedError('the session was closed')
     this.#holdings.end(error)
-    const told = this.#binding.close(error)
+    const closeSent = this.#binding.close(error)
     const deadlineMs = options.deadlineMs ?? this.#settings.closeTimeoutMs
-    await this.within(told, 'session.close', { ...options, deadlineMs }).catch(() => undefined)
+    await this.within(closeSent, 'session.close', { ...options, deadlineMs }).catch(() => undefined)
     this.#binding.finish(error)
-    this.#binding.farewell?.stop()
+    this.#binding.lostSessionCloser?.stop()
   }
 
   readonly #describe = (): string =>

@@ -1,9 +1,9 @@
 import type { Clock } from './clock.ts'
+import { type Endpoint, pauseBefore } from './endpoint.ts'
 import type { Limits } from './limits.ts'
 import type { Link } from './link.ts'
 import { Pacer } from './pacer.ts'
 import type { Random } from './random.ts'
-import { pauseBefore, type Spot } from './spot.ts'
 
 /**
  * The interval between new standby connections in one process. They are spaced out because each TLS handshake blocks
@@ -19,27 +19,27 @@ const dials = new Pacer(dialIntervalMs)
 export class Standbys {
   /** The addresses of the cluster's members, as the leader last reported them. */
   members: ReadonlySet<string> = new Set()
-  readonly #spots: ReadonlyMap<string, Spot>
+  readonly #endpoints: ReadonlyMap<string, Endpoint>
   /**
    * The endpoints that have already reserved a slot in the process-wide rate limit for standby connections. Their
    * `standbyMs` is the time of that slot.
    */
-  readonly #paced = new WeakSet<Spot>()
+  readonly #paced = new WeakSet<Endpoint>()
   readonly #clock: Clock
   readonly #limits: Limits
   readonly #random: Random
-  readonly #dial: (spot: Spot) => void
-  readonly #drop: (spot: Spot) => void
+  readonly #dial: (endpoint: Endpoint) => void
+  readonly #drop: (endpoint: Endpoint) => void
 
   constructor(options: {
-    readonly spots: ReadonlyMap<string, Spot>
+    readonly endpoints: ReadonlyMap<string, Endpoint>
     readonly clock: Clock
     readonly limits: Limits
     readonly random: Random
-    readonly dial: (spot: Spot) => void
-    readonly drop: (spot: Spot) => void
+    readonly dial: (endpoint: Endpoint) => void
+    readonly drop: (endpoint: Endpoint) => void
   }) {
-    this.#spots = options.spots
+    this.#endpoints = options.endpoints
     this.#clock = options.clock
     this.#limits = options.limits
     this.#random = options.random
@@ -52,9 +52,9 @@ export class Standbys {
    * new leader.
    */
   begin(): void {
-    for (const spot of this.#spots.values()) {
-      spot.standbyMs = undefined
-      spot.standbyFailures = 0
+    for (const endpoint of this.#endpoints.values()) {
+      endpoint.standbyMs = undefined
+      endpoint.standbyFailures = 0
     }
   }
 
@@ -62,10 +62,11 @@ export class Standbys {
    * Schedules the next attempt to open a standby connection, with backoff and jitter. No request waits for this
    * connection, so the delay can be long. The delay keeps all clients from dialing a restarted member at once.
    */
-  postpone(spot: Spot, nowMs: number): void {
+  postpone(endpoint: Endpoint, nowMs: number): void {
     const { standbyMinMs, standbyMaxMs } = this.#limits
-    this.#paced.delete(spot)
-    spot.standbyMs = nowMs + pauseBefore(spot.standbyFailures++ / 2, standbyMinMs, standbyMaxMs, this.#random)
+    this.#paced.delete(endpoint)
+    endpoint.standbyMs =
+      nowMs + pauseBefore(endpoint.standbyFailures++ / 2, standbyMinMs, standbyMaxMs, this.#random)
   }
 
   /**
@@ -80,46 +81,47 @@ export class Standbys {
     const nodes = new Set<number | undefined>([leader.node])
     let count = 0
     let dueMs = Number.POSITIVE_INFINITY
-    for (const spot of this.#spots.values()) {
-      const { link } = spot
+    for (const endpoint of this.#endpoints.values()) {
+      const { link } = endpoint
       if (link === undefined) continue
       if (link.status !== 'ready') {
         const untilMs = link.dialedMs + dialTimeoutMaxMs
         if (nowMs < untilMs) dueMs = Math.min(dueMs, untilMs)
         else {
-          this.#drop(spot)
-          this.postpone(spot, nowMs)
+          this.#drop(endpoint)
+          this.postpone(endpoint, nowMs)
         }
-      } else if (!this.#isOfMember(spot)) this.#drop(spot)
+      } else if (!this.#isOfMember(endpoint)) this.#drop(endpoint)
       else if (nodes.has(link.node) || nodes.size > standbysMax) {
         // This connection is surplus, usually because its node is already connected under another address. Keep it for
         // a short time: if the leader was only slow, the connection is useful when the leader is silent again.
         if (nowMs < scoutsUntilMs) dueMs = Math.min(dueMs, scoutsUntilMs)
-        else this.#drop(spot)
+        else this.#drop(endpoint)
       } else {
         nodes.add(link.node)
-        spot.standbyFailures = 0
+        endpoint.standbyFailures = 0
       }
     }
-    for (const { link } of this.#spots.values()) if (link !== undefined) count++
-    for (const spot of this.#spots.values()) {
-      const isWanted = spot.address !== leader.address && !nodes.has(spot.node) && this.#isOfMember(spot)
-      if (spot.link !== undefined || count >= standbysMax || !isWanted) continue
-      if (spot.standbyMs === undefined) this.postpone(spot, nowMs)
-      if (nowMs >= spot.standbyMs! && !this.#paced.has(spot)) {
-        this.#paced.add(spot)
-        spot.standbyMs = nowMs + dials.reserve(this.#clock, this.#limits.standbyMaxMs)
+    for (const { link } of this.#endpoints.values()) if (link !== undefined) count++
+    for (const endpoint of this.#endpoints.values()) {
+      const isWanted =
+        endpoint.address !== leader.address && !nodes.has(endpoint.node) && this.#isOfMember(endpoint)
+      if (endpoint.link !== undefined || count >= standbysMax || !isWanted) continue
+      if (endpoint.standbyMs === undefined) this.postpone(endpoint, nowMs)
+      if (nowMs >= endpoint.standbyMs! && !this.#paced.has(endpoint)) {
+        this.#paced.add(endpoint)
+        endpoint.standbyMs = nowMs + dials.reserve(this.#clock, this.#limits.standbyMaxMs)
       }
-      if (nowMs >= spot.standbyMs!) {
-        this.#dial(spot)
+      if (nowMs >= endpoint.standbyMs!) {
+        this.#dial(endpoint)
         count++
         dueMs = Math.min(dueMs, nowMs + dialTimeoutMaxMs)
-      } else dueMs = Math.min(dueMs, spot.standbyMs!)
+      } else dueMs = Math.min(dueMs, endpoint.standbyMs!)
     }
     return dueMs
   }
 
-  #isOfMember({ address, isLearnt }: Spot): boolean {
+  #isOfMember({ address, isLearnt }: Endpoint): boolean {
     return !isLearnt || this.members.has(address)
   }
 }

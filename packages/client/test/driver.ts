@@ -133,7 +133,7 @@ async function perform({ id, op, cancelable, ...fields }: Request): Promise<obje
   }
 }
 
-function told(error: unknown): object {
+function describeError(error: unknown): object {
   if (error instanceof RefusedError) return { refused: error.code, detail: error.detail }
   if (error instanceof AbortedError) return { failed: 'canceled' }
   if (error instanceof WatchCompactedError) return { failed: 'compacted' }
@@ -145,7 +145,7 @@ requests.on('close', () => process.exit())
 requests.on('line', (line) => {
   const request: Request = JSON.parse(line)
   perform(request)
-    .then((ok) => ({ ok }), told)
+    .then((ok) => ({ ok }), describeError)
     .then((outcome) => process.stdout.write(`${JSON.stringify({ id: request.id, ...outcome })}\n`))
     .catch(() => process.exit(1))
 })

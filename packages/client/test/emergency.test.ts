@@ -3,8 +3,8 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import t from 'tap'
+import { EmergencyAwareGrant } from '../src/emergency/emergency-aware-grant.ts'
 import { Journal, markSettled, readLines, unsettledJournals } from '../src/emergency/journal.ts'
-import { SteadyGrant } from '../src/emergency/steady-grant.ts'
 import { Connector, connect, type RequestOf, type Session, settleUse } from '../src/index.ts'
 import { fakeCluster } from './fake-cluster.ts'
 
@@ -128,7 +128,7 @@ await t.test('what comes after a settlement is settled the next time', async (t)
 
 await t.test('after an outage the program does not stand still until a unit is free', async (t) => {
   const options = { user: 'ana', waitMs: -1 }
-  const grant = new SteadyGrant('u', { wanted: 4_000, options, grant: undefined })
+  const grant = new EmergencyAwareGrant('u', { wanted: 4_000, options, grant: undefined })
   const asked: unknown[] = []
   const license = async (...request: unknown[]) => {
     asked.push(request)

@@ -1,6 +1,6 @@
 import { getMaxListeners } from 'node:events'
 import t from 'tap'
-import { SteadyGrant } from '../src/emergency/steady-grant.ts'
+import { EmergencyAwareGrant } from '../src/emergency/emergency-aware-grant.ts'
 import type { AskHeld } from '../src/holding/held-check.ts'
 import { Holdings } from '../src/holding/holdings.ts'
 import { reasonOf } from '../src/holding/loss.ts'
@@ -127,7 +127,7 @@ t.test('the time of a reservation counts from its request, and goes on in a slee
 t.test('with emergency mode, a revoked license ends, and one of a lost session stays', async (t) => {
   const { holdings, license } = table()
   const steady = [1, 2].map(
-    (at) => new SteadyGrant('u', { wanted: 10, options: {}, grant: license('u', at) as never }),
+    (at) => new EmergencyAwareGrant('u', { wanted: 10, options: {}, grant: license('u', at) as never }),
   )
   holdings.revoked({ owner: 'u', token: 1, reason: 'forced' })
   holdings.end(new Error('lost'))

@@ -276,15 +276,15 @@ await t.test('a license that cannot be given back holds up no other', async (t) 
   const kit = fakeCluster()
   kit.cluster.ledger.products.set(FULL, 10)
   const session = await open(kit, { limits: { givingBackMax: 2 } })
-  const told: number[] = []
-  session.on('unreturned', (_error, { grant }) => told.push(grant))
+  const reported: number[] = []
+  session.on('unreturned', (_error, { grant }) => reported.push(grant))
   const user = session.owner('u')
   const grants = await kit.world.until(Promise.all(Array.from({ length: 10 }, () => user.license(FULL))))
   const ended = grants.slice(0, 4).map(({ grant }) => grant)
   for (const grant of ended) kit.cluster.ledger.grants.delete(grant)
   for (const grant of grants) grant.releaseSoon()
   await kit.world.pass(100)
-  t.same(told, ended)
+  t.same(reported, ended)
   t.equal(kit.cluster.ledger.grants.size, 0)
   t.equal(session.outstandingCount, 0)
 })
@@ -294,13 +294,13 @@ await t.test(
   async (t) => {
     const kit = fakeCluster()
     const session = await open(kit)
-    const told: unknown[] = []
-    session.on('unreturned', (error, license) => told.push([error.code, license]))
+    const reported: unknown[] = []
+    session.on('unreturned', (error, license) => reported.push([error.code, license]))
     const grant = await kit.world.until(session.owner('u').license(FULL))
     kit.cluster.ledger.grants.delete(grant.grant)
     grant.releaseSoon()
-    await kit.world.untilTrue(() => told.length > 0)
-    t.same(told, [['unknownGrant', { owner: 'u', grant: grant.grant }]])
+    await kit.world.untilTrue(() => reported.length > 0)
+    t.same(reported, [['unknownGrant', { owner: 'u', grant: grant.grant }]])
   },
 )
 

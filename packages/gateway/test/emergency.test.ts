@@ -24,9 +24,10 @@ await t.test('programs go on while no member answers, and the cluster takes it o
   const file = join(folder, 'today.key.json')
   const signed = (body: KeyBody) => formatKeyFile(signKey(body, vendor.privateKeyPem))
   const lines: string[] = []
-  let told = (): void => undefined
+  let notify = (): void => undefined
   const saying = async (text: string): Promise<void> => {
-    while (!lines.some((line) => line.includes(text))) await new Promise<void>((resolve) => (told = resolve))
+    while (!lines.some((line) => line.includes(text)))
+      await new Promise<void>((resolve) => (notify = resolve))
   }
   const place = await startPlace(t, {
     config: { license: { vendorPublicKey: 'vendor.pem' } },
@@ -34,7 +35,7 @@ await t.test('programs go on while no member answers, and the cluster takes it o
       ...{ file, journal: folder, vendorPublicKey: vendor.publicKeyPem, afterMs: 0, lookMs: 1_000 },
       log: (line) => {
         lines.push(line)
-        told()
+        notify()
       },
     },
   })

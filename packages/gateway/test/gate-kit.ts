@@ -10,12 +10,12 @@ import { type GateConfig, openGate } from '../src/index.ts'
 import { startPlace } from './kit.ts'
 
 export const REST = 4_199
-export const DESK = 4_001
+export const DESKTOP = 4_001
 export const ONE = 4_002
 const product = (id: number, quantity: number) =>
   ({ id, name: `P${id}`, nature: 'concurrent', quantity, consumerKey: [] }) as const
 const license = exampleLicense({
-  products: [product(REST, 2), product(DESK, 1), product(ONE, 1)],
+  products: [product(REST, 2), product(DESKTOP, 1), product(ONE, 1)],
   features: [
     { id: 'rest', name: 'REST', products: [REST] },
     { id: 'one', name: 'One', products: [ONE] },
@@ -65,7 +65,7 @@ export async function startGate(
     uris: [
       { ...common, path: '/rest', stateless: true, feature: 'rest', ...more },
       { ...common, path: '/rest/hasty', stateless: true, feature: 'rest', timeoutMs: 200 },
-      { ...common, path: '/rest/desk', stateless: false, product: DESK },
+      { ...common, path: '/rest/desk', stateless: false, product: DESKTOP },
       { ...common, path: '/rest/one', stateless: true, product: ONE },
       { ...common, path: '/rest/one-too', stateless: true, feature: 'one' },
     ],

@@ -5,7 +5,7 @@ import { connect, type Session } from '@tranca/client'
 import { until as untilTrue } from '@tranca/tool/until'
 import t from 'tap'
 import { type Gate, loadGateConfig, openGate } from '../src/index.ts'
-import { DESK, ONE, REST, startGate } from './gate-kit.ts'
+import { DESKTOP, ONE, REST, startGate } from './gate-kit.ts'
 
 t.setTimeout(800_000)
 
@@ -99,13 +99,13 @@ await t.test('a program that opens the sessions itself gets a new one after a lo
 await t.test('a service with threads keeps its units, and works on as many requests', async (t) => {
   const { gate, held, until, used } = await startGate(t)
   const slow = ask(gate, '/rest/desk/slow')
-  await until(DESK, 1)
+  await until(DESKTOP, 1)
   while (held.length < 1) await new Promise((resolve) => setTimeout(resolve, 5))
   t.match(await (await ask(gate, '/rest/desk')).json(), { type: 'busy', status: 503 })
   held[0]!.end()
   await (await slow).text()
   t.equal((await ask(gate, '/rest/desk')).status, 201)
-  t.equal(await used(DESK), 1)
+  t.equal(await used(DESKTOP), 1)
 })
 
 await t.test('a WebSocket has a unit for its life', async (t) => {

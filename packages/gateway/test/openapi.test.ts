@@ -208,10 +208,14 @@ await t.test('what the document requires is needed, and its defaults are those o
     const { schema, example = {} } = requestBody.content['application/json']
     const whole = smallest(schema, { ...operations[route.op].example, ...example })
     const title = `${route.method} ${route.path}`
-    const told = commandOf(route, whole)
-    t.ok(told, title)
+    const described = commandOf(route, whole)
+    t.ok(described, title)
     for (const [path, value] of defaultsIn(schema, whole)) {
-      t.same(commandOf(route, changed(whole, path, value)), told, `${title}: ${path.join('.')} is ${value}`)
+      t.same(
+        commandOf(route, changed(whole, path, value)),
+        described,
+        `${title}: ${path.join('.')} is ${value}`,
+      )
     }
     for (const path of requiredIn(schema, whole)) {
       t.notOk(commandOf(route, changed(whole, path, undefined)), `${title} without ${path.join('.')}`)

@@ -76,7 +76,8 @@ function troubles(facts: Facts): string[] {
     .map(({ code, outage, severity }) => `${outage ? 'outage' : severity} ${code}`)
 }
 
-const told = (findings: readonly Finding[]) => findings.map(({ code, severity }) => `${severity} ${code}`)
+const summaryOf = (findings: readonly Finding[]) =>
+  findings.map(({ code, severity }) => `${severity} ${code}`)
 const free = (bytes: number, files = 9e5) => ({
   disks: [{ use: 'data', path: '/d', freeBytes: bytes, totalBytes: 1e11, freeFiles: files, totalFiles: 1e6 }],
 })
@@ -199,7 +200,7 @@ t.test('each trouble has its line', async (t) => {
   ]
   for (const [check, change, expected] of cases) {
     const findings = check(cluster(change))
-    t.same(told(findings), expected, `${check.name} ${JSON.stringify(change)}`)
+    t.same(summaryOf(findings), expected, `${check.name} ${JSON.stringify(change)}`)
     for (const language of ['en', 'pt-BR'] as const) {
       for (const finding of findings) t.notMatch(lineOf(finding, style(language)), / \?|\{/, finding.code)
     }
@@ -219,7 +220,7 @@ t.test('what the nodes say themselves is told, once for all that say the same', 
       },
     }),
   )
-  t.same(told(findings), ['bad complaint', 'warn warning', 'warn warning', 'warn warning'])
+  t.same(summaryOf(findings), ['bad complaint', 'warn warning', 'warn warning', 'warn warning'])
   t.same(
     findings.map(({ values }) => values.name),
     ['n2', 'n1', 'n2', 'n2'],
@@ -236,7 +237,7 @@ t.test('backups of all members count: the newest one decides', async (t) => {
     backup: { everyHours: 24, lastMs: nowMs - hours * 3_600_000, failures: 0 },
   })
   const of = (...hours: number[]) =>
-    told(
+    summaryOf(
       ofCluster.checkBackups(
         cluster({ examination: Object.fromEntries(hours.map((each, at) => [at + 1, backup(each)])) }),
       ),
@@ -244,7 +245,7 @@ t.test('backups of all members count: the newest one decides', async (t) => {
   t.same(of(100, 90, 2), ['ok backup'])
   t.same(of(100, 90, 49), ['bad backupOld'])
   const none = { backup: undefined }
-  t.same(told(ofCluster.checkBackups(cluster({ examination: { 1: none, 2: none, 3: none } }))), [
+  t.same(summaryOf(ofCluster.checkBackups(cluster({ examination: { 1: none, 2: none, 3: none } }))), [
     'warn noBackups',
   ])
 })
@@ -259,7 +260,7 @@ t.test('a member whose disk hangs is no spare, but its hardlock is not blamed', 
   t.strictSame(troubles(cluster({ members })), ['bad votesNone'])
   t.strictSame(ofNodes.checkSyncTimes(cluster({ members })), [], 'the disks are not called fast')
   t.strictSame(troubles(cluster({ members, away: [3] })), ['outage disksHang', 'bad memberSilent'])
-  t.strictSame(told(checkHardlocks(cluster({ members, status: { 1: proofs(1, 2) } }))), ['ok hardlocks'])
+  t.strictSame(summaryOf(checkHardlocks(cluster({ members, status: { 1: proofs(1, 2) } }))), ['ok hardlocks'])
 })
 
 t.test('each place is named whose loss would stop the service', async (t) => {
@@ -282,7 +283,7 @@ t.test('each place is named whose loss would stop the service', async (t) => {
 
 t.test('a member may stop only if a majority remains, and somebody in it may lead', async (t) => {
   const stop = (change: Parameters<typeof cluster>[0], id: number, isForever = false) =>
-    told(checkBeforeStop(cluster(change), { id, name: `n${id}` }, { isForever }))
+    summaryOf(checkBeforeStop(cluster(change), { id, name: `n${id}` }, { isForever }))
   t.same(stop({}, 1), ['ok stopFine'])
   t.same(stop({ away: [3] }, 1), ['bad stopNoMajority'])
   t.same(stop({ away: [3] }, 3), ['ok stopFine'], 'it is away already')
@@ -797,7 +798,7 @@ t.test('a member that is late is slow, and nothing is ok for all members without
   t.ok(troubles(without(3, late, { members: {} })).includes('bad memberSilent'))
   t.ok(troubles(without(3, { problem: { code: 'silence.diskFull' } })).includes('bad memberDiskFull'))
   const oks = diagnose(without(3, late)).filter(({ severity }) => severity === 'ok')
-  t.strictSame(told(oks), ['ok votes', 'ok clocks', 'ok backup'])
+  t.strictSame(summaryOf(oks), ['ok votes', 'ok clocks', 'ok backup'])
   t.strictSame(troubles({ ...cluster(), unread: ['license', 'numbers'] }), [
     'warn licenseUnknown',
     'warn numbersUnknown',

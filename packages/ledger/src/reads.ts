@@ -20,8 +20,8 @@ import {
   licenseValidity,
 } from './license/reads.ts'
 import { siteUnits } from './license/site.ts'
+import { siteList } from './license/site-admin.ts'
 import { siteCheck } from './license/site-check.ts'
-import { siteList } from './license/site-desk.ts'
 import { licenseRulesTry } from './license/try-rules.ts'
 import { lockGet, lockList } from './lock/reads.ts'
 import { memberList } from './member/reads.ts'

@@ -261,30 +261,30 @@ await t.test('a metric is a value of each company; the sum counts', async (t) =>
 await t.test('it is known who assigned a named unit, and since when', async (t) => {
   const made = new LicenseWorld({}, 1)
   made.install(keyBody([{ id: 4016, nature: 'named', quantity: 9 }, HR]))
-  const [erp, desk] = [made.open('erp'), made.open('desk')]
-  const change = (client: Client, deed: 'assign' | 'unassign', user: string) =>
-    granted(client.do({ op: `license.${deed}`, product: 4016, user }))
+  const [erp, desktop] = [made.open('erp'), made.open('desk')]
+  const change = (client: Client, action: 'assign' | 'unassign', user: string) =>
+    granted(client.do({ op: `license.${action}`, product: 4016, user }))
   const list = () =>
     made.read({ op: 'license.named', limit: 9 }).named as { user: string; by?: string; sinceMs: number }[]
-  change(desk, 'assign', 'ana')
+  change(desktop, 'assign', 'ana')
   made.raise()
   const lia = 'lia, tranca@ws-13, 10.0.0.9:1'
-  made.ledger.applyDuty({ op: 'session.named', session: desk.session, by: lia })
+  made.ledger.applyDuty({ op: 'session.named', session: desktop.session, by: lia })
   const again = () => {
-    change(desk, 'unassign', 'caio')
-    change(desk, 'assign', 'caio')
+    change(desktop, 'unassign', 'caio')
+    change(desktop, 'assign', 'caio')
   }
   const steps: [what: string, user: string, deed: () => unknown, by: string | undefined, isNew: boolean][] = [
-    ['before all members knew it', 'ana', () => change(desk, 'assign', 'ana'), undefined, false],
-    ['by a person', 'bia', () => change(desk, 'assign', 'bia'), lia, true],
+    ['before all members knew it', 'ana', () => change(desktop, 'assign', 'ana'), undefined, false],
+    ['by a person', 'bia', () => change(desktop, 'assign', 'bia'), lia, true],
     ['she has it already', 'bia', () => change(erp, 'assign', 'bia'), lia, false],
     ['by the first check-out', 'caio', () => take(erp, 4016, { user: 'caio' }), 'erp', true],
     ['unassigned and assigned while he works', 'caio', again, lia, true],
   ]
-  for (const [what, user, deed, by, isNew] of steps) {
+  for (const [what, user, action, by, isNew] of steps) {
     const beforeMs = made.wallMs
     made.pass(1_000)
-    deed()
+    action()
     made.failOver()
     const found = list().find((one) => one.user === user)!
     t.same([found.by, found.sinceMs > beforeMs], [by, isNew], what)
@@ -438,10 +438,10 @@ await t.test('a named unit that nobody has used is free at once, and only that o
     const { world: made, erp } = world([{ id: 4016, nature: 'named', quantity: 1, reassignDays: 7 }])
     erp.do({ op: 'license.assign', product: 4016, user: 'ana' })
     use(erp, made)
-    const desk = made.open('desk')
-    desk.do({ op: 'license.unassign', product: 4016, user: 'ana' })
+    const desktop = made.open('desk')
+    desktop.do({ op: 'license.unassign', product: 4016, user: 'ana' })
     made.pass(2 * 60_000)
-    const next = outcome(desk.do({ op: 'license.assign', product: 4016, user: 'bia' }))
+    const next = outcome(desktop.do({ op: 'license.assign', product: 4016, user: 'bia' }))
     t.equal(next, after === 'free' ? 'ok' : 'exhausted', what)
   }
 })

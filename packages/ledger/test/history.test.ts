@@ -15,7 +15,7 @@ function lines(
   return result.value.lines as HistoryLine[]
 }
 
-const told = (world: LicenseWorld) =>
+const reported = (world: LicenseWorld) =>
   lines(world)
     .toReversed()
     .map(({ kind, name, by, value, reason }) => [kind, name, by, value, reason])
@@ -53,9 +53,9 @@ await t.test('what administrators do is written down, with who, and survives a f
     ['license.forced', '3', 'ana, erp, 10.0.0.9:1', 'rui', 'gone home'],
     ['of.tomorrow', 'x', '', '', ''],
   ]
-  t.strictSame(told(world), expected, 'what was refused is not there')
+  t.strictSame(reported(world), expected, 'what was refused is not there')
   world.failOver()
-  t.strictSame(told(world), expected)
+  t.strictSame(reported(world), expected)
   const state = restored(world.ledger.rows(), {
     incarnation: '2-x',
     index: 900,
@@ -65,7 +65,7 @@ await t.test('what administrators do is written down, with who, and survives a f
     members: [],
   })
   world.goOnWith(state.rows, state)
-  t.strictSame(told(world).slice(7), [
+  t.strictSame(reported(world).slice(7), [
     ['cluster.restored', '', 'bia', '900', ''],
     ['history.hole', '', '', '8..', 'restored'],
     ['member.removed', 'n1', 'bia', '', ''],

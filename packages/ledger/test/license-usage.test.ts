@@ -238,18 +238,18 @@ await t.test('new rules do not write down each hour of each unit that somebody h
   const erp = world.open('erp')
   for (let at = 0; at < 50; at += 1) erp.do({ op: 'license.assign', product: 4016, user: `u${at}` })
   world.pass(20 * 86_400_000)
-  const told = () => {
+  const reported = () => {
     const all = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, by: 'product', limit: 9 } as const
     return world.read({ op: 'license.usage', ...all }).rows as { unitMs: number }[]
   }
-  const before = told()
+  const before = reported()
   t.equal(before[0]?.unitMs, 50 * 20 * 86_400_000)
   world.checkpoint()
   t.equal(outcome(erp.do({ op: 'license.rules', version: 1, rules: [] })), 'ok')
   t.ok(world.ledger.changedRows < 100, `${world.ledger.changedRows} rows in one step`)
-  t.same(told(), before, 'and yet all of it is told')
+  t.same(reported(), before, 'and yet all of it is told')
   erp.do({ op: 'license.rules', version: 2, rules: [], usageDays: 1 })
-  t.ok(told()[0]!.unitMs <= 50 * 25 * HOUR, 'as much as the rules keep')
+  t.ok(reported()[0]!.unitMs <= 50 * 25 * HOUR, 'as much as the rules keep')
 })
 
 await t.test('what each company uses of each product, page by page', async (t) => {

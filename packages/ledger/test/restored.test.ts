@@ -375,8 +375,8 @@ await t.test('whatever was lost, nothing of it is given out again', async () => 
           .at(-1)
         const known = next.ledger.query({ op: 'sequence.get', namespace: 'erp', name, scope: SCOPE })
         const last = known.ok ? (known.value.last as string | undefined) : undefined
-        const told = [largest?.split(' ')[1] ?? '000000', last ?? '000000'].sort()[1]!
-        heir.do({ ...set(told, name), spec: GAPLESS } as CommandRequest)
+        const reported = [largest?.split(' ')[1] ?? '000000', last ?? '000000'].sort()[1]!
+        heir.do({ ...set(reported, name), spec: GAPLESS } as CommandRequest)
         for (let n = 0; n < 30; n++) {
           const got = reserve(heir, name)
           if (!got?.ok) throw new Error(`${name}: ${JSON.stringify(got)}`)

@@ -134,9 +134,9 @@ await t.test('three people are refused in Billing, and one idle holder makes roo
   for (const grant of grants) if (grant !== idle && grant.product !== 30) await grant.renew()
   const { holders } = await get<Remedies>(`remedies?products=${shortages!.rows[0]!.products}`)
   t.strictSame([holders[0]!.user, holders[0]!.featureName, holders.length], ['user7', 'Billing', 5])
-  const told = once(idle.signal, 'abort')
+  const reported = once(idle.signal, 'abort')
   await session.request({ op: 'license.forceRelease', grant: holders[0]!.grant, reason: 'idle' })
-  await told
+  await reported
   t.strictSame(idle.signal.reason.detail, { grant: idle.grant, reason: 'forced' })
   t.equal(grants.filter(({ signal }) => signal.aborted).length, 1)
   t.strictSame(await ticket(), ['Billing', 14, 15, true, 14])

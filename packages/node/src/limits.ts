@@ -65,7 +65,7 @@ export const limits = {
    * The minimum time between two entries in the cluster's history about an automatic transfer of leadership that fails
    * repeatedly.
    */
-  handOverToldMs: 3_600_000,
+  handOverNoteIntervalMs: 3_600_000,
   /**
    * The maximum size of a Raft entry that batches the commands of one event loop turn (docs/internals/requests.md, "How
    * a request flows").

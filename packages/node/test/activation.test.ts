@@ -182,7 +182,7 @@ class Cluster {
     this.activation = new Activation(context as never, vendor, {
       propose: (command) => admin.propose(command),
       installKey: (request, by) => admin.handle({ op: 'key.install', force: false, ...request }, by),
-      isCalendarTold: () => true,
+      isCalendarReported: () => true,
       ended: () => {},
     })
     this.integrity = new LicenseIntegrity({ replica, ledger, vendor, clock, logger })

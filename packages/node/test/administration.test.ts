@@ -26,7 +26,7 @@ const hourMs = 3_600_000
 function clocksOf(id: number, aheadMs: number) {
   const clock = new VirtualClock()
   clock.wallOffsetMs += aheadMs
-  const told: { member: number; words: Buffer }[] = []
+  const reported: { member: number; words: Buffer }[] = []
   const members = { all: () => [1, 2, 3].map((one) => ({ id: one, name: `n${one}` })) }
   const metrics = new Metrics({ process: false })
   const errors: object[] = []
@@ -39,9 +39,11 @@ function clocksOf(id: number, aheadMs: number) {
     replica,
     logger: { error: (fields: object) => void errors.push(fields) },
   } as unknown as NodeContext
-  const part = new WallClocks(context, (member, words) => told.push({ member, words: Buffer.from(words) }))
+  const part = new WallClocks(context, (member, words) =>
+    reported.push({ member, words: Buffer.from(words) }),
+  )
   const hear = (from: number, words: Buffer) => part.messages.get(FrameKind.clock)!(from, words)
-  return { part, told, clock, hear, metrics, errors }
+  return { part, reported, clock, hear, metrics, errors }
 }
 
 t.test('clocks that are hours apart are noticed, and a message that took its time is not', async (t) => {
@@ -50,14 +52,14 @@ t.test('clocks that are hours apart are noticed, and a message that took its tim
   t.same(one.part.warnings(), [])
   late.part.tick()
   t.same(
-    late.told.map(({ member }) => member),
+    late.reported.map(({ member }) => member),
     [1, 2],
   )
-  one.hear(3, late.told[0]!.words)
+  one.hear(3, late.reported[0]!.words)
   const shown = (): number => (one.part.status() as { clocks: { aheadMs: number }[] }).clocks[0]!.aheadMs
   t.equal(shown(), -3 * hourMs)
   one.clock.stall(5_000)
-  one.hear(3, late.told[0]!.words)
+  one.hear(3, late.reported[0]!.words)
   t.equal(shown(), -3 * hourMs, 'the quickest message counts')
   t.match(one.part.warnings().map(String), [
     /^the clock of 'n3' is 10800 s behind the clock of this node: correct the wrong one/,
@@ -109,7 +111,7 @@ t.test('the time is the median of the voters, whatever one clock shows', async (
     for (const [id, aheadMs] of Object.entries(heard)) {
       const other = clocksOf(Number(id), aheadMs)
       other.part.tick()
-      hear(Number(id), other.told[0]!.words)
+      hear(Number(id), other.reported[0]!.words)
     }
     t.equal(part.medianMs(voters), wanted === undefined ? undefined : real + wanted, what)
   }
@@ -117,7 +119,7 @@ t.test('the time is the median of the voters, whatever one clock shows', async (
   for (const id of [2, 3]) {
     const other = clocksOf(id, 0)
     other.part.tick()
-    hear(id, other.told[0]!.words)
+    hear(id, other.reported[0]!.words)
   }
   clock.wallOffsetMs += yearMs
   t.equal(part.medianMs(voters), real, 'also right after its own clock jumped')

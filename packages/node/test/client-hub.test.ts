@@ -101,19 +101,19 @@ t.test('a crowd that stands by hears in parts, and later if another member leads
   const { clock, transport, hub: one } = await hub()
   const crowd = Array.from({ length: 400 }, () => transport.connect())
   for (const stream of crowd) stream.onData!(request('hello', { hi }))
-  const told = () => crowd.filter((stream) => stream.read().length > 0).length
-  const toldAfter = (ms: number) => {
+  const notified = () => crowd.filter((stream) => stream.read().length > 0).length
+  const notifiedAfter = (ms: number) => {
     clock.advance(ms)
     for (let turn = 0; turn < 20; turn++) clock.endTurn()
-    return told()
+    return notified()
   }
-  toldAfter(0)
+  notifiedAfter(0)
   one.leaderChanged(false)
-  t.equal(toldAfter(399), 0)
-  t.equal(toldAfter(1), 400)
+  t.equal(notifiedAfter(399), 0)
+  t.equal(notifiedAfter(1), 400)
   one.leaderChanged(true)
-  t.equal(told(), limits.standbyNewsPerTurn)
-  t.equal(toldAfter(0), 400 - limits.standbyNewsPerTurn)
+  t.equal(notified(), limits.standbyNewsPerTurn)
+  t.equal(notifiedAfter(0), 400 - limits.standbyNewsPerTurn)
   await one.close()
 })
 

@@ -155,8 +155,13 @@ t.test('drain takes a node out of office until it is undrained (O21)', async (t)
   t.match(await client.ask('session.open', { key: new Uint8Array(16), ...own }), { kind: 'ok' })
   const moved = await cluster.admin.request({ op: 'leader.transfer', to: before })
   t.equal(moved.leader, before)
-  const told = { event: 'handOver', node: before, address: cluster.addresses[before - 1], name: `n${before}` }
-  t.match(await client.event(), told, 'clients connect to the next leader before it leads')
+  const reported = {
+    event: 'handOver',
+    node: before,
+    address: cluster.addresses[before - 1],
+    name: `n${before}`,
+  }
+  t.match(await client.event(), reported, 'clients connect to the next leader before it leads')
   client.close()
   t.equal(await cluster.leader(), before)
   const unknown = await cluster.admin.request({ op: 'leader.transfer', to: 99 }).catch((error) => error)

@@ -1,7 +1,7 @@
 // Needs: cluster
 // All members are gone, and the ERP works on with the vendor's emergency key: nothing is doubled afterwards.
 import { readdirSync, writeFileSync } from 'node:fs'
-import { connect, type EmergencyNumber, type Fallback, type SteadySession } from '@tranca/client'
+import { connect, type EmergencyAwareSession, type EmergencyNumber, type Fallback } from '@tranca/client'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { dateIn, exampleLicense, fullProduct } from '@tranca/license-key/example'
 import t from 'tap'
@@ -60,7 +60,7 @@ await t.test('an outage of all members', async (t) => {
   )
   await cluster.admin.request({ op: 'key.install', file: text })
   const database = new Database()
-  const steady = (client: string): Promise<SteadySession> =>
+  const withEmergency = (client: string): Promise<EmergencyAwareSession> =>
     connect({
       addresses: cluster.addresses,
       namespace: 'production',
@@ -74,9 +74,9 @@ await t.test('an outage of all members', async (t) => {
         fallback: database,
       },
     })
-  const programs = await Promise.all([steady('erp-1'), steady('erp-2')])
+  const programs = await Promise.all([withEmergency('erp-1'), withEmergency('erp-2')])
   t.teardown(() => Promise.all(programs.map((program) => program.close({ deadlineMs: 100 }))))
-  const document = async (program: SteadySession, by: string): Promise<boolean> => {
+  const document = async (program: EmergencyAwareSession, by: string): Promise<boolean> => {
     const { company, branch } = NF
     const number = await program.owner(by).number('nf', { company, branch, spec: gapless })
     database.store(number.value, by)
@@ -165,7 +165,7 @@ await t.test('an outage of all members', async (t) => {
   const number = { ...NF, value: '000900' }
   const line = JSON.stringify({ at: '', owner: 'u1', what: 'number', number })
   writeFileSync(`${folder}/killed.emergency`, `${line}\n${line.slice(0, 40)}`)
-  const next = await steady('erp-3')
+  const next = await withEmergency('erp-3')
   t.teardown(() => next.close({ deadlineMs: 100 }))
   t.equal((await next.owner('u1').number('nf', { company: '01', branch: '0101' })).value, '000901')
 })

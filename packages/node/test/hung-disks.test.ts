@@ -9,22 +9,22 @@ const heartbeatMs = 100
 
 function leader() {
   const writes = { begun: 0, finished: 0 }
-  const told: number[] = []
+  const reported: number[] = []
   const context = {
     config: { id: 1, data: '/d', timing: { heartbeatMs } },
     logger: pino({ level: 'silent' }),
     members: { all: () => [{ id: 1 }, { id: 2 }] },
     replica: () => ({ writes, isServing: true, proposeTime: () => ++writes.begun }),
   } as unknown as NodeContext
-  const disks = new HungDisks(context, (member) => void told.push(member))
+  const disks = new HungDisks(context, (member) => void reported.push(member))
   const pass = (ms: number) => {
     for (let tick = 0; tick < ms / heartbeatMs; tick++) disks.tick()
   }
-  return { disks, pass, told, writes }
+  return { disks, pass, reported, writes }
 }
 
 t.test('an examination finds the disk of an idle cluster that hangs', async (t) => {
-  const { disks, pass, told, writes } = leader()
+  const { disks, pass, reported, writes } = leader()
   disks.examine()
   t.equal(writes.begun, 0, 'it has only just started')
   pass(limits.diskIdleMs)
@@ -32,10 +32,10 @@ t.test('an examination finds the disk of an idle cluster that hangs', async (t) 
   disks.examine()
   t.equal(writes.begun, 1)
   pass(limits.diskHangsMs - heartbeatMs)
-  t.strictSame([disks.hungMs(1), told], [undefined, []])
+  t.strictSame([disks.hungMs(1), reported], [undefined, []])
   t.strictSame(disks.examine(), { writeWaitMs: limits.diskHangsMs - heartbeatMs })
   pass(heartbeatMs)
-  t.strictSame([disks.hungMs(1), told], [limits.diskHangsMs, [2]])
+  t.strictSame([disks.hungMs(1), reported], [limits.diskHangsMs, [2]])
   t.match(String(disks.complaints()[0]), 'the disk of /d hangs')
   writes.finished++
   pass(heartbeatMs)

@@ -412,8 +412,8 @@ await t.test('MODULE=7 uses OnDemand if the customer has it, else falls back to 
 })
 
 await t.test('who assigns a unit or reports a metric is listed with the address', async (t) => {
-  const [desk, erp] = [await program('desk'), await program('erp')]
-  await desk.request({ op: 'license.assign', product: 4108, user: 'rita' })
+  const [desktop, erp] = [await program('desk'), await program('erp')]
+  await desktop.request({ op: 'license.assign', product: 4108, user: 'rita' })
   await erp.request({ op: 'license.metric', product: 4177, value: 1 })
   const { named } = await admin.request({ op: 'license.named', user: 'rita' })
   t.match(named, [{ user: 'rita', by: /desk, ./ }])
@@ -423,7 +423,7 @@ await t.test('who assigns a unit or reports a metric is listed with the address'
     installation: 'production',
   })
   t.match(metrics, [{ value: 1, by: /erp, ./ }])
-  await desk.request({ op: 'license.unassign', product: 4108, user: 'rita' })
+  await desktop.request({ op: 'license.unassign', product: 4108, user: 'rita' })
 })
 
 await t.test('Light OnDemand has any number of users until the metric is reached', async (t) => {

@@ -6,7 +6,7 @@ import { openNodeStorage } from '@tranca/storage'
 import { pino } from 'pino'
 import t, { type Test } from 'tap'
 import { LicenseIntegrity } from '../src/duties/license-integrity.ts'
-import { checkKeyFile } from '../src/licenses/key-desk.ts'
+import { checkKeyFile } from '../src/licenses/check-key-file.ts'
 import { TestCluster, until } from './cluster-kit.ts'
 import { VirtualClock } from './virtual-clock.ts'
 

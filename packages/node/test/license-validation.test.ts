@@ -59,14 +59,14 @@ function signed(
 type Vendor = (request: ValidationRequest) => FetchAnswer | Promise<FetchAnswer>
 
 /** A leader's duty over a ledger, with time and vendor of the test's own. */
-class Desk {
+class Fixture {
   readonly clock = new VirtualClock()
   readonly requests: ValidationRequest[] = []
   readonly results: string[] = []
   readonly lines: string[] = []
   readonly proposed: DutyRequest[] = []
   readonly #ledger = new Ledger({ sink: { answer: () => {}, event: () => {} } })
-  isCalendarTold = true
+  isCalendarReported = true
   readonly replica = {
     isServing: true,
     ledger: this.#ledger,
@@ -108,7 +108,7 @@ class Desk {
       validity: () => this.validity,
       usage: (since) => usageReport(this.#ledger, since),
       keySignature: () => 'signature of the key',
-      isCalendarTold: () => this.isCalendarTold,
+      isCalendarReported: () => this.isCalendarReported,
       clock: this.clock,
       fetch: async (_, { body }) => {
         const request = checkValidationRequest(JSON.parse(body), '')
@@ -181,56 +181,59 @@ const offline: Vendor = () =>
 await t.test("from level 5 on, a validation brings the successor of the vendor's key", async (t) => {
   const next = generateKeyPair()
   const successions = [signSuccession(vendor.privateKeyPem, next.privateKeyPem)]
-  const desk = new Desk((request) => {
+  const fixture = new Fixture((request) => {
     if (!isFollowerNonce(request.nonce)) return signed(request)
     const { status, body } = signed(request, {}, next.privateKeyPem)
     return { status, body: JSON.stringify({ ...JSON.parse(body), successions }) }
   })
-  desk.install(1)
-  await desk.pass(MINUTE_MS)
-  t.strictSame(desk.replica.ledger.successions, [])
-  desk.apply({ op: 'level.raised', level: 5 })
-  desk.install(2)
-  await desk.pass(MINUTE_MS)
-  t.strictSame([desk.results, desk.replica.ledger.successions], [['validated', 'validated'], successions])
-  desk.answer = signed
-  desk.install(3)
-  await desk.pass(MINUTE_MS)
-  t.equal(desk.validity.failure?.reason, 'retiredVendorKey')
+  fixture.install(1)
+  await fixture.pass(MINUTE_MS)
+  t.strictSame(fixture.replica.ledger.successions, [])
+  fixture.apply({ op: 'level.raised', level: 5 })
+  fixture.install(2)
+  await fixture.pass(MINUTE_MS)
+  t.strictSame(
+    [fixture.results, fixture.replica.ledger.successions],
+    [['validated', 'validated'], successions],
+  )
+  fixture.answer = signed
+  fixture.install(3)
+  await fixture.pass(MINUTE_MS)
+  t.equal(fixture.validity.failure?.reason, 'retiredVendorKey')
 })
 
 await t.test('a key is validated at once, and then once a day', async (t) => {
-  const desk = new Desk(signed)
-  await desk.pass(HOUR_MS)
-  t.equal(desk.requests.length, 0, 'without a key there is nothing to ask')
-  desk.install(1)
-  await desk.pass(MINUTE_MS)
-  t.match(desk.requests, [{ installationId: 'example-1', serial: 1, cluster: 'test' }])
-  t.match(desk.proposed, [{ op: 'license.validated', wallMs: desk.validity.calendarMs }])
-  await desk.pass(DAY_MS - 5 * MINUTE_MS)
-  t.equal(desk.requests.length, 1)
-  await desk.pass(10 * MINUTE_MS)
-  t.equal(desk.requests.length, 2)
-  t.not(desk.requests[0]!.nonce, desk.requests[1]!.nonce)
-  desk.install(2)
-  await desk.pass(2 * MINUTE_MS)
-  t.match(desk.requests[2], { serial: 2 }, 'a new key is asked about at once')
-  await desk.pass(30 * DAY_MS)
-  t.equal(desk.requests.length, 33)
-  t.equal(desk.validity.state, 'valid')
-  desk.replica.isServing = false
-  await desk.pass(2 * DAY_MS)
-  t.equal(desk.requests.length, 33, 'only the leader asks')
+  const fixture = new Fixture(signed)
+  await fixture.pass(HOUR_MS)
+  t.equal(fixture.requests.length, 0, 'without a key there is nothing to ask')
+  fixture.install(1)
+  await fixture.pass(MINUTE_MS)
+  t.match(fixture.requests, [{ installationId: 'example-1', serial: 1, cluster: 'test' }])
+  t.match(fixture.proposed, [{ op: 'license.validated', wallMs: fixture.validity.calendarMs }])
+  await fixture.pass(DAY_MS - 5 * MINUTE_MS)
+  t.equal(fixture.requests.length, 1)
+  await fixture.pass(10 * MINUTE_MS)
+  t.equal(fixture.requests.length, 2)
+  t.not(fixture.requests[0]!.nonce, fixture.requests[1]!.nonce)
+  fixture.install(2)
+  await fixture.pass(2 * MINUTE_MS)
+  t.match(fixture.requests[2], { serial: 2 }, 'a new key is asked about at once')
+  await fixture.pass(30 * DAY_MS)
+  t.equal(fixture.requests.length, 33)
+  t.equal(fixture.validity.state, 'valid')
+  fixture.replica.isServing = false
+  await fixture.pass(2 * DAY_MS)
+  t.equal(fixture.requests.length, 33, 'only the leader asks')
 })
 
 await t.test(
   'sums of use go with the validation only if configured, each day once, and name nobody',
   async (t) => {
     for (const sendUsage of [false, true]) {
-      const desk = new Desk(signed, sendUsage)
-      desk.install(1)
-      await desk.pass(MINUTE_MS)
-      const opened = desk.do(0, 1, {
+      const fixture = new Fixture(signed, sendUsage)
+      fixture.install(1)
+      await fixture.pass(MINUTE_MS)
+      const opened = fixture.do(0, 1, {
         op: 'session.open',
         key: new Uint8Array(16),
         namespace: 'erp',
@@ -244,7 +247,7 @@ await t.test(
       const session = opened.value.session as number
       let id = 0
       const checkout = (user: string) =>
-        desk.do(session, ++id, {
+        fixture.do(session, ++id, {
           op: 'license.checkout',
           owner: user,
           feature: '',
@@ -259,13 +262,13 @@ await t.test(
           priority: 0,
         })
       for (const user of ['ana', 'bia', 'carla']) checkout(user)
-      await desk.pass(2 * DAY_MS + HOUR_MS)
-      desk.answer = offline
-      await desk.pass(2 * DAY_MS)
-      desk.answer = signed
-      desk.requests.length = 0
-      await desk.pass(2 * HOUR_MS)
-      const [request] = desk.requests
+      await fixture.pass(2 * DAY_MS + HOUR_MS)
+      fixture.answer = offline
+      await fixture.pass(2 * DAY_MS)
+      fixture.answer = signed
+      fixture.requests.length = 0
+      await fixture.pass(2 * HOUR_MS)
+      const [request] = fixture.requests
       if (!sendUsage) {
         t.notOk('usage' in request!)
         continue
@@ -276,43 +279,43 @@ await t.test(
       const whole = { product: 4_000, unitMs: 2 * DAY_MS, checkouts: 0, denied: 0 }
       t.match(request!.usage!.at(-1), whole, 'two units all day long, also while they are in use')
       t.notMatch(JSON.stringify(request), /ana|company/)
-      await desk.pass(DAY_MS)
-      t.ok(desk.requests.at(-1)!.usage![0]!.day > days.at(-1)!, 'and what was sent is not sent again')
+      await fixture.pass(DAY_MS)
+      t.ok(fixture.requests.at(-1)!.usage![0]!.day > days.at(-1)!, 'and what was sent is not sent again')
     }
   },
 )
 
 await t.test('an outage counts days and is tried again; contingency ends with a success', async (t) => {
-  const desk = new Desk(offline)
-  desk.install(1)
-  await desk.pass(MINUTE_MS)
-  t.same(desk.results, ['unreachable'])
-  t.match(JSON.parse(desk.lines[0]!), {
+  const fixture = new Fixture(offline)
+  fixture.install(1)
+  await fixture.pass(MINUTE_MS)
+  t.same(fixture.results, ['unreachable'])
+  t.match(JSON.parse(fixture.lines[0]!), {
     cause: 'unreachable',
     reason: 'ENOTFOUND',
     days: 0,
     state: /^valid$/,
   })
-  await desk.pass(59 * MINUTE_MS)
-  t.equal(desk.requests.length, 1)
-  await desk.pass(2 * MINUTE_MS)
-  t.equal(desk.requests.length, 2, 'tried again after retryMinutes')
-  await desk.pass(2 * DAY_MS)
-  t.match(desk.validity, { state: 'contingency', reason: 'notValidated' }, 'by the ledger alone')
-  t.ok(desk.requests.length <= 51, 'not more than once an hour')
-  t.same([...new Set(desk.proposed.map(({ op }) => op))], ['license.notValidated'])
-  const { failure, onlineMs, calendarMs } = desk.validity
+  await fixture.pass(59 * MINUTE_MS)
+  t.equal(fixture.requests.length, 1)
+  await fixture.pass(2 * MINUTE_MS)
+  t.equal(fixture.requests.length, 2, 'tried again after retryMinutes')
+  await fixture.pass(2 * DAY_MS)
+  t.match(fixture.validity, { state: 'contingency', reason: 'notValidated' }, 'by the ledger alone')
+  t.ok(fixture.requests.length <= 51, 'not more than once an hour')
+  t.same([...new Set(fixture.proposed.map(({ op }) => op))], ['license.notValidated'])
+  const { failure, onlineMs, calendarMs } = fixture.validity
   t.equal(onlineMs, undefined, 'none yet')
   t.match(failure, { cause: 'unreachable', reason: 'ENOTFOUND' })
   t.ok(failure!.sinceMs < calendarMs - 2 * DAY_MS + HOUR_MS, 'since the first failure')
   t.ok(failure!.nextMs > calendarMs && failure!.nextMs <= calendarMs + HOUR_MS, 'the next attempt')
-  desk.answer = signed
-  await desk.pass(HOUR_MS + MINUTE_MS)
-  t.equal(desk.validity.state, 'valid')
-  t.equal(desk.results.at(-1), 'validated')
-  t.notOk(desk.validity.failure, 'a success ends it')
-  t.ok(desk.validity.onlineMs! > calendarMs)
-  t.notMatch(desk.lines.join(''), /secret|nonce0|example-1|signature/, 'the log has no secret')
+  fixture.answer = signed
+  await fixture.pass(HOUR_MS + MINUTE_MS)
+  t.equal(fixture.validity.state, 'valid')
+  t.equal(fixture.results.at(-1), 'validated')
+  t.notOk(fixture.validity.failure, 'a success ends it')
+  t.ok(fixture.validity.onlineMs! > calendarMs)
+  t.notMatch(fixture.lines.join(''), /secret|nonce0|example-1|signature/, 'the log has no secret')
 })
 
 await t.test('only the answer to this very request counts', async (t) => {
@@ -343,33 +346,33 @@ await t.test('only the answer to this very request counts', async (t) => {
     ['timeout', () => new Promise(() => {})],
   ]
   for (const [cause, answer] of cases) {
-    const desk = new Desk(answer)
-    desk.install(1)
-    await desk.pass(2 * MINUTE_MS)
-    t.same(desk.results, [cause], cause)
-    t.match(desk.proposed, [{ op: 'license.notValidated', cause }])
-    t.equal(desk.validity.onlineMs, undefined)
+    const fixture = new Fixture(answer)
+    fixture.install(1)
+    await fixture.pass(2 * MINUTE_MS)
+    t.same(fixture.results, [cause], cause)
+    t.match(fixture.proposed, [{ op: 'license.notValidated', cause }])
+    t.equal(fixture.validity.onlineMs, undefined)
   }
 })
 
 await t.test('an answer that comes too late, or after the end, is not heard', async (t) => {
   let release: (answer: FetchAnswer) => void = () => {}
-  const desk = new Desk(() => {
+  const fixture = new Fixture(() => {
     return new Promise((resolve) => {
       release = resolve
     })
   })
-  desk.install(1)
-  await desk.pass(2 * MINUTE_MS)
-  release(signed(desk.requests[0]!))
-  await desk.pass(MINUTE_MS)
-  t.same(desk.results, ['timeout'])
-  while (desk.requests.length < 2) await desk.pass(MINUTE_MS)
-  desk.duties[0]!.stop()
-  release(signed(desk.requests[1]!))
+  fixture.install(1)
+  await fixture.pass(2 * MINUTE_MS)
+  release(signed(fixture.requests[0]!))
+  await fixture.pass(MINUTE_MS)
+  t.same(fixture.results, ['timeout'])
+  while (fixture.requests.length < 2) await fixture.pass(MINUTE_MS)
+  fixture.duties[0]!.stop()
+  release(signed(fixture.requests[1]!))
   await new Promise((resolve) => setImmediate(resolve))
-  t.same(desk.results, ['timeout'])
-  t.match(desk.proposed, [{ op: 'license.notValidated' }])
+  t.same(fixture.results, ['timeout'])
+  t.match(fixture.proposed, [{ op: 'license.notValidated' }])
 })
 
 await t.test('a day on which all products of the largest key were in use is sent whole', (t) => {
@@ -425,54 +428,54 @@ await t.test('features go only to a service that knows them, and never make a re
 })
 
 await t.test('usage of days on which the cluster was off reaches the vendor', async (t) => {
-  const desk = new Desk(signed, true)
-  desk.install(1)
-  await desk.pass(HOUR_MS)
+  const fixture = new Fixture(signed, true)
+  fixture.install(1)
+  await fixture.pass(HOUR_MS)
   const day = (ms: number): number => Math.floor(ms / DAY_MS)
-  t.equal(desk.validity.sentDay, day(desk.clock.wallMs()), 'all days before today')
+  t.equal(fixture.validity.sentDay, day(fixture.clock.wallMs()), 'all days before today')
   // Off over two midnights: the wall clock has gone on, the time of the cluster has not.
-  desk.clock.wallOffsetMs += 2 * DAY_MS
-  desk.isCalendarTold = false
-  desk.lead()
-  desk.requests.length = 0
-  await desk.pass(5 * MINUTE_MS)
-  t.equal(desk.requests.length, 0, 'nothing is asked before the ledger knows what day it is')
+  fixture.clock.wallOffsetMs += 2 * DAY_MS
+  fixture.isCalendarReported = false
+  fixture.lead()
+  fixture.requests.length = 0
+  await fixture.pass(5 * MINUTE_MS)
+  t.equal(fixture.requests.length, 0, 'nothing is asked before the ledger knows what day it is')
   for (const look of [1, 2]) {
-    desk.apply({ op: 'license.calendar', wallMs: desk.clock.wallMs() })
-    if (look === 1) await desk.pass(HOUR_MS)
+    fixture.apply({ op: 'license.calendar', wallMs: fixture.clock.wallMs() })
+    if (look === 1) await fixture.pass(HOUR_MS)
   }
-  desk.isCalendarTold = true
-  await desk.pass(2 * MINUTE_MS)
-  t.equal(desk.requests.length, 1)
-  t.equal(desk.validity.sentDay, day(desk.clock.wallMs()))
+  fixture.isCalendarReported = true
+  await fixture.pass(2 * MINUTE_MS)
+  t.equal(fixture.requests.length, 1)
+  t.equal(fixture.validity.sentDay, day(fixture.clock.wallMs()))
 })
 
 await t.test('the time that the vendor signs mends a calendar that ran ahead', async (t) => {
-  const desk = new Desk(signed)
-  desk.install(1)
+  const fixture = new Fixture(signed)
+  fixture.install(1)
   const yearMs = 365 * DAY_MS
-  const now = desk.clock.wallMs()
+  const now = fixture.clock.wallMs()
   for (let look = 0; look < 2; look += 1) {
-    desk.apply({ op: 'license.calendar', wallMs: desk.clock.wallMs() + yearMs })
-    desk.clock.advance(HOUR_MS)
+    fixture.apply({ op: 'license.calendar', wallMs: fixture.clock.wallMs() + yearMs })
+    fixture.clock.advance(HOUR_MS)
   }
-  t.match(desk.validity, { state: 'expired' })
-  await desk.pass(2 * MINUTE_MS)
-  t.match(desk.validity, { state: /^valid$/ })
-  t.ok(Math.abs(desk.validity.calendarMs - now) < DAY_MS)
+  t.match(fixture.validity, { state: 'expired' })
+  await fixture.pass(2 * MINUTE_MS)
+  t.match(fixture.validity, { state: /^valid$/ })
+  t.ok(Math.abs(fixture.validity.calendarMs - now) < DAY_MS)
 })
 
 await t.test('a new leader goes on where the last one was', async (t) => {
-  const desk = new Desk(signed)
-  desk.lead()
-  desk.install(1)
-  await desk.pass(MINUTE_MS)
-  t.equal(desk.requests.length, 1)
-  desk.duties.pop()
-  await desk.pass(DAY_MS - 5 * MINUTE_MS)
-  t.equal(desk.requests.length, 1, 'it has seen the validation in the log')
-  await desk.pass(10 * MINUTE_MS)
-  t.equal(desk.requests.length, 2)
+  const fixture = new Fixture(signed)
+  fixture.lead()
+  fixture.install(1)
+  await fixture.pass(MINUTE_MS)
+  t.equal(fixture.requests.length, 1)
+  fixture.duties.pop()
+  await fixture.pass(DAY_MS - 5 * MINUTE_MS)
+  t.equal(fixture.requests.length, 1, 'it has seen the validation in the log')
+  await fixture.pass(10 * MINUTE_MS)
+  t.equal(fixture.requests.length, 2)
 })
 
 await t.test('the address must be encrypted or local, and hold no credentials', async (t) => {

@@ -18,7 +18,7 @@ import { pino } from 'pino'
 import t, { type Test } from 'tap'
 import { LicenseCalendar } from '../src/duties/license-calendar.ts'
 import { openNode } from '../src/index.ts'
-import { checkKeyFile } from '../src/licenses/key-desk.ts'
+import { checkKeyFile } from '../src/licenses/check-key-file.ts'
 import { TestCluster, until } from './cluster-kit.ts'
 import { VirtualClock } from './virtual-clock.ts'
 
@@ -74,11 +74,11 @@ async function failure(promise: Promise<unknown>): Promise<{ code?: string; deta
 
 t.test('the leader tells the ledger what day it is, at its start and hourly (O11)', async (t) => {
   const clock = new VirtualClock()
-  const told: DutyRequest[] = []
+  const reported: DutyRequest[] = []
   const replica = {
     isServing: false,
     leadership: { term: 1, role: 'leader' as const, leader: 1 },
-    proposeDuty: (command: DutyRequest) => told.push(command) > 0,
+    proposeDuty: (command: DutyRequest) => reported.push(command) > 0,
   }
   /** Where the others' clocks stood when this one began. */
   let beganMs: number | undefined
@@ -87,39 +87,47 @@ t.test('the leader tells the ledger what day it is, at its start and hourly (O11
   const calendar = new LicenseCalendar({ replica, clock, medianMs })
   t.same(calendar.firstDuties(), [], 'nothing, before it knows the clocks of a majority')
   calendar.tick()
-  t.equal(told.length, 0, 'not as long as it does not serve')
+  t.equal(reported.length, 0, 'not as long as it does not serve')
   replica.isServing = true
   calendar.tick()
-  t.equal(told.length, 0, 'not before it knows the clocks of a majority')
+  t.equal(reported.length, 0, 'not before it knows the clocks of a majority')
   beganMs = 1_795_000_001_000
   calendar.tick()
   calendar.tick()
-  t.same(told, [{ op: 'license.calendar', wallMs: 1_795_000_001_000 }])
+  t.same(reported, [{ op: 'license.calendar', wallMs: 1_795_000_001_000 }])
   calendar.applied()
   clock.wallOffsetMs += 30 * DAY_MS
   clock.advance(3_599_999)
   calendar.tick()
-  t.equal(told.length, 1, 'a jump of the wall clock hurries nothing')
+  t.equal(reported.length, 1, 'a jump of the wall clock hurries nothing')
   clock.advance(1)
   calendar.tick()
-  t.same(told[1], { op: 'license.calendar', wallMs: medianMs() }, 'the leader does not go by its own clock')
+  t.same(
+    reported[1],
+    { op: 'license.calendar', wallMs: medianMs() },
+    'the leader does not go by its own clock',
+  )
   beganMs += DAY_MS
   calendar.tick()
-  t.equal(told.length, 2, 'not at every tick')
+  t.equal(reported.length, 2, 'not at every tick')
   clock.advance(10_000)
   calendar.tick()
-  t.same(told[2], { op: 'license.calendar', wallMs: medianMs() }, 'clocks that were corrected are told soon')
+  t.same(
+    reported[2],
+    { op: 'license.calendar', wallMs: medianMs() },
+    'clocks that were corrected are told soon',
+  )
   replica.leadership = { ...replica.leadership, term: 2 }
   calendar.tick()
-  t.equal(told.length, 4, 'a new term tells again')
+  t.equal(reported.length, 4, 'a new term tells again')
   clock.advance(10_000)
   calendar.tick()
-  t.equal(told.length, 5, 'and again, if that was lost')
+  t.equal(reported.length, 5, 'and again, if that was lost')
   replica.leadership = { ...replica.leadership, term: 3 }
   t.match(calendar.firstDuties(), [{ op: 'license.calendar' }], 'a leader tells it first of all')
   calendar.applied()
   calendar.tick()
-  t.equal(told.length, 5, 'and only once')
+  t.equal(reported.length, 5, 'and only once')
 })
 
 t.test('a key file is checked before the ledger sees it', async (t) => {

@@ -2,19 +2,19 @@ import t from 'tap'
 import { type Part, Parts } from '../src/parts/part.ts'
 
 t.test('parts are told and asked in the order of their list, each by the hooks that it has', (t) => {
-  const told: string[] = []
+  const reported: string[] = []
   const part = (name: string, may: boolean): Part => ({
-    tick: () => void told.push(name),
+    tick: () => void reported.push(name),
     mayStand: () => {
-      told.push(`${name}?`)
+      reported.push(`${name}?`)
       return may
     },
   })
   const parts = new Parts([part('a', true), {}, part('b', false), part('c', true)])
   for (const one of parts.with('tick')) one.tick()
-  t.strictSame(told.splice(0), ['a', 'b', 'c'])
+  t.strictSame(reported.splice(0), ['a', 'b', 'c'])
   t.notOk(parts.with('mayStand').every((one) => one.mayStand()))
-  t.strictSame(told, ['a?', 'b?'], 'one that says no is enough')
+  t.strictSame(reported, ['a?', 'b?'], 'one that says no is enough')
   t.strictSame(parts.with('event'), [])
   t.end()
 })

@@ -133,12 +133,12 @@ t.test(
   'a member without a vote learns from a candidate what is committed, and may have a vote then',
   async (t) => {
     const { raft, traffic } = trafficOf({ forgot: 0, voters: [1, 2, 3] })
-    const told = { type: 'voteResponse', from: 3, to: 2, reject: true } as const
+    const reported = { type: 'voteResponse', from: 3, to: 2, reject: true } as const
     for (const committed of [
       { index: 4, term: 1 },
       { index: 5, term: 2 },
     ]) {
-      traffic.receive(3, Buffer.concat(encodePeerMessage({ ...told, term: committed.term, committed })))
+      traffic.receive(3, Buffer.concat(encodePeerMessage({ ...reported, term: committed.term, committed })))
       t.equal(raft.commit, 4, 'and another entry than the one that it has says nothing')
     }
   },

@@ -62,7 +62,7 @@ class Cluster {
     this.#wallMs += ms
     if (!isOff) this.#timeMs += ms
     // Twice, as a calendar believes a jump only when it is told again.
-    for (let told = 0; told < 2; told += 1)
+    for (let reported = 0; reported < 2; reported += 1)
       this.apply({ op: 'license.calendar', wallMs: this.#wallMs + this.offMs })
   }
 

@@ -5,7 +5,7 @@ import type { Db, Tx } from './store/store.ts'
 import type { Tables } from './store/tables.ts'
 
 /** One deed, for the audit. */
-export interface Deed {
+export interface AuditEntry {
   /** The person's address; `cluster`, `desk` or `service` for programs. */
   readonly by: string
   readonly action: string
@@ -25,7 +25,7 @@ const AUDIT_LOCK = 7_301
  * Writes a line of the audit. Each line holds the hash of the one before: a line that is changed, taken out or put in later
  * is found by `checkAudit`.
  */
-export async function record(tx: Tx, deed: Deed, nowMs: number): Promise<void> {
+export async function record(tx: Tx, entry: AuditEntry, nowMs: number): Promise<void> {
   await sql`select pg_advisory_xact_lock(${AUDIT_LOCK})`.execute(tx)
   const last = await tx
     .selectFrom('audit')
@@ -36,11 +36,11 @@ export async function record(tx: Tx, deed: Deed, nowMs: number): Promise<void> {
   const line = {
     seq: (last?.seq ?? 0) + 1,
     atMs: nowMs,
-    doneBy: deed.by,
-    action: deed.action,
-    customer: deed.customer ?? '',
-    target: deed.target ?? '',
-    detail: canonicalize(written(deed.detail ?? {})),
+    doneBy: entry.by,
+    action: entry.action,
+    customer: entry.customer ?? '',
+    target: entry.target ?? '',
+    detail: canonicalize(written(entry.detail ?? {})),
   }
   await tx
     .insertInto('audit')

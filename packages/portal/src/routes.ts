@@ -1,5 +1,5 @@
 import type { Check } from '@tranca/license-key/shape'
-import type { Deeds, Lists, Reads } from './api/index.ts'
+import type { Actions, Lists, Reads } from './api/index.ts'
 import type { Access, Visit } from './server/visit.ts'
 
 /** How one question of the pages is answered. */
@@ -22,8 +22,8 @@ type RoutesOf<Table> = {
 /** Every read and every deed of the API has its route: the compiler says so. */
 export type ReadRoutes = RoutesOf<Omit<Reads, 'me'>>
 /** Those that change the sign-in itself are answered by `server/account.ts`. */
-export type DeedRoutes = RoutesOf<Omit<Deeds, AccountDeed>>
-export type AccountDeed =
+export type ActionRoutes = RoutesOf<Omit<Actions, AccountAction>>
+export type AccountAction =
   | 'signIn'
   | 'signOut'
   | 'switchCompany'

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { accountDeeds } from '../src/server/account.ts'
+import { accountActions } from '../src/server/account.ts'
 import type { SignIns } from '../src/server/sign-ins.ts'
 
 t.test('a link that nobody was given costs no hash and no transaction', async (t) => {
@@ -11,6 +11,6 @@ t.test('a link that nobody was given costs no hash and no transaction', async (t
   const store = { db: nothing, change: async () => void changes++ }
   const signIns = { service: { store, now: () => 0 } } as unknown as SignIns
   const body = { token: 'guessed', password: 'long enough' }
-  await t.rejects(accountDeeds.setPassword(signIns, undefined as never, body), { code: 'unknown' })
+  await t.rejects(accountActions.setPassword(signIns, undefined as never, body), { code: 'unknown' })
   t.equal(changes, 0)
 })

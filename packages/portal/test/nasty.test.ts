@@ -1,7 +1,7 @@
 // Needs: vendor
 import { schemaOf } from '@tranca/license-key/shape'
 import t from 'tap'
-import { deeds, reads } from '../src/server/all-routes.ts'
+import { actions, reads } from '../src/server/all-routes.ts'
 import { type Browser, customer, openHands } from './kit/service.ts'
 
 const text = (size: number, letter = 'a') => letter.repeat(size)
@@ -33,7 +33,7 @@ t.test('no question makes the service fail, whatever is in its fields', async (t
   }
   // These would end the test: the person who asks loses what it takes to ask.
   const skipped = new Set(['removePerson', 'changeRole', 'resetSecondFactor', 'mergeCustomers'])
-  const all = { ...deeds, signIn: undefined, setPassword: undefined, forgotPassword: undefined }
+  const all = { ...actions, signIn: undefined, setPassword: undefined, forgotPassword: undefined }
   for (const [name, route] of Object.entries(all)) {
     if (skipped.has(name)) continue
     const { properties = {} } = (route ? schemaOf(route.check) : {}) as {

@@ -2,7 +2,7 @@
 // Who may ask what, through the real server. The store is a table of accounts, so this needs no PostgreSQL.
 import t from 'tap'
 import { hashOf } from '../src/people/tokens.ts'
-import { deeds, lists, reads } from '../src/server/all-routes.ts'
+import { actions, lists, reads } from '../src/server/all-routes.ts'
 import { startServer } from '../src/server/server.ts'
 import type { Access } from '../src/server/visit.ts'
 import type { Service } from '../src/service.ts'
@@ -96,7 +96,7 @@ await t.test('each route refuses every smaller role, and no other', async (t) =>
     ...Object.entries(lists).map(
       ([name, route]) => [`list/${name}?unknown=1`, route.for, undefined] as const,
     ),
-    ...Object.entries(deeds).map(([name, route]) => [name, route.for, { unknown: 1 }] as const),
+    ...Object.entries(actions).map(([name, route]) => [name, route.for, { unknown: 1 }] as const),
   ]
   for (const [path, access, body] of all) {
     for (const who of [...roles, 'nobody']) {
@@ -110,9 +110,9 @@ await t.test('each route refuses every smaller role, and no other', async (t) =>
 })
 
 await t.test('changes need the roles that the guide names', async (t) => {
-  t.strictSame(namesFor(deeds, 'reader'), [])
-  t.strictSame(namesFor(deeds, 'desk.reader'), ['makeToken'])
-  t.strictSame(namesFor({ ...reads, ...lists, ...deeds }, 'person').sort(), [
+  t.strictSame(namesFor(actions, 'reader'), [])
+  t.strictSame(namesFor(actions, 'desk.reader'), ['makeToken'])
+  t.strictSame(namesFor({ ...reads, ...lists, ...actions }, 'person').sort(), [
     'answerInvitation',
     'beginSecondFactor',
     'chooseLanguage',
@@ -124,7 +124,7 @@ await t.test('changes need the roles that the guide names', async (t) => {
       'revoke extend unblock confirmLoss publishCatalog publishEula setDeskPerson mergeCustomers',
   }
   for (const [access, names] of Object.entries(needs)) {
-    const found = namesFor(deeds, access as Access)
+    const found = namesFor(actions, access as Access)
     t.strictSame(
       names.split(' ').filter((name) => !found.includes(name)),
       [],

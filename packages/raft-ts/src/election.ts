@@ -23,7 +23,7 @@ export function campaign(raft: Raft, kind: CampaignKind): void {
   const index = raft.log.lastIndex()
   const logTerm = raft.log.lastTerm()
   const transfer = kind === 'transfer'
-  const committed = toldCommit(raft)
+  const committed = commitToAnnounce(raft)
   for (const to of raft.tracker.config.voters.voters) {
     if (to === raft.id) {
       // The candidate sends its own vote to itself as a response, so that the vote is counted only after it is durable,
@@ -39,8 +39,8 @@ export function campaign(raft: Raft, kind: CampaignKind): void {
       // term of the committed entry. That term already had a leader, so the refusal cannot harm a candidate that could
       // still win.
       if (committed !== undefined) {
-        const told = { term: committed.term, reject: true, committed }
-        raft.messages.push({ type: 'voteResponse', from: raft.id, to, ...told })
+        const rejection = { term: committed.term, reject: true, committed }
+        raft.messages.push({ type: 'voteResponse', from: raft.id, to, ...rejection })
       }
     }
   }
@@ -90,7 +90,7 @@ export function handleVoteRequest(raft: Raft, m: VoteRequest): void {
     // binding.
     (m.type === 'preVote' && m.term > raft.term)
   const granted = canVote && raft.log.isUpToDate(m.index, m.logTerm)
-  const committed = toldCommit(raft)
+  const committed = commitToAnnounce(raft)
   raft.messagesAfterAppend.push({
     type: m.type === 'vote' ? 'voteResponse' : 'preVoteResponse',
     from: raft.id,
@@ -110,7 +110,7 @@ export function handleVoteRequest(raft: Raft, m: VoteRequest): void {
  * Returns the index and term of the last committed entry, which this node sends to other members during an election.
  * Returns undefined if `commitInVotes` is off or the entry has no known term.
  */
-function toldCommit({ config, log }: Raft): EntryId | undefined {
+function commitToAnnounce({ config, log }: Raft): EntryId | undefined {
   const index = log.committed
   const term = log.term(index)
   return config.commitInVotes && typeof term === 'number' && term > 0 ? { index, term } : undefined

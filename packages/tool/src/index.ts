@@ -17,6 +17,8 @@
  */
 export { type ArgumentRules, readArguments } from './arguments.ts'
 export { formatCsv, parseCsv } from './csv.ts'
+/** @deprecated Kept for programs of earlier releases. Inside this project, use `formatError`. */
+export { formatError as told } from './format-error.ts'
 export { number, wholeNumber } from './numbers.ts'
 export { checkWritable, makeFolder } from './output-file.ts'
 export { isAlive, type ProcessLock, startOf, takeProcessLock } from './process-lock.ts'
@@ -32,5 +34,4 @@ export {
 } from './read-table.ts'
 export { runTool, type Tool } from './run.ts'
 export { type Column, formatTable, printable } from './table.ts'
-export { told } from './told.ts'
 export { UsageError } from './usage-error.ts'

@@ -6,6 +6,7 @@ export {
   type DocumentListOptions,
   type DocumentRow,
 } from './document-list.ts'
+export { formatError } from './format-error.ts'
 export { type QueryColumns, QueryOutput, type QueryRow } from './query-output.ts'
 export type { Language } from './saved/texts.ts'
 export { printable } from './table.ts'

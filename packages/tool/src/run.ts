@@ -1,5 +1,5 @@
 import { type ArgumentRules, type Arguments, type Options, readArguments } from './arguments.ts'
-import { told } from './told.ts'
+import { formatError } from './format-error.ts'
 import { UsageError } from './usage-error.ts'
 
 export interface Tool<O extends Options> extends ArgumentRules<O> {
@@ -26,7 +26,7 @@ export async function runTool<const O extends Options>(tool: Tool<O>): Promise<v
     process.exitCode = await tool.run(values, names)
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    console.error(told(error, `npm run ${tool.name}`))
+    console.error(formatError(error, `npm run ${tool.name}`))
     process.exitCode = tool.usageCode ?? 2
   }
 }

@@ -1,4 +1,5 @@
 // Needs: time
+
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import fs, { readdirSync } from 'node:fs'
@@ -13,10 +14,10 @@ import {
   number,
   readArguments,
   takeProcessLock,
-  told,
   UsageError,
   wholeNumber,
 } from '../src/index.ts'
+import { formatError } from '../src/internal.ts'
 
 const program = fileURLToPath(new URL('greet.js', import.meta.url))
 
@@ -129,11 +130,11 @@ t.test('a table has room for the longest cell of each column, however many rows 
 
 t.test('an error with a code is told without a stack, a defect with one', async (t) => {
   const coded = (code: string) => Object.assign(new Error(`${code}: no`), { code })
-  t.equal(told(new UsageError('no'), 'npm start'), 'no\nnpm start -- --help shows the options')
-  t.equal(told(coded('EACCES'), 'npm start'), 'EACCES: no')
-  t.match(told(coded('ERR_ASSERTION'), 'npm start'), /no\n +at /)
-  t.match(told(new TypeError('x is no function'), 'npm start'), /x is no function\n +at /)
-  t.equal(told('words', 'npm start'), 'words')
+  t.equal(formatError(new UsageError('no'), 'npm start'), 'no\nnpm start -- --help shows the options')
+  t.equal(formatError(coded('EACCES'), 'npm start'), 'EACCES: no')
+  t.match(formatError(coded('ERR_ASSERTION'), 'npm start'), /no\n +at /)
+  t.match(formatError(new TypeError('x is no function'), 'npm start'), /x is no function\n +at /)
+  t.equal(formatError('words', 'npm start'), 'words')
 })
 
 t.test('a lock that a dead process left goes to one process only', (t) => {

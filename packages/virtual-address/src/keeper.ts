@@ -445,10 +445,12 @@ export class AddressKeeper {
       if (member === this.#self || this.#heard.get(member)?.holds === false) return true
       return (this.#gone.get(member) ?? Number.NEGATIVE_INFINITY) >= atMs
     }
-    const told = this.#before.list().map((one) => ({ ...one, leasedMs: this.#leases.latestMs(one.member) }))
+    const reported = this.#before
+      .list()
+      .map((one) => ({ ...one, leasedMs: this.#leases.latestMs(one.member) }))
     const own = [...this.#followed].map(([member, followed]) => ({ member, ...followed }))
     const unknown = { member: UNKNOWN, atMs: this.#startedMs, leasedMs: Number.POSITIVE_INFINITY }
-    const owners = [...told, ...own, unknown].filter(({ member, atMs }) => {
+    const owners = [...reported, ...own, unknown].filter(({ member, atMs }) => {
       if (atMs + this.#waitMs <= nowMs) return false
       if (member === UNKNOWN) return !this.#others().every((one) => isCleared(one, atMs))
       return !isCleared(member, atMs)

@@ -35,9 +35,9 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
         const { round, leaseMs } = effect.message
         claimed.push(leaseMs)
         const yes = { kind: 'answer', term, round, follows: true, holds: false, able: true } as const
-        const told = world.tells()
-        if (told)
-          carryOut(keeper.receive(2, { ...yes, followed: [], remembersMs: 60_000, ...told }, world.nowMs))
+        const reported = world.tells()
+        if (reported)
+          carryOut(keeper.receive(2, { ...yes, followed: [], remembersMs: 60_000, ...reported }, world.nowMs))
       }
     }
   }

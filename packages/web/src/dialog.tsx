@@ -22,11 +22,11 @@ export interface DialogProps {
   /** The way back says what stays. */
   readonly back: string
   /** Repeats the deed. Absent: there is nothing to do here. */
-  readonly deed?: string | undefined
+  readonly action?: string | undefined
   readonly danger?: boolean
   readonly disabled?: boolean
   /** A thrown error is shown, and the dialog stays open. */
-  readonly onDeed?: () => Promise<void> | void
+  readonly onAction?: () => Promise<void> | void
   readonly onClose: () => void
 }
 
@@ -39,7 +39,7 @@ const icons: Readonly<Record<Consequence['tone'], IconName>> = {
 
 /** A question before a deed. Focus begins on the first field, else on the way back; Escape is the way back. */
 export function Dialog(props: DialogProps) {
-  const { title, sub, will = [], children, aside, back, deed, danger, disabled, onDeed, onClose } = props
+  const { title, sub, will = [], children, aside, back, action, danger, disabled, onAction, onClose } = props
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
   const [isBusy, setBusy] = useState(false)
@@ -71,11 +71,11 @@ export function Dialog(props: DialogProps) {
   }
   const act = async (event: Event) => {
     event.preventDefault()
-    if (deed === undefined || disabled || isBusy) return
+    if (action === undefined || disabled || isBusy) return
     setBusy(true)
     setTrouble('')
     try {
-      await onDeed?.()
+      await onAction?.()
     } catch (error) {
       setTrouble((error as Error).message)
     } finally {
@@ -125,14 +125,14 @@ export function Dialog(props: DialogProps) {
           <button class="button back" type="button" disabled={isBusy} onClick={leave}>
             {back}
           </button>
-          {deed !== undefined && (
+          {action !== undefined && (
             <button
               class={`button ${danger ? 'danger' : 'main'} ${isBusy ? 'busy' : ''}`}
               type="submit"
               disabled={disabled || isBusy}
             >
               {isBusy && <Icon name="turn" />}
-              {deed}
+              {action}
             </button>
           )}
         </div>

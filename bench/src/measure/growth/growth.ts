@@ -51,7 +51,7 @@ export interface GrowthOptions {
 }
 
 /** With fewer objects, other changes of the memory of a process are larger than the result. */
-const TOLD_COUNT_MIN = 10_000
+const REPORTED_COUNT_MIN = 10_000
 /** Processor time per second of nodes without requests, for heartbeats and for keeping sessions alive. */
 const QUIET_CPU = 0.15
 
@@ -88,10 +88,10 @@ export async function measureGrowth(options: GrowthOptions): Promise<void> {
 async function look(
   pids: readonly (number | undefined)[],
   options: GrowthOptions,
-  told: { readonly count: number; readonly madeSeconds: number; readonly base: GrowthRow | undefined },
+  reported: { readonly count: number; readonly madeSeconds: number; readonly base: GrowthRow | undefined },
 ): Promise<GrowthRow> {
   const { stock, idleSeconds, signal } = options
-  const { count, madeSeconds, base } = told
+  const { count, madeSeconds, base } = reported
   const quietSeconds = count > 0 ? await untilQuiet(pids, options) : undefined
   const idleSince = cpuOf(pids)
   await delay(idleSeconds * 1_000, undefined, { signal })
@@ -140,6 +140,6 @@ export function bytesEach(
   after: number | undefined,
   count: number,
 ): number | undefined {
-  if (before === undefined || after === undefined || count < TOLD_COUNT_MIN) return undefined
+  if (before === undefined || after === undefined || count < REPORTED_COUNT_MIN) return undefined
   return Math.max(0, after - before) / count
 }

@@ -83,7 +83,7 @@ async function take(context: Context, options: Options): Promise<void> {
     const { name, address } = await chooseMember(context, admin, options.member)
     const { head, size } = await writeBackup(systemDisk(), file, admin.backup(address, { deadlineMs }))
     const { clusterId: cluster, incarnation, index, term, checkpoint, takenMs } = head
-    const told = {
+    const summary = {
       file,
       size,
       member: name,
@@ -94,7 +94,7 @@ async function take(context: Context, options: Options): Promise<void> {
       digest: checkpoint.digest,
       takenMs,
     }
-    out.data(told, () => out.say('say.backedUp', { file, size, member: name, index, incarnation }))
+    out.data(summary, () => out.say('say.backedUp', { file, size, member: name, index, incarnation }))
   } finally {
     await admin.close()
   }

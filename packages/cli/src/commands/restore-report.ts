@@ -4,8 +4,8 @@ import { formatDuration, formatMoment } from '../durations.ts'
 
 /** What a source holds, for programs: all but the state itself. */
 export function sourceData(source: Source): object {
-  const { rows: _rows, points: _points, ...told } = source
-  return told
+  const { rows: _rows, points: _points, ...summary } = source
+  return summary
 }
 
 export function tellSources({ out, io }: Context, sources: readonly Source[]): void {

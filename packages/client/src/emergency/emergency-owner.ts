@@ -7,7 +7,7 @@ import { checkoutOf, Grant, type LicenseOptions, type Wanted } from '../license.
 import { type AnyRequest, checkEncodable } from '../operations.ts'
 import { Owner } from '../owner.ts'
 import type { Emergency } from './emergency.ts'
-import { SteadyGrant } from './steady-grant.ts'
+import { EmergencyAwareGrant } from './emergency-aware-grant.ts'
 
 /**
  * The owner that a `Connector` with emergency mode gives out. Its licenses stay held while the cluster is unreachable.
@@ -29,11 +29,12 @@ export class EmergencyOwner extends Owner {
     checkEncodable(withoutPastWait(checkoutOf(this.name, wanted, options)))
     const trouble = callTrouble('license.checkout', options)
     if (trouble !== undefined) throw trouble
-    const steady = await this.#emergency.license(this.name, wanted, options)
+    const emergencyAware = await this.#emergency.license(this.name, wanted, options)
     const [product, units] = [typeof wanted === 'number' ? wanted : 0, options.units ?? 1]
-    const result = steady.live ?? ({ grant: 0, unit: 0, token: 0, status: 'inUse', product, units } as const)
-    steady.view = new Grant(callerOf(steady, this.#caller), this.name, result)
-    return steady.view
+    const result =
+      emergencyAware.live ?? ({ grant: 0, unit: 0, token: 0, status: 'inUse', product, units } as const)
+    emergencyAware.view = new Grant(callerOf(emergencyAware, this.#caller), this.name, result)
+    return emergencyAware.view
   }
 
   /**
@@ -50,13 +51,17 @@ export class EmergencyOwner extends Owner {
       if (part.op !== 'license.checkout' || part.mode === 'query') continue
       const { op: _, feature, product = 0, ...rest } = part
       const grant = held[at] as Grant
-      const steady = new SteadyGrant(this.name, {
+      const emergencyAware = new EmergencyAwareGrant(this.name, {
         wanted: feature || product,
         options: rest as LicenseOptions,
         grant,
       })
-      steady.view = new Grant(callerOf(this.#emergency.keep(steady), this.#caller), this.name, grant)
-      held[at] = steady.view
+      emergencyAware.view = new Grant(
+        callerOf(this.#emergency.keep(emergencyAware), this.#caller),
+        this.name,
+        grant,
+      )
+      held[at] = emergencyAware.view
     }
     return bundle
   }
@@ -77,13 +82,13 @@ export class EmergencyOwner extends Owner {
  * Returns a `Caller` that takes the place of the session for one license grant. It forwards `renew` and `release` to
  * the cluster's current grant for that license, if there is one.
  */
-function callerOf(steady: SteadyGrant, connector: Caller): Caller {
+function callerOf(emergencyAware: EmergencyAwareGrant, connector: Caller): Caller {
   const lost = new AbortController()
-  const onEnd = () => steady.lossReason !== undefined && lost.abort(steady.signal.reason)
-  steady.signal.addEventListener('abort', onEnd)
+  const onEnd = () => emergencyAware.lossReason !== undefined && lost.abort(emergencyAware.signal.reason)
+  emergencyAware.signal.addEventListener('abort', onEnd)
   onEnd()
   const answer = async ({ op }: AnyRequest, options: CallOptions = {}) => {
-    const { live, signal, lossReason } = steady
+    const { live, signal, lossReason } = emergencyAware
     // True if this is the release of a license that the cluster refused to check out again after an emergency. The
     // release must not throw that old refusal, which belongs to another request.
     const wasRefused =
@@ -94,7 +99,7 @@ function callerOf(steady: SteadyGrant, connector: Caller): Caller {
     const done =
       op === 'license.renew'
         ? live?.renew(options).then(() => undefined)
-        : steady.release().then(() => live?.release())
+        : emergencyAware.release().then(() => live?.release())
     return { status: (await done?.catch(unlessLost)) ?? ('released' as const) }
   }
   return {
@@ -104,7 +109,7 @@ function callerOf(steady: SteadyGrant, connector: Caller): Caller {
     call: (request: object, options: CallOptions, finish?: unknown) =>
       answer(request as AnyRequest, options).then(finish as () => never),
     giveBack: (request) => {
-      steady.live?.releaseSoon()
+      emergencyAware.live?.releaseSoon()
       return answer(request)
     },
   }

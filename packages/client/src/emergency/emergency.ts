@@ -17,6 +17,7 @@ import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
 import { systemRandom } from '../random.ts'
 import type { Session } from '../session.ts'
 import { Sessions } from '../sessions.ts'
+import { EmergencyAwareGrant } from './emergency-aware-grant.ts'
 import { EmergencyDatabase, type EmergencyDatabaseOptions } from './emergency-database.ts'
 import type { Fallback } from './fallback.ts'
 import { FallbackNumbers } from './fallback-numbers.ts'
@@ -24,7 +25,6 @@ import type { EmergencyNumber } from './journal.ts'
 import { JournalSettler } from './journal-settler.ts'
 import { Memory } from './memory.ts'
 import { EmergencyMode } from './mode.ts'
-import { SteadyGrant } from './steady-grant.ts'
 
 export interface EmergencyOptions {
   /** The vendor's public key, as PEM text. */
@@ -64,7 +64,7 @@ export interface EmergencyOptions {
   readonly wallMs?: () => number
 }
 
-export interface SteadyEvents {
+export interface EmergencyEvents {
   /**
    * Emitted when emergency mode begins. Licenses are then granted without the cluster, at most until the given time.
    */
@@ -79,7 +79,7 @@ export interface SteadyEvents {
    * Emitted when the cluster, after an outage, refuses to check out a license again, for example because another user
    * now has the unit. The grant's signal has already fired.
    */
-  notRegranted: [grant: SteadyGrant, error: Error]
+  notRegranted: [grant: EmergencyAwareGrant, error: Error]
   /**
    * Emitted when a number was issued twice: by the application's fallback during an emergency, and by the cluster.
    * `health` and the monitor report it too.
@@ -104,8 +104,8 @@ export interface SteadyEvents {
 
 /** The hooks that differ between the two public classes with emergency mode, `Connector` and `SteadySession`. */
 interface Front {
-  readonly events: Pick<EventEmitter<Omit<SteadyEvents, 'notRegranted'>>, 'emit'>
-  onNotRegranted(grant: SteadyGrant, error: Error): void
+  readonly events: Pick<EventEmitter<Omit<EmergencyEvents, 'notRegranted'>>, 'emit'>
+  onNotRegranted(grant: EmergencyAwareGrant, error: Error): void
   onBegan?(): void
   onSession?(session: Session): void
   /**
@@ -138,7 +138,7 @@ export class Emergency {
   readonly mode: EmergencyMode
   readonly journals: JournalSettler
   readonly database: EmergencyDatabase | undefined
-  readonly grants = new Set<SteadyGrant>()
+  readonly grants = new Set<EmergencyAwareGrant>()
   readonly #closed = new AbortController()
   readonly sessions: Sessions
   #closing: Promise<void> | undefined
@@ -215,19 +215,19 @@ export class Emergency {
    * Checks out a license from the cluster. In an emergency, grants the license locally and at once, regardless of the
    * contract's limits.
    */
-  async license(owner: string, wanted: Wanted, options: LicenseOptions): Promise<SteadyGrant> {
+  async license(owner: string, wanted: Wanted, options: LicenseOptions): Promise<EmergencyAwareGrant> {
     const grant = await this.run('license.checkout', options, {
       cluster: async (session, signal) => {
         const taken = await session
           .owner(owner)
           .license(wanted, { ...options, deadlineMs: undefined, signal })
-        return new SteadyGrant(owner, { wanted, options, grant: taken })
+        return new EmergencyAwareGrant(owner, { wanted, options, grant: taken })
       },
       emergency: async () => {
         const given = { wanted: JSON.stringify(wanted), user: options.user }
         this.journals.write(owner, { what: 'license', ...given })
         const returned = () => this.journals.write(owner, { what: 'returned', ...given })
-        return new SteadyGrant(owner, { wanted, options, grant: undefined, returned })
+        return new EmergencyAwareGrant(owner, { wanted, options, grant: undefined, returned })
       },
     })
     return this.keep(grant)
@@ -236,7 +236,7 @@ export class Emergency {
   /**
    * Tracks a license grant until it ends, so that the license is checked out again after each outage of the cluster.
    */
-  keep(grant: SteadyGrant): SteadyGrant {
+  keep(grant: EmergencyAwareGrant): EmergencyAwareGrant {
     this.grants.add(grant)
     grant.signal.addEventListener('abort', () => this.grants.delete(grant), { once: true })
     return grant
@@ -390,7 +390,7 @@ export class Emergency {
   }
 
   async #takeAnew(session: Session): Promise<void> {
-    const takeAnew = async (grant: SteadyGrant): Promise<void> => {
+    const takeAnew = async (grant: EmergencyAwareGrant): Promise<void> => {
       try {
         await grant.takeAnew(session)
       } catch (error) {

@@ -13,7 +13,7 @@ import { settleNumbers } from './settle.ts'
  * A sequence number for one document. It comes from the cluster or, in an emergency, from the application's fallback,
  * and is used in the same way in both cases.
  */
-export interface SteadyNumber {
+export interface EmergencyAwareNumber {
   readonly text: string
   readonly value: string
   /**
@@ -127,7 +127,7 @@ export class FallbackNumbers {
     name: string,
     options: SequenceOptions,
     write: (given: Given) => void,
-  ): Promise<SteadyNumber> {
+  ): Promise<EmergencyAwareNumber> {
     const { memory, namespace, wallMs } = this.#parts
     const { company = '', branch = '' } = options
     const spec =

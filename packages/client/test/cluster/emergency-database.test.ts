@@ -5,10 +5,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   connect,
+  type EmergencyAwareDraw,
+  type EmergencyAwareLock,
   type Query,
   type SequenceOptions,
-  type SteadyDraw,
-  type SteadyLock,
   type Transport,
   tlsTransport,
   type WireHandlers,
@@ -75,7 +75,7 @@ async function program(client: string) {
     emergency: { ...emergency, afterMs: 6_000, lookMs: 200 },
   })
   const transaction = async <T>(
-    work: (draw: SteadyDraw, lock: SteadyLock, query: Query) => Promise<T>,
+    work: (draw: EmergencyAwareDraw, lock: EmergencyAwareLock, query: Query) => Promise<T>,
   ): Promise<T> => {
     const connection = await pool.connect()
     const own = (sql: string) => connection.query(sql)

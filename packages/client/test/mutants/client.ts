@@ -87,7 +87,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-stops-at-refusal',
     bug: 'the farewell of a session that was given up stops where a node is busy, or knows no leader',
-    file: `${src}/farewell.ts`,
+    file: `${src}/lost-session-closer.ts`,
     find: "if (answer.kind === 'refused' && moved.has(answer.cause)) {",
     replace: "if (answer.kind === 'refused' && answer.cause === 'notLeader') {",
     catchers: ['table:client/session'],
@@ -95,7 +95,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-under-used-number',
     bug: 'the farewell is sent under a number that the session has used: it is refused as stale, and the locks stay',
-    file: `${src}/farewell.ts`,
+    file: `${src}/lost-session-closer.ts`,
     find: 'this.#askedId = Number.MAX_SAFE_INTEGER',
     replace: 'this.#askedId = 1',
     catchers: ['table:client/session'],
@@ -103,7 +103,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-not-begun-anew',
     bug: 'a farewell whose leader goes between resume and close never closes the session',
-    file: `${src}/farewell.ts`,
+    file: `${src}/lost-session-closer.ts`,
     find: "          this.#asked = 'session.resume'\n          this.#askedId",
     replace: '          this.#askedId',
     catchers: ['table:client/session'],
@@ -111,7 +111,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-without-end',
     bug: 'a client that gave its session up looks for the cluster for ever',
-    file: `${src}/farewell.ts`,
+    file: `${src}/lost-session-closer.ts`,
     find: 'clock.setTimer(() => this.stop(), ',
     replace: 'clock.setTimer(() => undefined, ',
     catchers: ['table:client/session'],
@@ -143,7 +143,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-in-the-margin',
     bug: 'a session that was given up is closed at the cluster while the application still ends what it does',
-    file: `${src}/farewell.ts`,
+    file: `${src}/lost-session-closer.ts`,
     find: 'this.#closeAtMs = settings.clock.now() + times.beginsMs',
     replace: 'this.#closeAtMs = 0',
     catchers: ['table:client/lost-sessions'],

@@ -7,7 +7,7 @@ import { limits } from '../limits.ts'
 import { awaitStart } from './events.ts'
 import { withoutNulls } from './fields.ts'
 import { causeOf, findLost, type Holder, type Holding, isTaking, readHolding } from './holding.ts'
-import { ownerOf, told, wholeOf } from './run-command.ts'
+import { ownerOf, setSessionHeaders, wholeOf } from './run-command.ts'
 import { holdMsOf, mustHaveSession, namespaceOf, newKey, stayAlive } from './session.ts'
 import { renew } from './sessions.ts'
 
@@ -47,7 +47,7 @@ export async function checkHoldings(
   // If something was lost, or an event ended the wait, the whole session may have ended. Renew the session to find out:
   // for an ended session, the renewal is refused and the response is 410.
   if (lost.length > 0 || releases?.signal.aborted) await renew(exchange, caller, session)
-  told(exchange, caller, session, { heard })
+  setSessionHeaders(exchange, caller, session, { heard })
   const takings = releases?.takings ?? []
   exchange.send(200, { lost: lost.map((index) => ({ index, ...causeOf(holdings[index]!, takings) })) })
 }

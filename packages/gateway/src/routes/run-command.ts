@@ -113,7 +113,7 @@ export async function runCommand(
     const afterMs = hold === atOnce ? 0 : Math.floor(performance.now() - beganMs)
     return ownerMs === 0 ? Number.POSITIVE_INFINITY : safeMs(ownerMs, { afterMs })
   }
-  const say = () => told(exchange, caller, session, { isRepeated, heard, leftMs: leftMs() })
+  const say = () => setSessionHeaders(exchange, caller, session, { isRepeated, heard, leftMs: leftMs() })
   try {
     const result: Values = await caller.send(route.op, exchange, (admin) =>
       admin.call(to, command as unknown as Command, hold),
@@ -143,7 +143,7 @@ export function withoutCluster({ response }: Exchange): void {
   response.setHeader('tranca-safe-ms', 0)
 }
 
-interface Told {
+interface SessionHeaderFacts {
   readonly isRepeated?: boolean
   readonly heard?: Heard
   /**
@@ -157,11 +157,11 @@ interface Told {
  * Sets the response headers about the session: `Tranca-Safe-Ms`, `Tranca-Mark`, and `Tranca-Replayed` if the response
  * is the stored result of an earlier request.
  */
-export function told(
+export function setSessionHeaders(
   { response }: Exchange,
   { marks }: Caller,
   { ttlMs }: SessionRef,
-  { isRepeated = false, heard = atFirst, leftMs = Number.POSITIVE_INFINITY }: Told = {},
+  { isRepeated = false, heard = atFirst, leftMs = Number.POSITIVE_INFINITY }: SessionHeaderFacts = {},
 ): void {
   response.setHeader('tranca-safe-ms', Math.min(leftMs, safeMs(ttlMs, heard)))
   marks.give(response)
@@ -195,7 +195,7 @@ async function stillWaiting(
   leftMs: number,
 ): Promise<void> {
   await caller.admin.call(session, { op: 'session.renew' }, { deadlineMs: limits.lastWordMs })
-  told(exchange, caller, session, { heard: { afterMs: holdMsOf(exchange) }, leftMs })
+  setSessionHeaders(exchange, caller, session, { heard: { afterMs: holdMsOf(exchange) }, leftMs })
   const key = exchange.header('idempotency-key')!
   exchange.response.setHeader('location', `/v1/requests/${encodeURIComponent(key)}`)
   exchange.send(202, { state: 'waiting', request: key })

@@ -7,7 +7,7 @@ import type { Emergency } from '../emergency/emergency.ts'
 import { limits } from '../limits.ts'
 import { toJson, withoutNulls } from './fields.ts'
 import type { Router } from './router.ts'
-import { beginSession, told, withoutCluster } from './run-command.ts'
+import { beginSession, setSessionHeaders, withoutCluster } from './run-command.ts'
 import {
   holdMsOf,
   mustHaveSession,
@@ -37,7 +37,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
       ? { session: UNKNOWN_SESSION, ttlMs: Number(ttlMs), key: newKey() }
       : await beginSession(exchange, caller, fields).catch(inWords([[/^installation$/, 'type']]))
     if (isAlone) withoutCluster(exchange)
-    else told(exchange, caller, session)
+    else setSessionHeaders(exchange, caller, session)
     exchange.send(200, { session: writeSession(session), ttlMs: session.ttlMs })
   })
   router.add('PUT', '/v1/sessions/{session}/alive', 'namespace', async (exchange, parameters) => {
@@ -74,7 +74,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
       return exchange.send(200, local.own)
     }
     const answer = await caller.admin.call(session, keep, { signal }).catch(inWords([[/^owners/, 'alive']]))
-    told(exchange, caller, session)
+    setSessionHeaders(exchange, caller, session)
     exchange.send(200, answer)
   })
   router.add('GET', '/v1/requests/{request}', 'namespace', async (exchange, parameters) => {
@@ -106,7 +106,7 @@ const FIELDS = 'one of the fields namespace, client, type, ttlMs, key, lockDelay
 /** Renews a session at the cluster, and sets the response headers that say how long the session is safe. */
 export async function renew(exchange: Exchange, caller: Caller, session: SessionRef): Promise<void> {
   await caller.admin.call(session, { op: 'session.renew' }, { signal: exchange.signal })
-  told(exchange, caller, session)
+  setSessionHeaders(exchange, caller, session)
 }
 
 /**
@@ -128,7 +128,7 @@ async function awaitRequest(
     const asked = { op: 'request.get', session: id, key, request } as const
     const { id: _, ...found } = await caller.admin.request(asked, { signal })
     if (found.state !== 'waiting' || performance.now() >= untilMs) {
-      told(exchange, caller, session, { heard })
+      setSessionHeaders(exchange, caller, session, { heard })
       exchange.send(found.state === 'waiting' ? 202 : 200, toJson(found))
       return
     }

@@ -66,7 +66,7 @@ export function makeMachine({
 /** Runs it until it switches itself off, and tells each line of its console. */
 export async function runMachine(
   { kernel, files }: Machine,
-  { tpm, secondsMax, told }: { tpm: string; secondsMax: number; told(line: string): void },
+  { tpm, secondsMax, onLine }: { tpm: string; secondsMax: number; onLine(line: string): void },
 ): Promise<void> {
   const options = [
     // /dev/kvm may be there and not work: software emulation always does.
@@ -80,7 +80,7 @@ export async function runMachine(
   ]
   const machine = spawn('qemu-system-x86_64', options, { stdio: ['ignore', 'pipe', 'inherit'] })
   const timer = setTimeout(() => machine.kill('SIGKILL'), secondsMax * 1000)
-  createInterface({ input: machine.stdout }).on('line', (line) => told(line.trimEnd()))
+  createInterface({ input: machine.stdout }).on('line', (line) => onLine(line.trimEnd()))
   const [code, signal] = await once(machine, 'close')
   clearTimeout(timer)
   if (signal) throw new Error(`the virtual machine did not end within ${secondsMax} s`)

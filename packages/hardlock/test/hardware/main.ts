@@ -64,7 +64,7 @@ async function machine(): Promise<Tally> {
     await runMachine(made, {
       tpm: tpm.control,
       secondsMax: machineSecondsMax,
-      told(line) {
+      onLine(line) {
         shown.push(line)
         if (line.startsWith('ok ')) tally.passed++
         if (line.startsWith('not ok ')) tally.failed++

@@ -21,7 +21,7 @@ class MockedUsb {
   readonly #keys = new Map<number, VirtualKey>()
   readonly #late: (() => void)[] = []
   #root: string | undefined
-  #told: (() => void) | undefined
+  #notify: (() => void) | undefined
   #plugs = 0
 
   constructor() {
@@ -77,7 +77,7 @@ class MockedUsb {
   #take(line: string): void {
     const [word, place, report] = line.split(' ')
     if (word === 'root') this.#root = place
-    if (word !== 'get' && word !== 'set') return this.#told?.()
+    if (word !== 'get' && word !== 'set') return this.#notify?.()
     const key = this.#keys.get(Number(place))
     const answer = () => {
       if (!key) return this.#say(`refuse ${place}`)
@@ -91,7 +91,7 @@ class MockedUsb {
 
   #next(): Promise<void> {
     return new Promise((resolve) => {
-      this.#told = resolve
+      this.#notify = resolve
     })
   }
 

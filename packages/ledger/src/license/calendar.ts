@@ -32,7 +32,7 @@ export class Calendar {
    * The latest wall-clock time that the members reported, with the cluster time of the report. It is stored even if the
    * calendar did not accept it.
    */
-  #told: Look | undefined = undefined
+  #lastReport: Look | undefined = undefined
 
   constructor(core: Core) {
     this.#core = core
@@ -52,7 +52,9 @@ export class Calendar {
    */
   clocksMs(): number {
     const { timeMs, wallMs } = this.#core
-    return this.#told === undefined ? wallMs : this.#told.wallMs + (timeMs - this.#told.timeMs)
+    return this.#lastReport === undefined
+      ? wallMs
+      : this.#lastReport.wallMs + (timeMs - this.#lastReport.timeMs)
   }
 
   /**
@@ -70,7 +72,7 @@ export class Calendar {
    */
   tell(wallMs: number, hasKey: boolean): boolean {
     const { level, timeMs } = this.#core
-    if (level >= COUNTING_LEVEL) this.#told = { wallMs, timeMs }
+    if (level >= COUNTING_LEVEL) this.#lastReport = { wallMs, timeMs }
     const now = this.nowMs()
     if (!this.exists || (level >= COUNTING_LEVEL && !hasKey)) return this.set(wallMs)
     if (wallMs <= now + JUMP_MS_MAX) return this.set(Math.max(now, wallMs))
@@ -124,14 +126,14 @@ export class Calendar {
       calendarMs: this.#ms,
       calendarAtMs: this.#atMs,
       pending: this.#pending ?? null,
-      ...(this.#told !== undefined && { told: this.#told }),
+      ...(this.#lastReport !== undefined && { told: this.#lastReport }),
     }
   }
 
-  restore({ calendarMs, calendarAtMs, pending, told }: CalendarValue): void {
+  restore({ calendarMs, calendarAtMs, pending, told: lastReport }: CalendarValue): void {
     this.#ms = calendarMs
     this.#atMs = calendarAtMs
     this.#pending = pending ?? undefined
-    this.#told = told
+    this.#lastReport = lastReport
   }
 }

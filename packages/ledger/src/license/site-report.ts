@@ -6,7 +6,7 @@ import { type Found, type Refusal, refuse } from '../result.ts'
 import { handOver } from '../sequence/hand-over.ts'
 import { endBorrow } from './lend.ts'
 import type { Licenses } from './licenses.ts'
-import { knownSite } from './site-desk.ts'
+import { knownSite } from './site-admin.ts'
 import { compareNumbers, dividedSequences, openConflicts } from './site-numbers.ts'
 import type { Site } from './sites.ts'
 

@@ -20,8 +20,8 @@ export function handOver({ core, authorized, table }: Sequences, site: string, c
     }
   }
   const isNew = ({ range }: (typeof own)[number]) => range.cluster === undefined
-  const told = [...own.filter(isNew), ...own.filter((one) => !isNew(one))].slice(0, SITE_RANGES_MAX)
-  return told.map(({ authorization, range }) => {
+  const reported = [...own.filter(isNew), ...own.filter((one) => !isNew(one))].slice(0, SITE_RANGES_MAX)
+  return reported.map(({ authorization, range }) => {
     if (range.cluster === undefined) {
       authorization.ranges = authorization.ranges.map((one) => (one === range ? { ...range, cluster } : one))
       core.rows.mark(authorization)

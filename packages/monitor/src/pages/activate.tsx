@@ -49,8 +49,8 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
       sub={words.where}
       will={read && effectsOf(read, replaces, words)}
       back={texts.cancel}
-      deed={words.button}
-      onDeed={activate}
+      action={words.button}
+      onAction={activate}
       onClose={onClose}
     >
       <AreaField

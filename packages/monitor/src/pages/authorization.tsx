@@ -255,8 +255,8 @@ function EmergencyDialog({ onClose, onDone }: { onClose: () => void; onDone: () 
         { tone: 'info', text: words.emergencyNeeds },
       ]}
       back={texts.cancel}
-      deed={words.emergencyDeed}
-      onDeed={fetchKey}
+      action={words.emergencyAction}
+      onAction={fetchKey}
       onClose={onClose}
     >
       <TextField
@@ -294,8 +294,8 @@ function InstallDialog({ file, onClose, onDone }: { file: string; onClose: () =>
       }
       will={changes && [...lines, ...changesOf(changes, words)]}
       back={changes ? words.keep : texts.close}
-      deed={changes && words.install}
-      onDeed={async () => {
+      action={changes && words.install}
+      onAction={async () => {
         const { serial, startsOn } = await install()
         onDone()
         toast(startsOn ? words.waits(serial, format.calendarDay(startsOn)) : words.done(serial))

@@ -1,6 +1,6 @@
 import { Badge, Dialog, Figure, type Page, Pairs, Panel, Two, toast, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
-import type { Deed as Line } from '../server/lists/history.ts'
+import type { DescribedLine as Line } from '../server/lists/history.ts'
 import type { Member, Now } from '../server/now.ts'
 import { to, useMonitor } from './context.ts'
 import { DrainDialog } from './drain-dialog.tsx'
@@ -8,11 +8,11 @@ import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import { Places } from './places.tsx'
 
-type Deed = 'promote' | 'drain'
+type Action = 'promote' | 'drain'
 
 export function ClusterPage() {
   const { texts, now } = useMonitor()
-  const [asked, setAsked] = useState<{ readonly deed: Deed; readonly member: Member }>()
+  const [asked, setAsked] = useState<{ readonly action: Action; readonly member: Member }>()
   const words = texts.cluster
   if (now === undefined)
     return (
@@ -26,7 +26,7 @@ export function ClusterPage() {
       <PageHead title={words.title(now.cluster)} />
       <div class="stack">
         <Votes now={now} />
-        <Members now={now} onAsk={(deed, member) => setAsked({ deed, member })} />
+        <Members now={now} onAsk={(action, member) => setAsked({ action, member })} />
         <Places />
         <div class="cols-2">
           <LeaderChanges now={now} />
@@ -36,8 +36,8 @@ export function ClusterPage() {
           </div>
         </div>
       </div>
-      {asked?.deed === 'drain' && <DrainDialog member={asked.member} onClose={() => setAsked(undefined)} />}
-      {asked?.deed === 'promote' && (
+      {asked?.action === 'drain' && <DrainDialog member={asked.member} onClose={() => setAsked(undefined)} />}
+      {asked?.action === 'promote' && (
         <PromoteDialog member={asked.member} now={now} onClose={() => setAsked(undefined)} />
       )}
     </>
@@ -100,7 +100,7 @@ function Votes({ now }: { now: Now }) {
   )
 }
 
-function Members({ now, onAsk }: { now: Now; onAsk: (deed: Deed, member: Member) => void }) {
+function Members({ now, onAsk }: { now: Now; onAsk: (action: Action, member: Member) => void }) {
   const { texts, format, me, server } = useMonitor()
   const words = texts.cluster
   const isAdmin = me.role === 'admin'
@@ -318,8 +318,8 @@ function PromoteDialog({ member, now, onClose }: { member: Member; now: Now; onC
         { tone: 'warn', text: words.promotePause },
       ]}
       back={words.keep}
-      deed={`${words.promote} ${name}`}
-      onDeed={promote}
+      action={`${words.promote} ${name}`}
+      onAction={promote}
       onClose={onClose}
     />
   )

@@ -18,7 +18,7 @@ export function ConnectionsPage({ query }: PageProps) {
   const { texts, format, server, me } = useMonitor()
   const { nowMs } = useLive()
   const [released, setReleased] = useState<Connection>()
-  const [told, setTold] = useState<Connection>()
+  const [messageTarget, setMessageTarget] = useState<Connection>()
   const words = texts.connections
   const mayRelease = me.role === 'admin' || me.role === 'keyUser'
   const columns: readonly TableColumn<Connection>[] = [
@@ -138,7 +138,7 @@ export function ConnectionsPage({ query }: PageProps) {
             disabled={!mayRelease}
             title={mayRelease ? undefined : texts.notAllowed}
             aria-label={`${words.message} ${row.userName ?? (row.user || row.owner)}`}
-            onClick={() => setTold(row)}
+            onClick={() => setMessageTarget(row)}
           >
             {words.message}
           </button>
@@ -172,7 +172,9 @@ export function ConnectionsPage({ query }: PageProps) {
         rowLook={() => 'two'}
         words={listWords(format, words)}
       />
-      {told && <MessageDialog connection={told} onClose={() => setTold(undefined)} />}
+      {messageTarget && (
+        <MessageDialog connection={messageTarget} onClose={() => setMessageTarget(undefined)} />
+      )}
       {released && <ReleaseDialog connection={released} onClose={() => setReleased(undefined)} />}
     </>
   )

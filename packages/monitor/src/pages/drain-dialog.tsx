@@ -44,10 +44,10 @@ export function DrainDialog({ member: { id, name }, onClose }: { member: Member;
         { tone: 'info', text: `${words.drainWill(name)} ${words.drainVotes}` },
       ]}
       back={words.keep}
-      deed={`${words.drain} ${name}`}
+      action={`${words.drain} ${name}`}
       danger={isRisky}
       disabled={isLoading || (isRisky && !isAccepted)}
-      onDeed={drain}
+      onAction={drain}
       onClose={onClose}
     >
       <SelectField

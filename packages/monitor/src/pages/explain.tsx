@@ -65,8 +65,8 @@ export function ExplainDialog({ asked, onClose }: { asked: ExplainRequest; onClo
       title={words.title}
       sub={words.sub}
       back={texts.close}
-      deed={words.ask}
-      onDeed={ask}
+      action={words.ask}
+      onAction={ask}
       onClose={onClose}
     >
       {answer && <Answer answer={answer} />}

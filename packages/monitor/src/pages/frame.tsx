@@ -240,8 +240,8 @@ function Account({
       title={me.name || texts.header.account('')}
       sub={signIn.roles[me.role] ?? me.role}
       back={texts.close}
-      deed={signIn.leave}
-      onDeed={leave}
+      action={signIn.leave}
+      onAction={leave}
       onClose={onClose}
     >
       <ThemeField words={signIn} />

@@ -29,9 +29,9 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
       title={words.importTitle}
       sub={chosen === '' ? words.noProduct : undefined}
       back={texts.cancel}
-      deed={chosen === '' ? undefined : words.importDeed(users.length)}
+      action={chosen === '' ? undefined : words.importAction(users.length)}
       disabled={users.length === 0}
-      onDeed={assign}
+      onAction={assign}
       onClose={onClose}
     >
       {refused && <Notice tone="warn" title={words.notImported(refused.count, refused.why)} />}

@@ -16,7 +16,7 @@ import {
 } from '@tranca/web'
 import { type ComponentChildren, render } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Told } from '../server/now.ts'
+import type { PageUpdate } from '../server/now.ts'
 import { type Texts, textsOf } from '../texts/index.ts'
 import { base, type Me, MonitorContext, server } from './context.ts'
 import { Frame } from './frame.tsx'
@@ -151,7 +151,7 @@ function Inside({
   onLeave: () => void
 }) {
   const { path, query } = usePlace(base)
-  const { last: now, heardMs, waitsMs, count } = useStream<Told>('/v1/monitor/now', 'now')
+  const { last: now, heardMs, waitsMs, count } = useStream<PageUpdate>('/v1/monitor/now', 'now')
   const format = useMemo(() => new Format(language), [language])
   const nowMs = useMemo(
     () => () => (now === undefined ? Date.now() : now.atMs + performance.now() - heardMs),

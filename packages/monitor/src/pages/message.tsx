@@ -24,8 +24,8 @@ export function MessageDialog({ connection, onClose }: { connection: Connection;
       title={words.messageTitle(user)}
       will={[{ tone: 'info', text: words.messageWill(client) }]}
       back={texts.cancel}
-      deed={words.messageSend}
-      onDeed={send}
+      action={words.messageSend}
+      onAction={send}
       onClose={onClose}
     >
       <AreaField

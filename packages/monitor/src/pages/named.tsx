@@ -50,7 +50,7 @@ export function NamedPage({ query }: PageProps) {
         assigned ? format.number(grants) : words.freeIn(format.duration(freeInMs)),
     },
     {
-      name: 'deeds',
+      name: 'actions',
       title: '',
       look: 'line',
       cell: (row) =>
@@ -102,9 +102,9 @@ export function NamedPage({ query }: PageProps) {
           sub={`${asked.product} ${asked.name}`}
           will={[{ tone: 'warn', text: asked.grants > 0 ? words.unassignInUse : words.unassignWill }]}
           back={words.keep}
-          deed={words.unassign}
+          action={words.unassign}
           danger
-          onDeed={async () => {
+          onAction={async () => {
             const body = { op: 'license.unassign', product: asked.product, user: asked.user }
             await server.ask('/v1/monitor/command', { method: 'POST', body })
             close()
@@ -140,8 +140,8 @@ function AssignDialog({ onClose }: { onClose: () => void }) {
       title={words.assignTitle}
       sub={chosen === '' ? words.noProduct : undefined}
       back={texts.cancel}
-      deed={chosen === '' ? undefined : words.assign}
-      onDeed={act}
+      action={chosen === '' ? undefined : words.assign}
+      onAction={act}
       onClose={onClose}
     >
       {field}

@@ -47,8 +47,8 @@ export function PasswordDialog({ onClose }: { onClose: () => void }) {
       title={words.change}
       will={[{ tone: 'info', text: words.othersEnd }]}
       back={texts.cancel}
-      deed={words.change}
-      onDeed={act}
+      action={words.change}
+      onAction={act}
       onClose={onClose}
     >
       {field('password', words.present)}

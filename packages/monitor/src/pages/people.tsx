@@ -10,7 +10,7 @@ import { passwordMin } from './password.tsx'
 import { SignedInPanel } from './signed-in.tsx'
 
 type Person = ResultOf<'user.list'>['users'][number]
-type Asked = { readonly deed: 'add' } | { readonly deed: 'change' | 'remove'; readonly person: Person }
+type Asked = { readonly action: 'add' } | { readonly action: 'change' | 'remove'; readonly person: Person }
 
 /** People who may sign in to these pages. */
 export function PeoplePage() {
@@ -33,7 +33,7 @@ export function PeoplePage() {
           class="button main"
           type="button"
           disabled={!isAdmin}
-          onClick={() => setAsked({ deed: 'add' })}
+          onClick={() => setAsked({ action: 'add' })}
         >
           {words.add}
         </button>
@@ -65,7 +65,7 @@ export function PeoplePage() {
                         type="button"
                         disabled={!isAdmin}
                         aria-label={`${words.change} ${person.name}`}
-                        onClick={() => setAsked({ deed: 'change', person })}
+                        onClick={() => setAsked({ action: 'change', person })}
                       >
                         {words.change}
                       </button>
@@ -74,7 +74,7 @@ export function PeoplePage() {
                         type="button"
                         disabled={!isAdmin}
                         aria-label={`${words.remove} ${person.name}`}
-                        onClick={() => setAsked({ deed: 'remove', person })}
+                        onClick={() => setAsked({ action: 'remove', person })}
                       >
                         {words.remove}
                       </button>
@@ -87,14 +87,14 @@ export function PeoplePage() {
         )}
         {isAdmin && <SignedInPanel />}
       </div>
-      {asked?.deed === 'remove' ? (
+      {asked?.action === 'remove' ? (
         <Dialog
           title={words.removeTitle(asked.person.name)}
           will={[{ tone: 'warn', text: words.removeWill }]}
           back={words.keep}
-          deed={words.remove}
+          action={words.remove}
           danger
-          onDeed={async () => {
+          onAction={async () => {
             const body = { op: 'user.remove', name: asked.person.name, seen: asked.person.role }
             try {
               await server.ask('/v1/monitor/command', { method: 'POST', body })
@@ -109,7 +109,7 @@ export function PeoplePage() {
       ) : (
         asked && (
           <PersonDialog
-            person={asked.deed === 'change' ? asked.person : undefined}
+            person={asked.action === 'change' ? asked.person : undefined}
             taken={value?.users.map(({ name }) => name) ?? []}
             onDone={done}
             onClose={close}
@@ -156,8 +156,8 @@ function PersonDialog({
     <Dialog
       title={person === undefined ? words.add : words.changeTitle(person.name)}
       back={texts.cancel}
-      deed={words.save}
-      onDeed={act}
+      action={words.save}
+      onAction={act}
       onClose={onClose}
     >
       {person === undefined && (

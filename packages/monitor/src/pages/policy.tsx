@@ -75,9 +75,9 @@ function Keeping() {
           title={words.keepFewer(fewer)}
           will={[{ tone: 'bad', text: words.keepFewerWill }]}
           back={words.keepBack}
-          deed={words.keepDeed}
+          action={words.keepAction}
           danger
-          onDeed={() => save(fewer)}
+          onAction={() => save(fewer)}
           onClose={() => setFewer(undefined)}
         />
       )}

@@ -81,9 +81,9 @@ export function ReleaseDialog({
       sub={words.releaseSub(`${name} (${words.unit(product, unit)})`, format.moment(sinceMs, nowMs()))}
       will={will}
       back={words.keep}
-      deed={words.deed(together.length)}
+      action={words.action(together.length)}
       danger
-      onDeed={release}
+      onAction={release}
       onClose={onClose}
     >
       <TextField

@@ -116,7 +116,7 @@ function VersionDialog({
       sub={format.moment(earlier.atMs, nowMs())}
       {...(canRestore && preview)}
       back={canRestore ? words.keep : texts.close}
-      {...(canRestore && { deed: words.restore, onDeed: () => restore(wanted) })}
+      {...(canRestore && { action: words.restore, onAction: () => restore(wanted) })}
       onClose={onClose}
     >
       {trouble !== '' && <Notice tone="bad" title={trouble} />}

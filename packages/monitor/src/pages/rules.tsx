@@ -122,9 +122,9 @@ export function RulesPage() {
           sub={`${textOf(removed).product}, ${textOf(removed).subject} ${textOf(removed).amount}`}
           {...preview}
           back={words.keep}
-          deed={words.remove}
+          action={words.remove}
           danger
-          onDeed={() => save(without(removed, found.rules))}
+          onAction={() => save(without(removed, found.rules))}
           onClose={() => setAsked(undefined)}
         />
       )}
@@ -177,8 +177,8 @@ function RuleDialog({
       disabled={preview.disabled}
       fieldsFirst
       back={texts.cancel}
-      deed={words.save}
-      onDeed={act}
+      action={words.save}
+      onAction={act}
       onClose={onClose}
     >
       <SelectField

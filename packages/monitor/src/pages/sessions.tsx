@@ -145,9 +145,9 @@ function EndDialog({ row, onClose }: { row: SessionRow; onClose: () => void }) {
         { tone: 'info', text: words.mayReturn },
       ]}
       back={words.keep}
-      deed={words.endSession}
+      action={words.endSession}
       danger
-      onDeed={act}
+      onAction={act}
       onClose={onClose}
     >
       <TextField

@@ -59,9 +59,9 @@ export function SignedInPanel() {
             { tone: 'info', text: words.mayReturn },
           ]}
           back={texts.people.keep}
-          deed={words.end}
+          action={words.end}
           danger
-          onDeed={() => signOut(leaving)}
+          onAction={() => signOut(leaving)}
           onClose={() => setLeaving(undefined)}
         />
       )}

@@ -118,7 +118,7 @@ function CenterPage({ query }: PageProps) {
       cell: ({ contactMs }) => moment(contactMs),
     },
     {
-      name: 'deeds',
+      name: 'actions',
       title: '',
       look: 'line',
       cell: (row) =>
@@ -168,9 +168,9 @@ function CenterPage({ query }: PageProps) {
           will={[...preview.will, { tone: 'warn', text: words.recallWill }]}
           disabled={preview.disabled}
           back={words.keep}
-          deed={words.recall}
+          action={words.recall}
           danger
-          onDeed={async () => {
+          onAction={async () => {
             const body = {
               op: 'site.delegate',
               site: asked.site,

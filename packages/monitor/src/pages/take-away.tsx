@@ -33,9 +33,9 @@ export function TakeAwayDialog({ holding, onClose }: { holding: Holding; onClose
         { tone: 'info', text: queued > 0 ? words.takeNext(queued) : words.takeFree },
       ]}
       back={words.keep}
-      deed={words.take}
+      action={words.take}
       danger
-      onDeed={act}
+      onAction={act}
       onClose={onClose}
     >
       <TextField

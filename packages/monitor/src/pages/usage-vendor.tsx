@@ -76,7 +76,7 @@ function VendorDialog({ onClose }: { onClose: () => void }) {
           : []
       }
       back={canSend ? texts.cancel : texts.close}
-      {...(canSend && { deed: words.send, onDeed: send })}
+      {...(canSend && { action: words.send, onAction: send })}
       {...(preview?.file !== undefined && days > 0 && { aside: <SaveLink file={preview.file} /> })}
       onClose={onClose}
     >

@@ -102,7 +102,7 @@ export interface Now extends Assessment {
 }
 
 /** What each page hears every second. */
-export interface Told extends Now {
+export interface PageUpdate extends Now {
   /** The build of the pages that this server has: an open tab may have another one. */
   readonly pages: string
 }

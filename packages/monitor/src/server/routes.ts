@@ -3,16 +3,16 @@ import { timelineOf } from '@tranca/health/internal'
 import { expect, historyText } from '@tranca/messages'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { ticketPtBr } from '../texts/ticket-pt-br.ts'
+import { actionRoutes } from './actions.ts'
 import type { Translate } from './attention.ts'
 import { beforeStopRoute } from './before-stop.ts'
 import { Caches } from './caches.ts'
-import { deedRoutes } from './deeds.ts'
 import { HistoryReader, hoursMax } from './history.ts'
 import { latestConnections } from './latest-connections.ts'
 import { listRoutes, wrongField } from './list-route.ts'
 import { connections, connectionsOf } from './lists/connections.ts'
 import { database } from './lists/database.ts'
-import { deeds, type TellHistory, timeline, timelineRows } from './lists/history.ts'
+import { historyLines, type TellHistory, timeline, timelineRows } from './lists/history.ts'
 import { holdings, withQueues } from './lists/holdings.ts'
 import { hours, hoursOf } from './lists/hours.ts'
 import { metrics, named } from './lists/named.ts'
@@ -23,7 +23,7 @@ import { sessions } from './lists/sessions.ts'
 import { sites } from './lists/sites.ts'
 import { companies, companyUses, usage, usageRows } from './lists/usage.ts'
 import { usageDays, usageDaysOf } from './lists/usage-days.ts'
-import { type Told, Watch } from './now.ts'
+import { type PageUpdate, Watch } from './now.ts'
 import { numbersRoutes } from './numbers/routes.ts'
 import { settlementRoutes } from './numbers/settlement-routes.ts'
 import { ownSiteRoute } from './own-site.ts'
@@ -145,7 +145,7 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
             return seen
           })
           if (!signal.aborted)
-            response.write(`event: now\ndata: ${JSON.stringify({ ...now, pages } satisfies Told)}\n\n`)
+            response.write(`event: now\ndata: ${JSON.stringify({ ...now, pages } satisfies PageUpdate)}\n\n`)
           await pause(beatMs, signal)
         }
         response.end()
@@ -174,7 +174,7 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
       },
     },
     beforeStopRoute,
-    ...deedRoutes,
+    ...actionRoutes,
     ...settlementRoutes(),
     ...caches.shared.routes.map(
       (route, at): ExtraRoute => ({
@@ -364,7 +364,7 @@ function lists(
     listRoute({
       name: 'audit',
       scope: 'namespace',
-      listing: deeds,
+      listing: historyLines,
       read: async (admin, { language }) => {
         const { value, atMs } = await readings.history.get(admin)
         return { value: value.map((line) => ({ ...line, what: tellHistory(line, language) })), atMs }

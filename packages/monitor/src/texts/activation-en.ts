@@ -41,7 +41,7 @@ export const activationEn: typeof activationPtBr = {
     emergencyUsed: 'Installed here',
     emergencyDays: 'Days',
     emergencyReason: 'Reason, for the vendor',
-    emergencyDeed: 'Get the key of today',
+    emergencyAction: 'Get the key of today',
     drop: 'You can also drop the key file here.',
     noKeyHint:
       "Activate with the text from the vendor's portal, or install the file that the vendor has sent.",

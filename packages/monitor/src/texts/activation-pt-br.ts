@@ -40,7 +40,7 @@ export const activationPtBr = {
     emergencyUsed: 'Instaladas aqui',
     emergencyDays: 'Dias',
     emergencyReason: 'Motivo, para o fornecedor',
-    emergencyDeed: 'Buscar a chave de hoje',
+    emergencyAction: 'Buscar a chave de hoje',
     drop: 'Você também pode arrastar o arquivo da chave para cá.',
     noKeyHint: 'Ative com o texto do portal do fornecedor, ou instale o arquivo que ele enviou.',
     install: 'Instalar chave',

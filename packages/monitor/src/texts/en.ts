@@ -313,7 +313,7 @@ export const en: Texts = {
     coolDownHint: 'Until it is over, this user cannot take another unit of this product.',
     coolDowns: { none: 'none', minutes: (count) => `${count} minutes` },
     keep: 'Keep',
-    deed: (count) =>
+    action: (count) =>
       count === 1 ? 'Release and end the connection' : `Release and end ${count} connections`,
     message: 'Message',
     messageTitle: (user) => `Write to ${user}`,
@@ -743,7 +743,7 @@ export const en: Texts = {
     importQuote: (line: number) => `Line ${line}: a quote is missing.`,
     importFile: 'Choose a file',
     importList: 'Logins',
-    importDeed: (count) => (count === 0 ? 'Assign' : `Assign ${count} ${plural(count, 'user', 'users')}`),
+    importAction: (count) => (count === 0 ? 'Assign' : `Assign ${count} ${plural(count, 'user', 'users')}`),
     imported: (count) => `${count} ${plural(count, 'user has', 'users have')} a unit.`,
     notImported: (count, why) => `${count} ${plural(count, 'was', 'were')} not assigned: ${why}`,
     unassign: 'Unassign',
@@ -914,7 +914,7 @@ export const en: Texts = {
     keepFewer: (days) => (days === 0 ? 'Keep no use at all?' : `Keep the use for only ${days} days?`),
     keepFewerWill: 'Use and refusals from before that are removed now, and do not come back.',
     keepBack: 'Keep as it is',
-    keepDeed: 'Remove the older ones',
+    keepAction: 'Remove the older ones',
     keepSaved: 'Older records are deleted.',
   },
   people: {

@@ -325,7 +325,7 @@ export const ptBr = {
     coolDownHint: 'Durante a carência, este usuário não toma outra unidade deste produto.',
     coolDowns: { none: 'nenhuma', minutes: (count: number) => `${count} minutos` },
     keep: 'Manter',
-    deed: (count: number) =>
+    action: (count: number) =>
       count === 1 ? 'Liberar e encerrar a conexão' : `Liberar e encerrar ${count} conexões`,
     message: 'Mensagem',
     messageTitle: (user: string) => `Escrever para ${user}`,
@@ -770,7 +770,7 @@ export const ptBr = {
     importQuote: (line: number) => `Linha ${line}: faltam aspas.`,
     importFile: 'Escolher arquivo',
     importList: 'Logins',
-    importDeed: (count: number) =>
+    importAction: (count: number) =>
       count === 0 ? 'Nomear' : `Nomear ${count} ${count === 1 ? 'usuário' : 'usuários'}`,
     imported: (count: number) =>
       count === 1 ? '1 usuário tem uma unidade.' : `${count} usuários têm uma unidade.`,
@@ -946,7 +946,7 @@ export const ptBr = {
       days === 0 ? 'Não guardar mais o uso?' : `Guardar o uso por só ${days} dias?`,
     keepFewerWill: 'O uso e as recusas de antes disso são apagados agora, e não voltam.',
     keepBack: 'Manter como está',
-    keepDeed: 'Apagar os mais antigos',
+    keepAction: 'Apagar os mais antigos',
     keepSaved: 'Os registros mais antigos foram apagados.',
   },
   people: {

@@ -16,11 +16,11 @@ const isShort = process.argv.includes('--short')
 const hostile = ['<img src=x onerror=alert(1)>', '\u202Eevil', 'n'.repeat(500), "';--", '{{constructor}}']
 /** The machine may be busy. */
 const patience = { timeout: 120_000 }
-const desk = { width: 1366, height: 768 }
+const desktop = { width: 1366, height: 768 }
 const small = { width: 1024, height: 768 }
 const telephone = { width: 390, height: 844 }
 const looks = [
-  ['pt-BR', desk, 'light'],
+  ['pt-BR', desktop, 'light'],
   ['en', small, 'dark'],
   ['pt-BR', telephone, 'light'],
   ['en', telephone, 'dark'],
@@ -675,7 +675,7 @@ await t.test('a click on a company shows its products, and then who has them', a
 
 await t.test('a tab that was open during an upgrade says so', async (t) => {
   const page = await signIn(t, 'monitor')
-  const told = await page.evaluate(
+  const reported = await page.evaluate(
     () =>
       new Promise<string>((resolve) => {
         const source = new EventSource('/v1/monitor/now')
@@ -685,14 +685,14 @@ await t.test('a tab that was open during an upgrade says so', async (t) => {
         })
       }),
   )
-  t.match(JSON.parse(told).pages, /^[0-9a-f]{12}$/)
+  t.match(JSON.parse(reported).pages, /^[0-9a-f]{12}$/)
   t.equal(await page.getByText('O Tranca foi atualizado').count(), 0)
   // The first stream is silent: its address has moved to another machine. A stream ends after a minute; here each of the
   // others ends at once, and the last one comes from another version.
   let streams = 0
   await page.route('**/v1/monitor/now', (route) => {
     if (++streams === 1) return
-    const data = JSON.stringify({ ...JSON.parse(told), ...(streams > 2 && { pages: 'newer' }) })
+    const data = JSON.stringify({ ...JSON.parse(reported), ...(streams > 2 && { pages: 'newer' }) })
     return route.fulfill({
       contentType: 'text/event-stream',
       body: `retry: 100\nevent: now\ndata: ${data}\n\n`,

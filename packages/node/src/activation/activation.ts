@@ -2,14 +2,19 @@ import type { Result } from '@tranca/ledger'
 import type { DutyRequest, ResultOf } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import { usageReport } from '../licenses/usage-report.ts'
-import type { ValidationFailure } from '../licenses/validation-desk.ts'
+import type { ValidationFailure } from '../licenses/validation-answer.ts'
 import type { Vendor } from '../licenses/vendor-key.ts'
 import { VendorLine } from '../licenses/vendor-line.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
 import { VERSION } from '../version.ts'
-import { type ActivationAdminRequest, ActivationDesk, isSpeaking, type Outcome } from './activation-desk.ts'
+import {
+  type ActivationAdminRequest,
+  ActivationHandler,
+  isSpeaking,
+  type Outcome,
+} from './activation-handler.ts'
 import { dueMs, RefreshSchedule } from './refresh-schedule.ts'
 import { type Configured, urlsInForce } from './vendor-choice.ts'
 
@@ -32,7 +37,7 @@ export interface ActivationPorts {
    * Returns true once the leader has reported the current date to the ledger. After an outage, the ledger's date is
    * stale until then.
    */
-  readonly isCalendarTold: () => boolean
+  readonly isCalendarReported: () => boolean
   readonly ended: (result: 'validated' | ValidationFailure) => void
 }
 
@@ -44,7 +49,7 @@ export interface ActivationPorts {
 export class Activation implements Part {
   readonly #context: NodeContext
   readonly #ports: ActivationPorts
-  readonly #desk: ActivationDesk
+  readonly #handler: ActivationHandler
   readonly #line: VendorLine
   readonly #schedule = new RefreshSchedule()
   readonly #configured: Configured
@@ -63,7 +68,7 @@ export class Activation implements Part {
     this.#hour = hour
     this.#configured = { vendor, urls: [url, alternativeUrl].filter((each) => each !== undefined) }
     this.#line = new VendorLine({ clock, fetch, proxy: vendor?.proxy, timeoutMs })
-    this.#desk = new ActivationDesk({
+    this.#handler = new ActivationHandler({
       ledger,
       configured: this.#configured,
       line: this.#line,
@@ -82,7 +87,7 @@ export class Activation implements Part {
   }
 
   async handle(request: ActivationAdminRequest, by: string): Promise<Result> {
-    const outcome = await this.#beforeRefresh(() => this.#desk.handle(request, by))
+    const outcome = await this.#beforeRefresh(() => this.#handler.handle(request, by))
     if (request.op !== 'activation.refresh') return outcome
     if (outcome.ok) return { ok: true, value: { ...outcome.value, nextMs: this.#nextMs() } }
     if (!request.dryRun) await this.#keepRefusal(outcome)
@@ -101,7 +106,7 @@ export class Activation implements Part {
   }
 
   installAnswer(file: string, options: { dryRun: boolean; by: string }): Promise<Result> {
-    return this.#beforeRefresh(() => this.#desk.installAnswer(file, options))
+    return this.#beforeRefresh(() => this.#handler.installAnswer(file, options))
   }
 
   /**
@@ -123,11 +128,11 @@ export class Activation implements Part {
     if (this.#isRefreshing || this.#openRequests > 0 || now - this.#lookMs < LOOK_MS) return
     this.#lookMs = now
     const [first, ...others] = urlsInForce(this.#configured, ledger())
-    if (first === undefined || replica()?.isServing !== true || !this.#ports.isCalendarTold()) return
+    if (first === undefined || replica()?.isServing !== true || !this.#ports.isCalendarReported()) return
     if (!isSpeaking(ledger()) || !this.#schedule.isDue(this.#times(), now)) return
     this.#isRefreshing = true
     const url = this.#schedule.urlOf([first, ...others])
-    this.#desk
+    this.#handler
       .refresh({ by: '', urls: [url] })
       .then((outcome) => this.#refreshed(outcome))
       .catch((error: unknown) => logger.error({ err: error }, 'defect in a refresh'))

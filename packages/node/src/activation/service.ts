@@ -10,7 +10,7 @@ import {
 import { checkSuccessions, SUCCESSIONS_PATH, type Succession } from '@tranca/license-key/internal'
 import { FieldError } from '@tranca/license-key/shape'
 import type { FetchAnswer } from '../environment/fetch.ts'
-import { otherKeyReason, type ValidationFailure } from '../licenses/validation-desk.ts'
+import { otherKeyReason, type ValidationFailure } from '../licenses/validation-answer.ts'
 import { currentKeyIds, type Vendor } from '../licenses/vendor-key.ts'
 import { codeOf, type VendorLine } from '../licenses/vendor-line.ts'
 

@@ -129,7 +129,7 @@ export function buildServices(
   const activation = new Activation(context, vendor, {
     propose: (command) => admin.propose(command),
     installKey: (request, by) => admin.handle({ op: 'key.install', force: false, ...request }, by),
-    isCalendarTold: () => licenses.isCalendarTold,
+    isCalendarReported: () => licenses.isCalendarReported,
     ended: (result) => licenses.asked(result),
   })
   const hardlocks: Hardlocks = new Hardlocks(context, hub, { admin, stand: () => failover.stand() })

@@ -122,8 +122,10 @@ export class Clients implements Part {
    */
   announce(to: number): number {
     const member = this.#context.members.find(to)
-    const told = member ? this.#hub.announce({ node: to, address: member.client, name: member.name }) : 0
-    return told === 0 ? 0 : Math.min(limits.noticeMsMin + told * limits.noticeClientMs, limits.noticeMsMax)
+    const notified = member ? this.#hub.announce({ node: to, address: member.client, name: member.name }) : 0
+    return notified === 0
+      ? 0
+      : Math.min(limits.noticeMsMin + notified * limits.noticeClientMs, limits.noticeMsMax)
   }
 
   async listen(patiently: Patiently): Promise<void> {

@@ -8,10 +8,10 @@ import type { HubState } from './hub-state.ts'
 export class LeaderNews {
   readonly #hub: HubState
   /** The connections that have not yet been notified of the latest leader change. */
-  readonly #untold = new Set<Connection>()
+  readonly #notYetNotified = new Set<Connection>()
   #cancelNews: Cancel | undefined
   /** The members' addresses as last sent to the clients, joined into one string. */
-  #membersTold = ''
+  #announcedMembers = ''
 
   constructor(hub: HubState) {
     this.#hub = hub
@@ -22,7 +22,7 @@ export class LeaderNews {
   }
 
   forget(connection: Connection): void {
-    this.#untold.delete(connection)
+    this.#notYetNotified.delete(connection)
   }
 
   /**
@@ -35,12 +35,12 @@ export class LeaderNews {
   leaderChanged(isOwn: boolean): void {
     const mayWait = (one: Connection) => one.standsBy && !this.#hub.services.isVirtual(one.stream.local)
     for (const connection of this.#hub.connections) {
-      if (mayWait(connection)) this.#untold.add(connection)
+      if (mayWait(connection)) this.#notYetNotified.add(connection)
       else if (connection.principal) this.#tellLeader(connection)
     }
-    if (this.#untold.size === 0) return
+    if (this.#notYetNotified.size === 0) return
     if (isOwn) return this.#tellStandbys()
-    const crowdMs = Math.min(this.#untold.size * limits.standbyNewsEachMs, limits.standbyNewsMsMax)
+    const crowdMs = Math.min(this.#notYetNotified.size * limits.standbyNewsEachMs, limits.standbyNewsMsMax)
     this.#cancelNews ??= this.#hub.clock.after(Math.max(limits.standbyNewsMs, crowdMs), () => {
       this.#cancelNews = undefined
       this.#tellStandbys()
@@ -53,14 +53,14 @@ export class LeaderNews {
    */
   #tellStandbys(): void {
     let left = limits.standbyNewsPerTurn
-    for (const connection of this.#untold) {
+    for (const connection of this.#notYetNotified) {
       if (left-- === 0) return this.#hub.clock.endOfTurn(() => this.#tellStandbys())
       this.#tellLeader(connection)
     }
   }
 
   #tellLeader(connection: Connection): void {
-    this.#untold.delete(connection)
+    this.#notYetNotified.delete(connection)
     this.#hub.reception.tellLeader(connection)
   }
 
@@ -71,13 +71,13 @@ export class LeaderNews {
    * other address.
    */
   announce(next: LeaderHint): number {
-    let told = 0
+    let notified = 0
     for (const connection of this.#hub.bySession.values()) {
       if (this.#hub.services.isVirtual(connection.stream.local)) continue
       connection.event({ event: 'handOver', ...next })
-      told++
+      notified++
     }
-    return told
+    return notified
   }
 
   /**
@@ -86,9 +86,9 @@ export class LeaderNews {
    */
   membersChanged(): void {
     const members = [...this.#hub.services.memberAddresses()]
-    const told = members.join()
-    if (told === this.#membersTold) return
-    this.#membersTold = told
+    const notified = members.join()
+    if (notified === this.#announcedMembers) return
+    this.#announcedMembers = notified
     for (const connection of this.#hub.connections) {
       if (connection.principal) connection.event({ event: 'members', members })
     }

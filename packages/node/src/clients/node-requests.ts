@@ -8,9 +8,9 @@ import type {
   ResultOf,
 } from '@tranca/protocol'
 import { limits } from '../limits.ts'
+import { adminActionOf } from './admin-action.ts'
 import type { Answers } from './answers.ts'
 import type { Connection } from './connection.ts'
-import { deedOf } from './deed.ts'
 import type { HubState } from './hub-state.ts'
 import { readWaitMs } from './job-wait.ts'
 import { readFor } from './reads.ts'
@@ -72,8 +72,8 @@ export class NodeRequests {
         if (nowMs - sinceMs < readWaitMs(connection, request))
           return this.#readAgain(connection, id, request, sinceMs)
       }
-      const told = withWhereabouts(request, result, (session) => this.#hub.bySession.get(session))
-      this.#answers.send(connection, request.op, id, told)
+      const located = withWhereabouts(request, result, (session) => this.#hub.bySession.get(session))
+      this.#answers.send(connection, request.op, id, located)
       this.#hub.services.readsServed(1)
     })
   }
@@ -99,7 +99,7 @@ export class NodeRequests {
     }
     const asked = this.#hub.services.admin(request, connection.who, connection.isAdmin)
     this.#later(connection, id, request.op, asked, done)
-    const what = deedOf(request)
+    const what = adminActionOf(request)
     if (what === undefined) return
     const by = connection.who
     // Log the administrative request when it has finished. A rejected promise is ignored in this handler, because the

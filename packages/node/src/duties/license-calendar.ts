@@ -24,8 +24,8 @@ export class LicenseCalendar {
   readonly #clock: Clock
   readonly #medianMs: () => number | undefined
   #term = -1
-  #toldMs = 0
-  #toldWallMs = 0
+  #reportedMs = 0
+  #reportedWallMs = 0
   #appliedTerm = -1
 
   constructor(options: {
@@ -40,7 +40,7 @@ export class LicenseCalendar {
   }
 
   /** True once the ledger has applied a date report from this leader in the current term. */
-  get isTold(): boolean {
+  get isReported(): boolean {
     return this.#appliedTerm === this.#replica.leadership.term
   }
 
@@ -66,15 +66,15 @@ export class LicenseCalendar {
   #due(): DutyRequest | undefined {
     const { term } = this.#replica.leadership
     const now = this.#clock.nowMs()
-    const sinceMs = now - this.#toldMs
+    const sinceMs = now - this.#reportedMs
     if (term === this.#term && sinceMs < PAUSE_MS) return undefined
     const wallMs = this.#medianMs()
     if (wallMs === undefined) return undefined
-    const isCorrected = Math.abs(wallMs - this.#toldWallMs - sinceMs) > CORRECTED_MS
-    if (this.isTold && sinceMs < TELL_MS && !isCorrected) return undefined
+    const isCorrected = Math.abs(wallMs - this.#reportedWallMs - sinceMs) > CORRECTED_MS
+    if (this.isReported && sinceMs < TELL_MS && !isCorrected) return undefined
     this.#term = term
-    this.#toldMs = now
-    this.#toldWallMs = wallMs
+    this.#reportedMs = now
+    this.#reportedWallMs = wallMs
     return { op: 'license.calendar', wallMs }
   }
 }

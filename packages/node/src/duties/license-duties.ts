@@ -3,7 +3,7 @@ import { type DutyRequest, levelOf, type ResultOf } from '@tranca/protocol'
 import { randomHex } from '../environment/environment.ts'
 import { LicenseMetrics } from '../licenses/license-metrics.ts'
 import { usageReport } from '../licenses/usage-report.ts'
-import type { ValidationFailure } from '../licenses/validation-desk.ts'
+import type { ValidationFailure } from '../licenses/validation-answer.ts'
 import type { Vendor } from '../licenses/vendor-key.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
@@ -43,8 +43,8 @@ export class LicenseDuties implements Part {
    * True once this leader has reported the current date to the ledger. After an outage, the ledger's date is stale
    * until then.
    */
-  get isCalendarTold(): boolean {
-    return this.#calendar?.isTold === true
+  get isCalendarReported(): boolean {
+    return this.#calendar?.isReported === true
   }
 
   /** Counts the result of an online license validation with the vendor in the metrics. */
@@ -79,7 +79,7 @@ export class LicenseDuties implements Part {
       },
       usage: (since) => usageReport(ledger(), since),
       keySignature: () => ledger().licenseKey().signature,
-      isCalendarTold: () => this.isCalendarTold,
+      isCalendarReported: () => this.isCalendarReported,
       clock,
       fetch,
       proxy: vendor.proxy,

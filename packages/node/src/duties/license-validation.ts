@@ -8,7 +8,7 @@ import type { Config } from '../config/schema.ts'
 import type { Clock } from '../environment/clock.ts'
 import type { Fetch, FetchAnswer, HttpProxy } from '../environment/fetch.ts'
 import type { UsageReport } from '../licenses/usage-report.ts'
-import { type ReadAnswer, readAnswer, type ValidationFailure } from '../licenses/validation-desk.ts'
+import { type ReadAnswer, readAnswer, type ValidationFailure } from '../licenses/validation-answer.ts'
 import { nonceAt, SUCCESSION_LEVEL } from '../licenses/vendor-key.ts'
 import { codeOf, type NoAnswer, VendorLine } from '../licenses/vendor-line.ts'
 import { limits } from '../limits.ts'
@@ -38,7 +38,7 @@ export interface ValidationOptions {
    * Returns true once this leader has reported the current date to the ledger. After an outage, the ledger's date is
    * stale until then.
    */
-  readonly isCalendarTold: () => boolean
+  readonly isCalendarReported: () => boolean
   readonly clock: Clock
   readonly fetch: Fetch
   readonly proxy?: HttpProxy | undefined
@@ -79,8 +79,8 @@ export class LicenseValidation {
   }
 
   tick(): void {
-    const { clock, config, isCalendarTold, replica, validity } = this.#options
-    if (this.#isAsking || !replica.isServing || !isCalendarTold()) return
+    const { clock, config, isCalendarReported, replica, validity } = this.#options
+    if (this.#isAsking || !replica.isServing || !isCalendarReported()) return
     const now = clock.nowMs()
     if (now - this.#lookMs < LOOK_MS) return
     this.#lookMs = now

@@ -3,7 +3,7 @@ import { SCHEDULE_LEVEL } from '@tranca/ledger/internal'
 import type { KeyBody, LicenseKey } from '@tranca/license-key'
 import { displacesEarly } from '@tranca/license-key/internal'
 import { type Refusal, refuse } from '../parts/refusal.ts'
-import type { KeyInstallCommand } from './key-desk.ts'
+import type { KeyInstallCommand } from './check-key-file.ts'
 
 /**
  * Returns a refusal if a license key with a future start date would replace the installed key too early, and otherwise

@@ -1,7 +1,7 @@
 import type { Ledger } from '@tranca/ledger'
 import type { ResultOf } from '@tranca/protocol'
 import type { Metrics } from '../parts/metrics.ts'
-import { type ValidationFailure, validationFailures } from './validation-desk.ts'
+import { type ValidationFailure, validationFailures } from './validation-answer.ts'
 
 const states = ['unlicensed', 'valid', 'contingency', 'expired', 'restricted', 'emergency']
 

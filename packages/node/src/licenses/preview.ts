@@ -3,7 +3,7 @@ import type { LicenseChange } from '@tranca/ledger/internal'
 import { diffKeys, type KeyBody, type LicenseKey } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
-import type { KeyInstallCommand } from './key-desk.ts'
+import type { KeyInstallCommand } from './check-key-file.ts'
 import type { PreviewQueue } from './preview-queue.ts'
 
 export interface PreviewSources {

@@ -73,7 +73,7 @@ export class HandOvers {
    * The time at which a transfer of leadership was last written to the audit trail in this term, by reason and target
    * member.
    */
-  #told: { readonly term: number; readonly atMs: Map<string, number> } = { term: 0, atMs: new Map() }
+  #noted: { readonly term: number; readonly atMs: Map<string, number> } = { term: 0, atMs: new Map() }
   /** The transfers of leadership that administrators have requested and that are still in progress. */
   readonly #requested = new Set<Promise<Result>>()
 
@@ -259,12 +259,12 @@ export class HandOvers {
    */
   #isNews(to: number, reason: HandOverReason): boolean {
     const { term } = this.#replica()!.leadership
-    if (this.#told.term !== term) this.#told = { term, atMs: new Map() }
-    const { atMs } = this.#told
+    if (this.#noted.term !== term) this.#noted = { term, atMs: new Map() }
+    const { atMs } = this.#noted
     const what = `${reason} ${to}`
     const nowMs = this.#clock.nowMs()
     const lastMs = atMs.get(what) ?? Number.NEGATIVE_INFINITY
-    if (reason !== 'asked' && nowMs - lastMs < limits.handOverToldMs) return false
+    if (reason !== 'asked' && nowMs - lastMs < limits.handOverNoteIntervalMs) return false
     atMs.set(what, nowMs)
     return true
   }

@@ -31,7 +31,7 @@ export class RaftTraffic {
   readonly #preVoted: (request: VoteRequest) => void
   readonly #failed: (error: Error) => void
   /** The newest term that this node has seen in a candidate's request while this node had no right to vote. */
-  #toldTerm = 0
+  #reportedTerm = 0
 
   constructor(options: {
     self: NodeId
@@ -241,11 +241,11 @@ export class RaftTraffic {
    * terms. Without this step it could acknowledge entries from a deposed leader, and help that leader to overwrite
    * committed entries.
    */
-  #recallTerm(replica: Replica, from: NodeId, told = 0): void {
+  #recallTerm(replica: Replica, from: NodeId, reportedTerm = 0): void {
     // Save the reported term for the next message, because the Raft core accepts a term only from a member in its
     // configuration, and this sender may not be one.
-    this.#toldTerm = Math.max(this.#toldTerm, told)
-    const term = Math.max(this.#toldTerm, this.#newestTerm())
+    this.#reportedTerm = Math.max(this.#reportedTerm, reportedTerm)
+    const term = Math.max(this.#reportedTerm, this.#newestTerm())
     if (term <= replica.raft.term || isFarAhead(replica.raft, term)) return
     // Pass Raft a synthetic heartbeat response. Raft adopts the term from this message, and ignores the rest.
     replica.step({ type: 'heartbeatResponse', from, to: this.#self, term, context: '' })

@@ -5,7 +5,7 @@ import { randomHex } from '../environment/environment.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { openBackup } from './backup.ts'
-import { BackupDesk } from './backup-desk.ts'
+import { BackupHandler } from './backup-handler.ts'
 import { BackupSchedule } from './backup-schedule.ts'
 
 /**
@@ -14,7 +14,7 @@ import { BackupSchedule } from './backup-schedule.ts'
  */
 export class Backups implements Part {
   readonly #everyHours: number | undefined
-  readonly #desk: BackupDesk
+  readonly #handler: BackupHandler
   readonly #schedule: BackupSchedule | undefined
   readonly #incarnation: () => string
   #checkedIncarnation: string
@@ -24,7 +24,7 @@ export class Backups implements Part {
     const { clock, disk } = environment
     this.#everyHours = config.backup?.everyHours
     const open = () => openBackup({ config, name, storage, clock, replica, ledger })
-    this.#desk = new BackupDesk({ open, clock, newId: () => randomHex(environment, 8) })
+    this.#handler = new BackupHandler({ open, clock, newId: () => randomHex(environment, 8) })
     this.#incarnation = () => ledger().incarnation
     this.#checkedIncarnation = this.#incarnation()
     this.#schedule =
@@ -53,7 +53,7 @@ export class Backups implements Part {
 
   /** Handles a request for one piece of a backup download. */
   read(request: RequestOf<'backup.read'>): Promise<Result> {
-    return this.#desk.read(request)
+    return this.#handler.read(request)
   }
 
   start(): void {
@@ -83,7 +83,7 @@ export class Backups implements Part {
   }
 
   async stop(): Promise<void> {
-    await this.#desk.close()
+    await this.#handler.close()
     await this.#schedule?.stop()
   }
 }

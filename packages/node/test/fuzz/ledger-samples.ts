@@ -1,6 +1,6 @@
 import { type ClientCommand, Ledger, type RowEntry } from '@tranca/ledger'
 import { decodeOperation, encodeRequest, operationList, Writer } from '@tranca/protocol'
-import { checkKeyFile } from '../../src/licenses/key-desk.ts'
+import { checkKeyFile } from '../../src/licenses/check-key-file.ts'
 import { type BatchItem, encodeBatch } from '../../src/replica/batch.ts'
 import { dutyBytes } from '../../src/replica/duty-bytes.ts'
 import { keyFileSample, vendorPublicKey, wallMs } from './license-samples.ts'

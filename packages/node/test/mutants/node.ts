@@ -32,8 +32,8 @@ export const mutants: readonly Mutant[] = [
     id: 'forgotten-term',
     bug: 'a member that lost its disk follows a leader that was replaced meanwhile',
     file: `${src}/members/raft-traffic.ts`,
-    find: 'const term = Math.max(this.#toldTerm, this.#newestTerm())',
-    replace: 'const term = Math.min(this.#toldTerm, this.#newestTerm())',
+    find: 'const term = Math.max(this.#reportedTerm, this.#newestTerm())',
+    replace: 'const term = Math.min(this.#reportedTerm, this.#newestTerm())',
     catchers: ['table:node/raft-traffic'],
   },
   {

@@ -16,14 +16,14 @@ const wires = memberIds.flatMap((a) => memberIds.filter((b) => b > a).map((b) =>
 const entriesShown = 8
 const mayMove = !matchMedia('(prefers-reduced-motion: reduce)').matches
 
-export interface BoardDeeds {
+export interface BoardActions {
   readonly turn: (member: MemberState) => void
   readonly hardlock: (member: MemberState) => void
   readonly wire: (a: number, b: number, isCut: boolean) => void
 }
 
-export function Board(props: { state: SceneState; texts: Texts; format: Format; deeds: BoardDeeds }) {
-  const { state, texts, format, deeds } = props
+export function Board(props: { state: SceneState; texts: Texts; format: Format; actions: BoardActions }) {
+  const { state, texts, format, actions } = props
   const { leader, cut, members, messages, nowMs } = state
   return (
     <div class="board">
@@ -42,7 +42,7 @@ export function Board(props: { state: SceneState; texts: Texts; format: Format; 
           isLeader={member.id === leader}
           texts={texts}
           format={format}
-          deeds={deeds}
+          actions={actions}
         />
       ))}
       {wires.map(([a, b]) => {
@@ -53,7 +53,7 @@ export function Board(props: { state: SceneState; texts: Texts; format: Format; 
             class={`button small knife k${a}${b}`}
             type="button"
             aria-label={isCut ? texts.joinWire(a, b) : texts.cutWire(a, b)}
-            onClick={() => deeds.wire(a, b, isCut)}
+            onClick={() => actions.wire(a, b, isCut)}
           >
             {isCut ? texts.join : texts.cut}
           </button>
@@ -129,9 +129,9 @@ function Card(props: {
   isLeader: boolean
   texts: Texts
   format: Format
-  deeds: BoardDeeds
+  actions: BoardActions
 }) {
-  const { member, isLeader, texts, format, deeds } = props
+  const { member, isLeader, texts, format, actions } = props
   const { id, isOn, hasHardlock, lastIndex, role } = member
   const { roles } = texts
   const word = !isOn
@@ -150,12 +150,12 @@ function Card(props: {
         n{id} <span>{word}</span>
       </h3>
       <Log member={member} texts={texts} format={format} />
-      <div class="card-deeds">
+      <div class="card-actions">
         <button
           class="button small"
           type="button"
           aria-label={isOn ? texts.turnOff(id) : texts.turnOn(id)}
-          onClick={() => deeds.turn(member)}
+          onClick={() => actions.turn(member)}
         >
           {isOn ? texts.off : texts.on}
         </button>
@@ -163,7 +163,7 @@ function Card(props: {
           class={`button small plug ${hasHardlock ? '' : 'pulled'}`}
           type="button"
           aria-label={hasHardlock ? texts.pull(id) : texts.plug(id)}
-          onClick={() => deeds.hardlock(member)}
+          onClick={() => actions.hardlock(member)}
         >
           <Icon name={hasHardlock ? 'ok' : 'close'} />
           {texts.hardlock}

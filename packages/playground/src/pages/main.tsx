@@ -97,7 +97,7 @@ function App() {
               state={state}
               texts={texts}
               format={format}
-              deeds={{
+              actions={{
                 turn: ({ id, isOn }) => (isOn ? scene.kill(id) : scene.start(id)),
                 hardlock: ({ id, hasHardlock }) => (hasHardlock ? scene.pull(id) : scene.plug(id)),
                 wire: (a, b, isCut) => (isCut ? scene.join(a, b) : scene.cut(a, b)),

@@ -13,21 +13,21 @@ export interface Past {
 interface Step {
   readonly name: keyof Texts['story']
   /** Breaks something, and says how fast time should pass until the consequence can be seen. */
-  readonly deed?: (scene: Scene, leader: number) => number
+  readonly action?: (scene: Scene, leader: number) => number
 }
 
 /** Each step shows a consequence, and offers the next deed. */
 export const steps: readonly Step[] = [
   {
     name: 'begin',
-    deed: (scene, leader) => {
+    action: (scene, leader) => {
       scene.kill(leader)
       return 0.5
     },
   },
   {
     name: 'died',
-    deed: (scene, leader) => {
+    action: (scene, leader) => {
       scene.heal()
       scene.pull(leader)
       return 5
@@ -35,7 +35,7 @@ export const steps: readonly Step[] = [
   },
   {
     name: 'pulled',
-    deed: (scene, leader) => {
+    action: (scene, leader) => {
       scene.heal()
       for (const other of memberIds) if (other !== leader) scene.cut(leader, other)
       return 0.5
@@ -43,7 +43,7 @@ export const steps: readonly Step[] = [
   },
   {
     name: 'alone',
-    deed: (scene) => {
+    action: (scene) => {
       scene.heal()
       return 0.5
     },

@@ -19,18 +19,18 @@ export function Story(props: {
   const [past, setPast] = useState<Past>()
   /** Who led when the step could be told, and when: whatever happens later does not change the words. */
   const [now, setNow] = useState<Past>()
-  const { name, deed } = steps[at]!
+  const { name, action } = steps[at]!
   const leader = state.leader ?? 0
-  const isTold = now !== undefined || isReady(at, past, state)
+  const isShown = now !== undefined || isReady(at, past, state)
   useEffect(() => {
-    if (!isTold || now !== undefined) return
+    if (!isShown || now !== undefined) return
     setNow({ leader, atMs: state.erp.number?.atMs ?? state.nowMs })
     onSpeed(0.5)
-  }, [isTold])
+  }, [isShown])
   /** What was told before the last deed. */
   const before = useRef<{ readonly past: Past | undefined; readonly now: Past | undefined }>(undefined)
   // Somebody has repaired what the deed broke: its consequence will not come, so it is offered again.
-  const isUndone = !isTold && past !== undefined && state.nowMs > past.atMs && isWhole(state)
+  const isUndone = !isShown && past !== undefined && state.nowMs > past.atMs && isWhole(state)
   useEffect(() => {
     if (!isUndone) return
     setAt(at - 1)
@@ -38,13 +38,13 @@ export function Story(props: {
     setNow(before.current?.now)
     onSpeed(0.5)
   }, [isUndone])
-  const told = now ?? { leader, atMs: state.nowMs }
+  const shown = now ?? { leader, atMs: state.nowMs }
   return (
     <section class="story" aria-label={texts.step(at + 1, steps.length)}>
       <p class="quiet small">{texts.step(at + 1, steps.length)}</p>
       <h2>{texts.story[name].title}</h2>
-      <p aria-live="polite">{isTold ? words() : waiting()}</p>
-      {deed === undefined ? (
+      <p aria-live="polite">{isShown ? words() : waiting()}</p>
+      {action === undefined ? (
         <button class="button" type="button" onClick={onAgain}>
           {texts.again}
         </button>
@@ -52,16 +52,16 @@ export function Story(props: {
         <button
           class="button main"
           type="button"
-          disabled={!isTold || state.leader === undefined}
+          disabled={!isShown || state.leader === undefined}
           onClick={() => {
             before.current = { past, now }
             setPast({ leader, atMs: state.nowMs })
             setNow(undefined)
             setAt(at + 1)
-            onSpeed(deed(scene, leader))
+            onSpeed(action(scene, leader))
           }}
         >
-          {isTold && leader > 0 ? label() : texts.wait}
+          {isShown && leader > 0 ? label() : texts.wait}
         </button>
       )}
     </section>
@@ -72,10 +72,10 @@ export function Story(props: {
     const before = past?.leader ?? 0
     switch (name) {
       case 'died':
-        return story.died.text(told.leader, format.number((told.atMs - (past?.atMs ?? 0)) / 1_000))
+        return story.died.text(shown.leader, format.number((shown.atMs - (past?.atMs ?? 0)) / 1_000))
       case 'pulled':
       case 'alone':
-        return story[name].text(before, told.leader)
+        return story[name].text(before, shown.leader)
       default:
         return story[name].text
     }
@@ -87,7 +87,7 @@ export function Story(props: {
 
   function label(): string {
     if (name === 'free') return ''
-    const { deed: text } = texts.story[name]
+    const { action: text } = texts.story[name]
     return typeof text === 'string' ? text : text(leader)
   }
 }

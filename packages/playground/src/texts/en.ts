@@ -64,28 +64,28 @@ export const en: Texts = {
     begin: {
       title: 'The ERP works',
       text: 'Márcia has signed in with a license, and edits a record with its lock. The ERP issues invoices without a gap. All three servers keep the same data, and one of them, the leader, answers.',
-      deed: (leader) => `Turn off the leader, ${name(leader)}`,
+      action: (leader) => `Turn off the leader, ${name(leader)}`,
       waiting: 'The servers elect a leader.',
     },
     died: {
       title: 'Another one takes over',
       text: (now, seconds) =>
         `${name(now)} leads, ${seconds} s later. Márcia noticed nothing: the license and the lock are still hers, and no invoice number is missing.`,
-      deed: (leader) => `Pull the hardlock of ${name(leader)}`,
+      action: (leader) => `Pull the hardlock of ${name(leader)}`,
       waiting: 'The other two notice the silence, and one of them asks for votes.',
     },
     pulled: {
       title: 'A server without its hardlock hands over',
       text: (before, now) =>
         `${name(before)} handed over to ${name(now)}, and still keeps its copy. A loose USB port is not enough for that: it tried for 10 seconds.`,
-      deed: (leader) => `Cut ${name(leader)} off the network`,
+      action: (leader) => `Cut ${name(leader)} off the network`,
       waiting: 'The leader looks for its hardlock for 10 seconds before it hands over.',
     },
     alone: {
       title: 'Alone, nobody promises anything',
       text: (before, now) =>
         `${name(before)} has no majority, so it stopped answering. ${name(now)} leads the other two. A lock never has two holders.`,
-      deed: 'Repair everything',
+      action: 'Repair everything',
       waiting: 'The leader finds out that it has no majority. The others elect a new one.',
     },
     free: {

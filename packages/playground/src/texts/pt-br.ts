@@ -64,28 +64,28 @@ export const ptBr = {
     begin: {
       title: 'O ERP trabalha',
       text: 'Márcia entrou com uma licença e edita um cadastro, com a trava dele. O ERP emite notas sem pular número. Os três servidores guardam a mesma coisa, e um deles, o líder, responde.',
-      deed: (leader: number) => `Desligar o líder, ${name(leader)}`,
+      action: (leader: number) => `Desligar o líder, ${name(leader)}`,
       waiting: 'Os servidores escolhem um líder.',
     },
     died: {
       title: 'Outro assume',
       text: (now: number, seconds: string) =>
         `${name(now)} lidera, ${seconds} s depois. Márcia não percebeu nada: a licença e a trava ainda são dela, e nenhum número foi pulado.`,
-      deed: (leader: number) => `Tirar o hardlock de ${name(leader)}`,
+      action: (leader: number) => `Tirar o hardlock de ${name(leader)}`,
       waiting: 'Os outros dois percebem o silêncio, e um deles pede votos.',
     },
     pulled: {
       title: 'Quem fica sem hardlock passa a vez',
       text: (before: number, now: number) =>
         `${name(before)} passou a vez para ${name(now)}, e continua guardando a cópia. Um tranco na porta USB não bastaria: ele conferiu por 10 segundos.`,
-      deed: (leader: number) => `Isolar ${name(leader)} da rede`,
+      action: (leader: number) => `Isolar ${name(leader)} da rede`,
       waiting: 'O líder procura o hardlock por 10 segundos antes de passar a vez.',
     },
     alone: {
       title: 'Sozinho, ninguém promete nada',
       text: (before: number, now: number) =>
         `${name(before)} ficou sem maioria e parou de responder. ${name(now)} lidera os outros dois. Nunca há dois donos da mesma trava.`,
-      deed: 'Consertar tudo',
+      action: 'Consertar tudo',
       waiting: 'O líder isolado percebe que não tem maioria. Os outros escolhem um novo.',
     },
     free: {

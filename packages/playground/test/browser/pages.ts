@@ -24,7 +24,7 @@ const open = async (t: Test, options = {}): Promise<Page> => {
 }
 
 /** The button of the story is there when the consequence of the last deed can be seen. */
-const nextDeed = '.story .button.main:enabled'
+const nextButton = '.story .button.main:enabled'
 const leader = '.card.leads h3'
 
 async function lockOf(page: Page): Promise<string> {
@@ -49,7 +49,7 @@ for (const [locale, viewport, colorScheme] of isShort ? looks.slice(0, 1) : look
     const leaders: string[] = []
     let invoice = 0
     for (let step = 1; step <= 4; step++) {
-      await page.waitForSelector(nextDeed)
+      await page.waitForSelector(nextButton)
       const now = (await page.textContent(leader)) ?? ''
       t.not(now, leaders.at(-1), `step ${step}: ${now}`)
       leaders.push(now)
@@ -61,7 +61,7 @@ for (const [locale, viewport, colorScheme] of isShort ? looks.slice(0, 1) : look
         await checkAccess(t, page, `step ${step}`)
         await checkWidth(t, page, `step ${step}`)
       }
-      await page.click(nextDeed)
+      await page.click(nextButton)
     }
     t.equal(await page.locator('.notice.bad').count(), 0, 'no promise was broken')
   })
@@ -69,7 +69,7 @@ for (const [locale, viewport, colorScheme] of isShort ? looks.slice(0, 1) : look
 
 t.test('two of three are off: nobody leads, and work goes on when one is back', async (t) => {
   const page = await open(t, { locale: 'en' })
-  await page.waitForSelector(nextDeed)
+  await page.waitForSelector(nextButton)
   // With the keyboard alone.
   for (const id of [1, 2]) await page.getByRole('button', { name: `Turn off n${id}` }).press('Enter')
   await page.waitForFunction(() => document.querySelector('.card.leads') === null)

@@ -410,7 +410,7 @@ export interface CustomerReads {
   }
 }
 
-export interface CustomerDeeds {
+export interface CustomerActions {
   /** `choices`: the optional lines by id. */
   readonly acceptEula: {
     readonly question: {

@@ -281,7 +281,7 @@ export interface DeskReads {
   }
 }
 
-export interface DeskDeeds {
+export interface DeskActions {
   readonly createCustomer: {
     readonly question: {
       readonly id: string

@@ -18,9 +18,9 @@
  * wrong. Times are epoch milliseconds, days are `YYYY-MM-DD`. This file holds types only.
  */
 import type { ActivationReads } from './activation.ts'
-import type { CustomerDeeds, CustomerLists, CustomerReads } from './customer.ts'
-import type { DeskDeeds, DeskLists, DeskReads } from './desk.ts'
-import type { PersonDeeds, PersonReads } from './person.ts'
+import type { CustomerActions, CustomerLists, CustomerReads } from './customer.ts'
+import type { DeskActions, DeskLists, DeskReads } from './desk.ts'
+import type { PersonActions, PersonReads } from './person.ts'
 
 export type * from './activation.ts'
 export type * from './customer.ts'
@@ -28,21 +28,21 @@ export type * from './desk.ts'
 export type * from './person.ts'
 
 export interface Reads extends PersonReads, CustomerReads, DeskReads, ActivationReads {}
-export interface Deeds extends PersonDeeds, CustomerDeeds, DeskDeeds {}
+export interface Actions extends PersonActions, CustomerActions, DeskActions {}
 export interface Lists extends CustomerLists, DeskLists {}
 
 /** The answer of a read or a deed. */
-export type Answer<Name extends keyof Reads | keyof Deeds> = Name extends keyof Reads
+export type Answer<Name extends keyof Reads | keyof Actions> = Name extends keyof Reads
   ? Reads[Name]['answer']
-  : Name extends keyof Deeds
-    ? Deeds[Name]['answer']
+  : Name extends keyof Actions
+    ? Actions[Name]['answer']
     : never
 
 /** The query of a read (all values are texts), or the body of a deed. */
-export type Question<Name extends keyof Reads | keyof Deeds> = Name extends keyof Reads
+export type Question<Name extends keyof Reads | keyof Actions> = Name extends keyof Reads
   ? Reads[Name]['question']
-  : Name extends keyof Deeds
-    ? Deeds[Name]['question']
+  : Name extends keyof Actions
+    ? Actions[Name]['question']
     : never
 
 export type RefusalType =
@@ -91,3 +91,12 @@ export type RefusalType =
   | 'tooManyAttempts'
   /** 503: the process that signs keys does not answer. */
   | 'signingUnavailable'
+
+/** @deprecated Use `Actions`. */
+export type Deeds = Actions
+/** @deprecated Use `CustomerActions`. */
+export type CustomerDeeds = CustomerActions
+/** @deprecated Use `DeskActions`. */
+export type DeskDeeds = DeskActions
+/** @deprecated Use `PersonActions`. */
+export type PersonDeeds = PersonActions

@@ -63,7 +63,7 @@ export interface PersonReads {
   readonly me: { readonly question: Record<never, string>; readonly answer: Me }
 }
 
-export interface PersonDeeds {
+export interface PersonActions {
   /** Without `code` first; with it after `codeNeeded`. */
   readonly signIn: {
     readonly question: { readonly email: string; readonly password: string; readonly code?: string }

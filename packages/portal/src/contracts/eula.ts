@@ -13,7 +13,7 @@ import { line } from '../checks.ts'
 import { write } from '../mail/tell.ts'
 import { lockPeople } from '../people/members.ts'
 import { invalid, refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import { type Db, json } from '../store/store.ts'
 import { textsOf } from '../texts/index.ts'
@@ -32,7 +32,7 @@ export const eulaReads: Pick<ReadRoutes, 'eula'> = {
   },
 }
 
-export const eulaDeeds: Pick<DeedRoutes, 'acceptEula' | 'declineEula'> = {
+export const eulaActions: Pick<ActionRoutes, 'acceptEula' | 'declineEula'> = {
   acceptEula: {
     for: 'administrator',
     check: shape<Question<'acceptEula'>>({
@@ -99,13 +99,13 @@ export async function needsUsage(db: Db, customer: string, nowMs: number): Promi
 
 /** The size of the company, while the customer agrees to tell it. */
 export async function employeesOf(db: Db, customer: string): Promise<number | undefined> {
-  const told = await db
+  const declared = await db
     .selectFrom('acceptances')
     .select('employees')
     .where('customer', '=', customer)
     .where('employees', 'is not', null)
     .executeTakeFirst()
-  return told?.employees ?? undefined
+  return declared?.employees ?? undefined
 }
 
 async function answerVersion(db: Db, eula: string, customer: string): Promise<string> {

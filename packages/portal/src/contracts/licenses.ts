@@ -12,7 +12,7 @@ import {
 import type { ContractChoice, Licenses, Question } from '../api/index.ts'
 import { stateOf } from '../installations/state.ts'
 import { refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import type { Db } from '../store/store.ts'
@@ -41,7 +41,7 @@ export const licenseReads: Pick<ReadRoutes, 'licenses'> = {
   },
 }
 
-export const licenseDeeds: Pick<DeedRoutes, 'distribute'> = {
+export const licenseActions: Pick<ActionRoutes, 'distribute'> = {
   distribute: {
     for: 'administrator',
     check: shape<Question<'distribute'>>({

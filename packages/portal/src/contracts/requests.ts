@@ -6,7 +6,7 @@ import { file, line, nothing, sentence } from '../checks.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { hardlocksOf, writeCloneTerm } from '../installations/hardlock.ts'
 import { invalid, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import { total, withEarlier } from '../store/earlier.ts'
 import { json } from '../store/store.ts'
@@ -64,7 +64,7 @@ export const requestReads: Pick<ReadRoutes, 'requests' | 'term' | 'signedTerm'> 
   },
 }
 
-export const requestDeeds: Pick<DeedRoutes, 'sendRequest' | 'sendTerm'> = {
+export const requestActions: Pick<ActionRoutes, 'sendRequest' | 'sendTerm'> = {
   sendRequest: {
     for: 'technical',
     check: shape({ kind: oneOf(['units', 'contact']), text: sentence }),

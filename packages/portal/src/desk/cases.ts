@@ -10,7 +10,7 @@ import { type Shown, showInstallations } from '../installations/show.ts'
 import { daysUntil } from '../installations/state.ts'
 import { installationsWithUnknownKeys } from '../installations/unknown-keys.ts'
 import { unknown } from '../refusals.ts'
-import type { DeedRoutes } from '../routes.ts'
+import type { ActionRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import { lockWriters, mustBeAsSeen } from '../versions.ts'
@@ -186,7 +186,7 @@ export async function peaksOf({ store, now }: Service): Promise<ReadonlyMap<stri
   return peaks
 }
 
-export const caseDeeds: Pick<DeedRoutes, 'takeCase' | 'closeCase'> = {
+export const caseActions: Pick<ActionRoutes, 'takeCase' | 'closeCase'> = {
   takeCase: {
     for: 'desk.clerk',
     check: shape<Question<'takeCase'>>({ id: line, seen: optional(line) }),

@@ -28,7 +28,7 @@ import { distributedIn } from '../contracts/licenses.ts'
 import { tellOfShares } from '../contracts/share-mail.ts'
 import { type ContractRow, orderOf, sharesAfter } from '../contracts/shares.ts'
 import { invalidField } from '../refusals.ts'
-import type { DeedRoutes } from '../routes.ts'
+import type { ActionRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
 import { type Db, json, type Tx } from '../store/store.ts'
 import type { ContractTerms } from '../store/tables.ts'
@@ -62,7 +62,7 @@ const checkImported = shape<ImportedContract>({
   ),
 })
 
-export const importActions: Pick<DeedRoutes, 'importContracts'> = {
+export const importActions: Pick<ActionRoutes, 'importContracts'> = {
   importContracts: {
     for: 'desk.clerk',
     check: shape<Question<'importContracts'>>({

@@ -8,7 +8,7 @@ import { historyOf } from '../installations/routes.ts'
 import { showInstallations } from '../installations/show.ts'
 import { peopleOf } from '../people/members.ts'
 import { invalid, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
 import { deskContracts } from './contract-reads.ts'
 import { checkTaxId, findCompany } from './tax-id.ts'
@@ -55,7 +55,7 @@ export const customerReads: Pick<ReadRoutes, 'customer'> = {
   },
 }
 
-export const customerDeeds: Pick<DeedRoutes, 'createCustomer' | 'mergeCustomers'> = {
+export const customerActions: Pick<ActionRoutes, 'createCustomer' | 'mergeCustomers'> = {
   createCustomer: {
     for: 'desk.clerk',
     check: shape<Question<'createCustomer'>>({
@@ -88,8 +88,8 @@ export const customerDeeds: Pick<DeedRoutes, 'createCustomer' | 'mergeCustomers'
           checkTaxId(taxId, 'taxId')
           await tx.insertInto('companies').values({ taxId, name, customer: customer.id }).execute()
         }
-        const deed = { by: email, action: 'createCustomer', customer: customer.id, target: customer.id }
-        await record(tx, deed, service.now())
+        const entry = { by: email, action: 'createCustomer', customer: customer.id, target: customer.id }
+        await record(tx, entry, service.now())
       })
       return (await customerRows(service, customer.id))[0]!
     },
@@ -132,8 +132,8 @@ export const customerDeeds: Pick<DeedRoutes, 'createCustomer' | 'mergeCustomers'
           .set({ mergedInto: into })
           .where((e) => e.or([e('id', '=', from), e('mergedInto', '=', from)]))
           .execute()
-        const deed = { by: email, action: 'mergeCustomers', customer: into, target: into, detail: { from } }
-        await record(tx, deed, service.now())
+        const entry = { by: email, action: 'mergeCustomers', customer: into, target: into, detail: { from } }
+        await record(tx, entry, service.now())
       })
       return (await customerRows(service, into))[0]!
     },

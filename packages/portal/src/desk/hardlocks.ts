@@ -8,7 +8,7 @@ import { lockInstallation } from '../installations/authorize.ts'
 import { registerOf } from '../installations/hardlock.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import { refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes } from '../routes.ts'
+import type { ActionRoutes } from '../routes.ts'
 import { json } from '../store/store.ts'
 
 interface Kept {
@@ -19,7 +19,7 @@ interface Kept {
 }
 
 /** Devices are programmed where they are plugged in: `tranca-vendor hardlock` works on the records of the service. */
-export const hardlockDeeds: Pick<DeedRoutes, 'openHardlock' | 'keepHardlock'> = {
+export const hardlockActions: Pick<ActionRoutes, 'openHardlock' | 'keepHardlock'> = {
   openHardlock: {
     for: 'desk.clerk',
     check: shape({ installation: anyId }),
@@ -33,8 +33,8 @@ export const hardlockDeeds: Pick<DeedRoutes, 'openHardlock' | 'keepHardlock'> = 
           .select(['id', 'name'])
           .where('id', '=', installation.customer)
           .executeTakeFirstOrThrow()
-        const deed = { by: email, action: 'openHardlock', customer: customer.id, target: id }
-        await record(tx, deed, service.now())
+        const entry = { by: email, action: 'openHardlock', customer: customer.id, target: id }
+        await record(tx, entry, service.now())
         return { register: registerOf(installation, contract, customer), version: versionOf(installation) }
       }),
   },

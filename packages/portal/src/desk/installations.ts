@@ -12,7 +12,7 @@ import { download, historyOf, revoke, settleDuplicate } from '../installations/r
 import { type Shown, showInstallations } from '../installations/show.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import { refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
@@ -40,8 +40,8 @@ export const deskInstallationReads: Pick<ReadRoutes, 'deskInstallation'> = {
   },
 }
 
-export const deskInstallationDeeds: Pick<
-  DeedRoutes,
+export const deskInstallationActions: Pick<
+  ActionRoutes,
   | 'renew'
   | 'revoke'
   | 'liftRevocation'

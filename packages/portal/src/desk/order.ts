@@ -5,7 +5,7 @@ import type { SplitKey } from '../api/index.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import { download } from '../installations/routes.ts'
 import { refusal } from '../refusals.ts'
-import type { DeedRoutes } from '../routes.ts'
+import type { ActionRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
 import { type Db, json, type Tx } from '../store/store.ts'
 import { findCustomer, importContracts } from './contracts.ts'
@@ -20,7 +20,7 @@ const object: Check<object> = (value, field) => {
   throw new FieldError(field, value, 'an order, as tranca-vendor issue reads it')
 }
 
-export const orderDeeds: Pick<DeedRoutes, 'issueOrder' | 'splitOrder'> = {
+export const orderActions: Pick<ActionRoutes, 'issueOrder' | 'splitOrder'> = {
   issueOrder: {
     for: 'desk.clerk',
     check: shape<{ order: object }>({ order: object }),

@@ -11,14 +11,14 @@ import {
   sendLink,
 } from '../people/members.ts'
 import { refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes } from '../routes.ts'
+import type { ActionRoutes } from '../routes.ts'
 import { lockWriters, mustBeAsSeen } from '../versions.ts'
 
 const deskRole = oneOf(['clerk', 'supervisor', 'reader', 'none'])
 
 /** What the vendor's staff does with the accounts of customers' people, and with its own. */
 export const accountActions: Pick<
-  DeedRoutes,
+  ActionRoutes,
   'setFirstAdministrator' | 'removeCustomerPerson' | 'resetSecondFactor' | 'setDeskPerson'
 > = {
   setFirstAdministrator: {
@@ -126,8 +126,8 @@ export const accountActions: Pick<
           .values({ email, name, language: service.settings.language, desk, lastSignInMs: null })
           .onConflict((conflict) => conflict.column('email').doUpdateSet({ desk, name }))
           .execute()
-        const deed = { by: visit.email, action: 'setDeskPerson', target: email, detail: { role } }
-        await record(tx, deed, service.now())
+        const entry = { by: visit.email, action: 'setDeskPerson', target: email, detail: { role } }
+        await record(tx, entry, service.now())
         if (before?.password) return
         const { vendor } = service.settings
         await sendLink(service, tx, email, 'invitation', { by: visit.person.name, customer: vendor })

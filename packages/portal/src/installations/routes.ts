@@ -10,7 +10,7 @@ import { sharesByInstallation } from '../contracts/shares.ts'
 import { tell } from '../mail/tell.ts'
 import { refusal, unknown } from '../refusals.ts'
 import { announce } from '../rounds/hooks.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import { total, withEarlier } from '../store/earlier.ts'
@@ -81,8 +81,8 @@ export const installationReads: Pick<
   },
 }
 
-export const installationDeeds: Pick<
-  DeedRoutes,
+export const installationActions: Pick<
+  ActionRoutes,
   | 'createInstallation'
   | 'newCode'
   | 'renameInstallation'

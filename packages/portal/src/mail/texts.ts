@@ -356,13 +356,13 @@ export function compose(
 ): Letter {
   const { subject, text } = letters[language][template]
   const write = (words: string) =>
-    fill(words, data, { plain: (value) => toldIn(language, String(value)), missing: () => '' })
+    fill(words, data, { plain: (value) => localDateIn(language, String(value)), missing: () => '' })
   // A subject is one line, whatever a name contains.
   return { subject: write(subject).replace(/\s+/g, ' '), text: `${write(text)}\n` }
 }
 
 /** Instants (`...T...Z`) and days, as people of a language write them; the clock is that of Brasília. */
-function toldIn(language: Language, value: string): string {
+function localDateIn(language: Language, value: string): string {
   if (/^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value)) {
     const style = { dateStyle: 'long', timeStyle: 'short', timeZone: 'America/Sao_Paulo' } as const
     return new Intl.DateTimeFormat(language, style).format(new Date(value))

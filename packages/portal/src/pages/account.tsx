@@ -30,8 +30,8 @@ export function Account({
       title={me.name}
       sub={me.email}
       back={texts.close}
-      deed={words.leave}
-      onDeed={leave}
+      action={words.leave}
+      onAction={leave}
       onClose={onClose}
     >
       <LanguageField

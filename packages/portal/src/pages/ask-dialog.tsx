@@ -26,15 +26,15 @@ interface AskDialogProps {
   readonly fields?: readonly Ask[]
   readonly children?: ComponentChildren
   readonly back?: string
-  readonly deed: string
+  readonly action: string
   readonly danger?: boolean
   /** May throw what the server says: it is shown beside its field, or below. `first`: the values when it opened. */
-  readonly onDeed: (values: Values, first: Values) => Promise<void>
+  readonly onAction: (values: Values, first: Values) => Promise<void>
   readonly onClose: () => void
 }
 
 /** A question with some fields. What is missing or wrong is said beside the field. */
-export function AskDialog({ fields = [], back, children, onDeed, ...dialog }: AskDialogProps) {
+export function AskDialog({ fields = [], back, children, onAction, ...dialog }: AskDialogProps) {
   const { texts, format, refresh } = usePortal()
   const [first] = useState<Values>(() =>
     Object.fromEntries(fields.map(({ name, value, options }) => [name, value ?? options?.[0]?.[0] ?? ''])),
@@ -47,7 +47,7 @@ export function AskDialog({ fields = [], back, children, onDeed, ...dialog }: As
     setErrors(Object.fromEntries(missing.map(({ name, label }) => [name, texts.missing(label)])))
     if (missing.length > 0) return
     try {
-      await onDeed(given, first)
+      await onAction(given, first)
     } catch (error) {
       const text = refusalText(error, texts, format)
       if (isChangedMeanwhile(error)) {
@@ -62,7 +62,7 @@ export function AskDialog({ fields = [], back, children, onDeed, ...dialog }: As
     }
   }
   return (
-    <Dialog {...dialog} back={back ?? texts.cancel} onDeed={act}>
+    <Dialog {...dialog} back={back ?? texts.cancel} onAction={act}>
       {fields.map(({ name, label, hint, kind = 'text', options, sizeMax }) => {
         const shared = {
           label,

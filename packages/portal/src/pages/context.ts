@@ -1,7 +1,7 @@
 import { type Format, Server } from '@tranca/web'
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { Answer, Deeds, Me, Question, Reads } from '../api/index.ts'
+import type { Actions, Answer, Me, Question, Reads } from '../api/index.ts'
 import type { Texts } from '../texts/index.ts'
 
 export const base = '/portal/'
@@ -40,7 +40,7 @@ export function read<Name extends keyof Reads>(
 }
 
 /** @throws Problem, TypeError as `Server.ask` */
-export function act<Name extends keyof Deeds>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+export function act<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
   return server.ask(`${api}${name}`, { method: 'POST', body: question })
 }
 

@@ -22,8 +22,8 @@ export function KeyGiven({
     <Dialog
       title={title}
       back={texts.close}
-      deed={words.save}
-      onDeed={() => saveFile(given.fileName, given.text)}
+      action={words.save}
+      onAction={() => saveFile(given.fileName, given.text)}
       onClose={onClose}
     >
       <Notice tone="ok" title={given.fileName}>

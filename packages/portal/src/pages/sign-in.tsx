@@ -68,7 +68,7 @@ export function SignIn({ texts, onLanguage, onEnter }: LoneProps & { onEnter: (m
     forgotten: words.forgottenTitle,
     sent: words.sent,
   }
-  const deeds = { password: words.enter, code: words.enter, forgotten: words.send, sent: '' }
+  const actionLabels = { password: words.enter, code: words.enter, forgotten: words.send, sent: '' }
   return (
     <Lone texts={texts} onLanguage={onLanguage} title={titles[step]}>
       {step === 'sent' ? (
@@ -116,7 +116,7 @@ export function SignIn({ texts, onLanguage, onEnter }: LoneProps & { onEnter: (m
             />
           )}
           <button class={`button main ${isBusy ? 'busy' : ''}`} type="submit" disabled={isBusy}>
-            {deeds[step]}
+            {actionLabels[step]}
           </button>
         </form>
       )}

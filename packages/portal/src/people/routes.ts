@@ -4,7 +4,7 @@ import type { Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { address, line, nothing } from '../checks.ts'
 import { refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf } from '../server/visit.ts'
 import type { Tx } from '../store/store.ts'
 import { mustBeAsSeen } from '../versions.ts'
@@ -25,8 +25,8 @@ export const peopleReads: Pick<ReadRoutes, 'people'> = {
   },
 }
 
-export const peopleDeeds: Pick<
-  DeedRoutes,
+export const peopleActions: Pick<
+  ActionRoutes,
   | 'invite'
   | 'answerInvitation'
   | 'changeRole'
@@ -89,8 +89,8 @@ export const peopleDeeds: Pick<
             .where('customer', '=', customer)
             .execute()
         }
-        const deed = { by: visit.email, action: 'changeRole', customer, target: email, detail: { role } }
-        await record(tx, deed, service.now())
+        const entry = { by: visit.email, action: 'changeRole', customer, target: email, detail: { role } }
+        await record(tx, entry, service.now())
       })
       return personOf(service.store.db, customer, email)
     },

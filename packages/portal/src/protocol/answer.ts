@@ -95,8 +95,8 @@ async function outcomeOf(service: Service, request: SignedRequest, isOffline: bo
     if (outcome.refusal !== undefined)
       await keepRefusal(service, tx, found, request.body, outcome.refusal.cause)
     // Only a cluster that names its trusted keys is new enough to read what the terms say.
-    const isTold = request.body.trustedKeys !== undefined && (kind === 'activate' || kind === 'refresh')
-    if (!isTold || outcome.refusal !== undefined) return outcome
+    const readsTerms = request.body.trustedKeys !== undefined && (kind === 'activate' || kind === 'refresh')
+    if (!readsTerms || outcome.refusal !== undefined) return outcome
     return { ...outcome, needsUsage: await needsUsage(tx, found.installation.customer, service.now()) }
   })
 }

@@ -11,7 +11,7 @@ import { record } from '../audit.ts'
 import { file, line } from '../checks.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { refusal, unknown } from '../refusals.ts'
-import type { DeedRoutes } from '../routes.ts'
+import type { ActionRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import { type Answered, answerCluster, requestIn, signed } from './answer.ts'
 import { refresh } from './refresh.ts'
@@ -26,7 +26,7 @@ const check: Check<Asked> = (value, field) => {
 }
 
 /** For places without network: people carry the request and its answer. */
-export const offlineDeeds: Pick<DeedRoutes, 'offlineRequest'> = {
+export const offlineActions: Pick<ActionRoutes, 'offlineRequest'> = {
   offlineRequest: {
     for: 'technical',
     check,

@@ -149,13 +149,13 @@ export async function warnOfSilence(service: Service): Promise<void> {
       ),
     )
     .execute()
-  const told = await store.db
+  const earlierMails = await store.db
     .selectFrom('mails')
     .select('data')
     .where('template', '=', 'silentUsage')
     .where('atMs', '>', sinceMs)
     .execute()
-  const known = new Set(told.map(({ data }) => data.installation))
+  const known = new Set(earlierMails.map(({ data }) => data.installation))
   for (const { id, alias, customer } of silent) {
     if (known.has(id)) continue
     await store.change((tx) => tell(service, tx, customer, 'silentUsage', { installation: id, alias }))

@@ -11,7 +11,7 @@ import { sendLink } from '../people/members.ts'
 import { stepOfCode } from '../people/second-factor.ts'
 import { findToken } from '../people/tokens.ts'
 import { invalid, refusal } from '../refusals.ts'
-import type { AccountDeed } from '../routes.ts'
+import type { AccountAction } from '../routes.ts'
 import type { Service } from '../service.ts'
 import type { SignIns } from './sign-ins.ts'
 import { factorOf, type Visit } from './visit.ts'
@@ -20,9 +20,9 @@ import { factorOf, type Visit } from './visit.ts'
 const linksMax = 5
 
 /** What concerns the sign-in itself: these deeds see the request with its cookies. */
-export const accountDeeds: Readonly<
+export const accountActions: Readonly<
   Record<
-    AccountDeed,
+    AccountAction,
     (signIns: SignIns, exchange: Exchange, body: Readonly<Record<string, unknown>>) => Promise<unknown>
   >
 > = {

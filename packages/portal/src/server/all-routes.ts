@@ -1,22 +1,22 @@
-import { eulaDeeds, eulaReads } from '../contracts/eula.ts'
-import { licenseDeeds, licenseReads } from '../contracts/licenses.ts'
-import { requestDeeds, requestReads } from '../contracts/requests.ts'
-import { caseDeeds } from '../desk/cases.ts'
+import { eulaActions, eulaReads } from '../contracts/eula.ts'
+import { licenseActions, licenseReads } from '../contracts/licenses.ts'
+import { requestActions, requestReads } from '../contracts/requests.ts'
+import { caseActions } from '../desk/cases.ts'
 import { contractReads } from '../desk/contract-reads.ts'
 import { importActions } from '../desk/contracts.ts'
-import { customerDeeds, customerReads } from '../desk/customers.ts'
-import { hardlockDeeds } from '../desk/hardlocks.ts'
-import { houseDeeds, houseReads } from '../desk/house.ts'
-import { deskInstallationDeeds, deskInstallationReads } from '../desk/installations.ts'
+import { customerActions, customerReads } from '../desk/customers.ts'
+import { hardlockActions } from '../desk/hardlocks.ts'
+import { deskInstallationActions, deskInstallationReads } from '../desk/installations.ts'
 import { deskLists } from '../desk/lists.ts'
-import { orderDeeds } from '../desk/order.ts'
+import { orderActions } from '../desk/order.ts'
 import { accountActions } from '../desk/people.ts'
-import { installationDeeds, installationReads } from '../installations/routes.ts'
+import { vendorSettingActions, vendorSettingReads } from '../desk/vendor-settings.ts'
+import { installationActions, installationReads } from '../installations/routes.ts'
 import { vendorServiceReads } from '../installations/vendor-service.ts'
-import { peopleDeeds, peopleReads } from '../people/routes.ts'
-import { offlineDeeds } from '../protocol/offline.ts'
-import type { DeedRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
-import { usageDeeds, usageLists, usageReads } from '../usage/routes.ts'
+import { peopleActions, peopleReads } from '../people/routes.ts'
+import { offlineActions } from '../protocol/offline.ts'
+import type { ActionRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
+import { usageActions, usageLists, usageReads } from '../usage/routes.ts'
 
 /** Everything that the pages can ask. A question of the API without an answer does not compile. */
 export const reads: ReadRoutes = {
@@ -25,7 +25,7 @@ export const reads: ReadRoutes = {
   ...requestReads,
   ...contractReads,
   ...customerReads,
-  ...houseReads,
+  ...vendorSettingReads,
   ...deskInstallationReads,
   ...installationReads,
   ...peopleReads,
@@ -33,22 +33,22 @@ export const reads: ReadRoutes = {
   ...vendorServiceReads,
 }
 
-export const deeds: DeedRoutes = {
-  ...eulaDeeds,
-  ...licenseDeeds,
-  ...requestDeeds,
+export const actions: ActionRoutes = {
+  ...eulaActions,
+  ...licenseActions,
+  ...requestActions,
   ...accountActions,
-  ...caseDeeds,
+  ...caseActions,
   ...importActions,
-  ...customerDeeds,
-  ...houseDeeds,
-  ...deskInstallationDeeds,
-  ...installationDeeds,
-  ...hardlockDeeds,
-  ...offlineDeeds,
-  ...orderDeeds,
-  ...peopleDeeds,
-  ...usageDeeds,
+  ...customerActions,
+  ...vendorSettingActions,
+  ...deskInstallationActions,
+  ...installationActions,
+  ...hardlockActions,
+  ...offlineActions,
+  ...orderActions,
+  ...peopleActions,
+  ...usageActions,
 }
 
 export const lists: ListRoutes = { ...deskLists, ...usageLists }

@@ -17,8 +17,8 @@ import { catalogOf } from '../contracts/catalog.ts'
 import { termFileMax } from '../contracts/requests.ts'
 import { invalid, invalidField, refusal } from '../refusals.ts'
 import type { ListRoute, Route } from '../routes.ts'
-import { accountDeeds, meOf } from './account.ts'
-import { deeds, lists, reads } from './all-routes.ts'
+import { accountActions, meOf } from './account.ts'
+import { actions, lists, reads } from './all-routes.ts'
 import { exportWords, inWords } from './export-words.ts'
 import type { SignIns } from './sign-ins.ts'
 import { checkAccess, type Visit } from './visit.ts'
@@ -37,7 +37,7 @@ const ACCOUNT_SIZE_MAX = 16 * 1024
 export async function answerPages(signIns: SignIns, exchange: Exchange): Promise<void> {
   const name = exchange.path.slice(PATH.length)
   if (exchange.method === 'POST') {
-    const account = own(accountDeeds, name)
+    const account = own(accountActions, name)
     if (account !== undefined) {
       const answer = await account(signIns, exchange, await exchange.json(ACCOUNT_SIZE_MAX))
       return exchange.send(200, answer ?? {})
@@ -45,7 +45,7 @@ export async function answerPages(signIns: SignIns, exchange: Exchange): Promise
     // Only somebody who has signed in may send much.
     const visit = await signIns.of(exchange)
     const body = await exchange.json(name === 'sendTerm' ? termFileMax + ACCOUNT_SIZE_MAX : undefined)
-    return exchange.send(200, (await run(own(deeds, name), visit, body)) ?? {})
+    return exchange.send(200, (await run(own(actions, name), visit, body)) ?? {})
   }
   const visit = await signIns.of(exchange)
   if (name === 'me') return exchange.send(200, await meOf(visit))

@@ -1,6 +1,6 @@
 import { activationPaths, activationRefusals } from '@tranca/license-key/activation'
 import { type Check, schemaOf } from '@tranca/license-key/shape'
-import { deeds, lists, reads } from './all-routes.ts'
+import { actions, lists, reads } from './all-routes.ts'
 import { answerSchemas } from './answer-schemas.ts'
 import type { Access } from './visit.ts'
 
@@ -82,7 +82,7 @@ export function openApi(): Json {
       },
     }
   }
-  for (const [name, route] of Object.entries(deeds) as [string, Described][]) {
+  for (const [name, route] of Object.entries(actions) as [string, Described][]) {
     const requestBody = bodyOf({ type: 'object', ...schemaOf(route.check) })
     paths[`/v1/portal/${name}`] = {
       post: { ...operation(name, 'deeds', roles(route.for)), parameters: headersFor(route.for), requestBody },

@@ -104,8 +104,8 @@ export class SignIns {
         ? await this.#visitOf(exchange, 'signIn', this.#cookieOf(exchange))
         : await this.#visitOf(exchange, 'program', program)
     if (visit === undefined) throw refusal('unauthenticated', 'nobody has signed in')
-    const isDeed = exchange.method !== 'GET' && exchange.method !== 'HEAD'
-    if (program === undefined && isDeed && !isSame(exchange.header('tranca-page') ?? '', visit.page)) {
+    const isAction = exchange.method !== 'GET' && exchange.method !== 'HEAD'
+    if (program === undefined && isAction && !isSame(exchange.header('tranca-page') ?? '', visit.page)) {
       const detail = { field: 'Tranca-Page', value: 'another', expected: 'the `page` of GET /v1/portal/me' }
       throw refusal('denied', 'the request does not come from the page that signed in', detail)
     }

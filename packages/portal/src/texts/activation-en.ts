@@ -56,7 +56,7 @@ export const activationEn: typeof activationPtBr = {
     noneLeft: (day) => `None is free until ${day}.`,
     exists: "Today's key exists already.",
     again: 'Making it again today gives the same key and does not count twice.',
-    deed: "Make today's key",
+    action: "Make today's key",
     given: (name) => `Today's key for ${name}`,
     notReader: 'Ask a technician or administrator of the company.',
     quota: 'Quota',

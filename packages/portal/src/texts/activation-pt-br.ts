@@ -52,7 +52,7 @@ export const activationPtBr = {
     noneLeft: (day: string) => `Nenhuma livre até ${day}.`,
     exists: 'A chave de hoje já existe.',
     again: 'Gerar de novo hoje devolve a mesma chave e não conta outra vez.',
-    deed: 'Gerar chave de hoje',
+    action: 'Gerar chave de hoje',
     given: (name: string) => `Chave de hoje para ${name}`,
     notReader: 'Peça a um técnico ou administrador da empresa.',
     quota: 'Cota',

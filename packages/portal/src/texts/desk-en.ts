@@ -230,7 +230,7 @@ export const deskEn: typeof deskPtBr = {
       `On a member of the cluster: tranca key install ${file}`,
     ],
     unblocked: 'The id is free to be activated',
-    deeds: {
+    actionLabels: {
       revoke: {
         name: 'Revoke',
         title: (alias, customer) => `Revoke ${alias} of ${customer}?`,

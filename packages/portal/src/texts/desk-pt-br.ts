@@ -233,7 +233,7 @@ export const deskPtBr = {
       `Em um membro do cluster: tranca key install ${file}`,
     ],
     unblocked: 'O id está livre para ativar',
-    deeds: {
+    actionLabels: {
       revoke: {
         name: 'Revogar',
         title: (alias: string, customer: string) => `Revogar ${alias}, de ${customer}?`,

@@ -5,7 +5,7 @@ import type { Demand, UsageRow } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import { unknown } from '../refusals.ts'
-import type { DeedRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import { demandsOf, lackingUnits, withHomologationApart } from './demands.ts'
@@ -51,7 +51,7 @@ export async function customerDemands(
   return demandsOf(await usageOf(service, customer, days), contracted, await catalogOf(db))
 }
 
-export const usageDeeds: Pick<DeedRoutes, 'deleteUsage'> = {
+export const usageActions: Pick<ActionRoutes, 'deleteUsage'> = {
   deleteUsage: {
     for: 'administrator',
     check: shape({ installation: anyId }),

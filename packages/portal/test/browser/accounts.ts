@@ -94,10 +94,10 @@ export async function tryAccounts(
     await dialog.getByLabel(texts.customers.proof).fill('liguei de volta')
     await button(dialog, texts.access.reset).click()
     await reset.waitFor({ state: 'detached' })
-    const remove = button(staff, `${texts.people.deeds.remove} Ivone Okabe`)
+    const remove = button(staff, `${texts.people.actionLabels.remove} Ivone Okabe`)
     await remove.click()
     await dialog.getByLabel(texts.access.removeProof).fill('pedido da administradora')
-    await button(dialog, texts.people.deeds.remove).click()
+    await button(dialog, texts.people.actionLabels.remove).click()
     await remove.waitFor({ state: 'detached' })
     await staff
       .getByRole('cell', { name: `${emails.reader}; ` })

@@ -138,13 +138,13 @@ await t.test('units are distributed within the contract', async (t) => {
 await t.test('an emergency key comes as a file and as a picture, and counts once a day', async (t) => {
   const page = await enter(t, 'technical', { acceptDownloads: true })
   await go(page, `emergency?id=${scene.ids.main}`)
-  const deed = page.getByRole('button', { name: 'Gerar chave de hoje' })
-  await deed.click()
+  const action = page.getByRole('button', { name: 'Gerar chave de hoje' })
+  await action.click()
   await page.getByText('Diga em uma frase o que aconteceu.').waitFor()
   const files: string[] = []
   for (const reason of ['falta de energia', 'a mesma\nfalta']) {
     await page.getByLabel('Motivo').fill(reason)
-    await deed.click()
+    await action.click()
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('img', { name: 'Código QR com a chave' }).waitFor()
     await checkAccess(t, page, 'a given key')

@@ -65,7 +65,7 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   const made = portal.getByRole('dialog')
   await press(portal, texts.installations.create)
   await fill(made, { [texts.installations.name]: 'Matriz' })
-  await press(made, texts.installations.createDeed)
+  await press(made, texts.installations.createAction)
   const activationText = await made
     .locator('.field', { hasText: texts.newId.text })
     .locator('code')
@@ -123,7 +123,7 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   await portal.locator('nav').getByRole('link', { name: texts.pages.emergency }).click()
   await portal.getByText(texts.emergency.situations.down.title).click()
   await fill(portal.locator('form'), { [texts.emergency.reason]: 'A rehearsal' })
-  await press(portal, texts.emergency.deed)
+  await press(portal, texts.emergency.action)
   t.match(await made.locator('.steps').innerText(), /fixed name.*Restart nothing/s)
   t.match(await monitor.locator('main').innerText(), /Installed here\s+0 of 5/, 'the portal has given one')
 

@@ -61,7 +61,7 @@ export const mutants: readonly Mutant[] = [
     id: 'portal-any-page',
     bug: 'a change needs no proof of its page',
     file: 'packages/portal/src/server/sign-ins.ts',
-    find: 'program === undefined && isDeed &&',
+    find: 'program === undefined && isAction &&',
     replace: 'false &&',
     catchers: ['table:portal/rights'],
   },

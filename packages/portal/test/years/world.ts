@@ -274,8 +274,8 @@ export class World {
       await this.#vendor.settle(at, key, confirms)
     } else {
       if (!isTrusted) this.seen.refusedKeys++
-      const hasTold = kind === 'current' || (kind === 'older' && missed.length > 0)
-      cluster.isKnown = hasTold && cluster.keyTime > this.#restoreTime
+      const hasReported = kind === 'current' || (kind === 'older' && missed.length > 0)
+      cluster.isKnown = hasReported && cluster.keyTime > this.#restoreTime
       missed.push(key)
     }
     await this.#look()

@@ -2,7 +2,7 @@ import { duty } from '../operation.ts'
 import { installationId } from '../operations/activation-shapes.ts'
 import { wallMs } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 /**
  * The Raft log command that begins the activation of the cluster at the vendor. It stores the cluster's identity in the
@@ -16,7 +16,7 @@ export const activationBegun = duty({
   fields: {
     installationId,
     clusterUuid: word,
-    seed: told(word, 'The private key of the cluster, 32 bytes in base64.'),
+    seed: documented(word, 'The private key of the cluster, 32 bytes in base64.'),
     nonce: word,
     wallMs,
   },

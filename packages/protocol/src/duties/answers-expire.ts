@@ -1,13 +1,13 @@
 import { duty } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 export const answersExpire = duty({
   code: 284,
   name: 'answers.expire',
   level: 8,
   doc: 'Sessions without a connection forget the answers whose time is over, as they do at their next command.',
-  fields: { max: told(count, 'After this many answers, no further session is visited.') },
+  fields: { max: documented(count, 'After this many answers, no further session is visited.') },
   result: {},
   example: { max: 10_000 },
   exampleResult: {},

@@ -3,7 +3,7 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, text } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 
 /**
  * The command that the leader proposes when it has proof that the cluster has lost log entries that it had
@@ -15,11 +15,11 @@ export const clusterSetBack = duty({
   level: 6,
   doc: 'The cluster has lost entries that it had acknowledged. As in a restore, sessions end, tokens jump and sequences are held. Nothing happens if that was done for this loss already.',
   fields: {
-    witness: told(
+    witness: documented(
       text({ max: limits.witnessSizeMax }),
       'The client or the members that prove it, for people.',
     ),
-    members: told(
+    members: documented(
       list(struct({ id: memberId, start: count }), { max: limits.membersMax }),
       'The members that prove it, each with the start at which it began to join. Empty: a client proves it.',
     ),

@@ -3,7 +3,7 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { list } from '../schema/containers.ts'
 import { count, text } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { challenge, challenges } from './hardlock-shapes.ts'
 
 /**
@@ -16,9 +16,9 @@ export const hardlockEscrow = duty({
   doc: 'Below feature level 3: leaves a challenge by which members check who stands for election after this leader.',
   fields: {
     challenge,
-    term: told(count, 'The first term for which there are hashes.'),
+    term: documented(count, 'The first term for which there are hashes.'),
     members: list(memberId, { max: limits.membersMax }),
-    hashes: told(
+    hashes: documented(
       text({ max: limits.hardlockHashesMax }),
       'Of the token of each member for each term, base64.',
     ),

@@ -2,7 +2,7 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { challenge, serial, signature } from './hardlock-shapes.ts'
 
 /**
@@ -14,8 +14,8 @@ export const hardlockLed = duty({
   name: 'hardlock.led',
   doc: 'The cluster is led without a hardlock from now on, or with one.',
   fields: {
-    isMissing: told(boolean, 'No new licenses are given while this is so.'),
-    graceMs: told(count, 'After this time nothing else is given either.'),
+    isMissing: documented(boolean, 'No new licenses are given while this is so.'),
+    graceMs: documented(count, 'After this time nothing else is given either.'),
     proof: since(
       3,
       optional(

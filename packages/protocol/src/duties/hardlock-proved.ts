@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { challenge, serial, signature } from './hardlock-shapes.ts'
 
 /** The Raft log command that records that a member has proved which hardlock (USB or TPM key) it holds. */
@@ -13,7 +13,7 @@ export const hardlockProved = duty({
   fields: {
     serial,
     member: memberId,
-    term: told(count, 'For which the member proved that it may stand.'),
+    term: documented(count, 'For which the member proved that it may stand.'),
     challenge,
     signature,
   },

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { askedBy } from '../operations/shapes.ts'
 import { boolean } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { serial } from './hardlock-shapes.ts'
 
 /**
@@ -13,7 +13,7 @@ export const hardlockStruck = duty({
   name: 'hardlock.struck',
   level: 3,
   doc: 'A device counts no more, whatever the license key lists; or it counts again.',
-  fields: { serial, isStruck: told(boolean, 'False: it counts again.'), by: askedBy },
+  fields: { serial, isStruck: documented(boolean, 'False: it counts again.'), by: askedBy },
   result: {},
   example: { serial: '12345678', isStruck: true, by: 'ana' },
   exampleResult: {},

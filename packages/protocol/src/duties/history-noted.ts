@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 const note = struct({ kind: word, name: word, by: word, value: word, reason: word, count, ageMs: count })
 
@@ -15,7 +15,7 @@ export const historyNoted = duty({
   level: 5,
   doc: 'Adds lines to the history that any member has reported to the leader.',
   fields: {
-    batch: told(word, 'Random. A batch that comes again is not written again.'),
+    batch: documented(word, 'Random. A batch that comes again is not written again.'),
     notes: list(note, { min: 1, max: 64 }),
   },
   result: {},

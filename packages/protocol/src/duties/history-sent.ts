@@ -1,6 +1,6 @@
 import { duty } from '../operation.ts'
 import { count, word } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 
 /**
  * The Raft log command that records which lines of the history (audit trail) were sent to the external log server, or
@@ -12,7 +12,7 @@ export const historySent = duty({
   level: 5,
   doc: 'The target of the history has taken these lines, or has failed to.',
   fields: {
-    setting: told(count, 'Id of the line that set the target.'),
+    setting: documented(count, 'Id of the line that set the target.'),
     first: count,
     last: count,
     failure: byDefault(word, '', 'Why they were not taken.'),

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { askedBy } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 
 /**
  * The Raft log command that adds a line to the cluster's history (audit trail) about an event that only the leader can
@@ -13,7 +13,7 @@ export const historyWritten = duty({
   level: 3,
   doc: 'Adds a line to the history of the cluster: something that only the leader knows.',
   fields: {
-    kind: told(word, 'See *Kinds of history lines*.'),
+    kind: documented(word, 'See *Kinds of history lines*.'),
     name: byDefault(word, ''),
     by: askedBy,
     value: byDefault(word, ''),

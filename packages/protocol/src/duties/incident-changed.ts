@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { findingDetail, incidentKey } from '../operations/history-shapes.ts'
 import { count, oneOf, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 
 /**
  * The Raft log command that records in the history that an incident (a fault) has begun, ended or changed. A step that
@@ -13,7 +13,7 @@ export const incidentChanged = duty({
   level: 8,
   doc: 'Records in the history that a fault has begun or ended.',
   fields: {
-    step: told(
+    step: documented(
       oneOf('began', 'ended', 'closed', 'interrupted', 'revised'),
       'An incident that has ended may begin again until it is closed. `interrupted`: it began after the previous entry, and ends now. `revised`: more is known of it.',
     ),

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { askedBy, memberId } from '../operations/shapes.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 /** The Raft log command that schedules a member to become the leader at a future time, or cancels that plan. */
 export const leaderPlanned = duty({
@@ -9,7 +9,7 @@ export const leaderPlanned = duty({
   name: 'leader.planned',
   level: 3,
   doc: 'Remembers that a member is to become the leader at a time to come, or forgets it.',
-  fields: { id: memberId, atMs: told(count, 'Wall clock; 0 = no longer.'), by: askedBy },
+  fields: { id: memberId, atMs: documented(count, 'Wall clock; 0 = no longer.'), by: askedBy },
   result: {},
   example: { id: 2, atMs: 1_795_262_400_000, by: 'ana' },
   exampleResult: {},

@@ -1,6 +1,6 @@
 import { duty } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 /**
  * The Raft log command that raises the cluster's feature level once all members support the new level. Operations up to
@@ -10,8 +10,8 @@ export const levelRaised = duty({
   code: 255,
   name: 'level.raised',
   doc: 'All members can do more: operations up to this feature level may be used from now on.',
-  fields: { level: told(count, 'Feature level; it only grows.') },
-  result: { level: told(count, 'The level in force.') },
+  fields: { level: documented(count, 'Feature level; it only grows.') },
+  result: { level: documented(count, 'The level in force.') },
   example: { level: 2 },
   exampleResult: { level: 2 },
 })

@@ -1,6 +1,6 @@
 import { duty } from '../operation.ts'
 import { boolean, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 
 /**
  * The Raft log command that records that the cluster hands out the signed token of a license unit that is borrowed for
@@ -12,10 +12,10 @@ export const licenseTokenIssued = duty({
   level: 3,
   doc: 'The token of a borrowed unit leaves the cluster. From now on the unit counts until its end.',
   fields: {
-    borrow: told(name, 'The ticket.'),
+    borrow: documented(name, 'The ticket.'),
     byAdmin: optional(boolean, 'An administrator asks: the id is enough.'),
   },
-  result: { borrow: told(word, 'The ticket.') },
+  result: { borrow: documented(word, 'The ticket.') },
   example: { borrow: 'B814-5d41402abc4b' },
   exampleResult: { borrow: 'B814-5d41402abc4b' },
 })

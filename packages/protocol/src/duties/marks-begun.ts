@@ -1,6 +1,6 @@
 import { duty } from '../operation.ts'
 import { nonce } from '../operations/shapes.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 /**
  * The Raft log command that gives the cluster the secret key for signing marks. A mark is a record of the cluster's
@@ -12,8 +12,8 @@ export const marksBegun = duty({
   level: 6,
   doc: 'The cluster gets the key with which it signs the marks for its clients. Nothing happens if it has one.',
   fields: {
-    key: told(nonce, 'Random and secret.'),
-    nonce: told(nonce, 'Random: it names the current term.'),
+    key: documented(nonce, 'Random and secret.'),
+    nonce: documented(nonce, 'Random: it names the current term.'),
   },
   result: {},
   example: { key: '5f1c0ade9f2c41d07be6a3584f1d77c0', nonce: '9f2c41d07be6a358' },

@@ -3,13 +3,16 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, text } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 
 export const mark = struct({
   id: memberId,
   starts: count,
   lastIndex: count,
-  run: told(text({ max: 64, plain: true }), 'Random for each start of the process; empty when not known.'),
+  run: documented(
+    text({ max: 64, plain: true }),
+    'Random for each start of the process; empty when not known.',
+  ),
   generation: since(
     5,
     optional(count, 'Of its machine. Machines of an earlier one were replaced, and are refused.'),

@@ -1,13 +1,13 @@
 import { duty } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 export const memoryMeasured = duty({
   code: 282,
   name: 'memory.measured',
   level: 7,
   doc: 'The smallest heap among the members has changed. All members derive from it how much the ledger may hold.',
-  fields: { heapBytes: told(count, 'The size to which the old generation of that heap may grow.') },
+  fields: { heapBytes: documented(count, 'The size to which the old generation of that heap may grow.') },
   result: {},
   example: { heapBytes: 4_294_967_296 },
   exampleResult: {},

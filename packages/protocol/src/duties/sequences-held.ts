@@ -1,6 +1,6 @@
 import { duty } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 /**
  * The Raft log command that blocks all sequences again after a restore, because members of the cluster from before the
@@ -12,7 +12,10 @@ export const sequencesHeld = duty({
   level: 4,
   doc: 'Members from before the restore have served again, and may have issued numbers. All sequences are held, as after the restore.',
   fields: {
-    servedMs: told(count, 'When they served last. Nothing happens if the sequences were held since then.'),
+    servedMs: documented(
+      count,
+      'When they served last. Nothing happens if the sequences were held since then.',
+    ),
   },
   result: {},
   example: { servedMs: 1_795_262_400_000 },

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { sessionId } from '../operations/shapes.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { hintSince, optional, told } from '../schema/schema.ts'
+import { documented, hintSince, optional } from '../schema/schema.ts'
 
 /**
  * The Raft log command that ends a session whose heartbeats have stopped. The ledger ignores the command if the session
@@ -17,7 +17,7 @@ export const sessionExpire = duty({
     term: count,
     isSilent: hintSince(8, optional(boolean, 'Its client has not closed the connection.')),
   },
-  result: { expired: told(boolean, 'False: it was resumed since, or another leads.') },
+  result: { expired: documented(boolean, 'False: it was resumed since, or another leads.') },
   example: { session: 17, generation: 2, term: 4 },
   exampleResult: { expired: true },
 })

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { many, sessionId } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 
 /**
  * The Raft log command that records the identity of a session's client (credential, client name and address). The
@@ -14,7 +14,7 @@ export const sessionNamed = duty({
   doc: 'Tells who speaks for a session, before its first command of an administrator or a key user, and before it reports a metric or for a site.',
   fields: {
     session: sessionId,
-    by: told(word, 'The certificate or token, the client, and its address.'),
+    by: documented(word, 'The certificate or token, the client, and its address.'),
     namespaces: since(
       8,
       optional(

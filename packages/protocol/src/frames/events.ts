@@ -3,21 +3,28 @@ import {
   mark,
   memberAddresses,
   memberId,
+  reportedAddress,
   sessionId,
   token,
-  toldAddress,
 } from '../operations/shapes.ts'
 import { type Row, row, struct } from '../schema/containers.ts'
 import { count, word } from '../schema/scalars.ts'
-import { type FieldNode, type Fields, type Input, type Output, optional, told } from '../schema/schema.ts'
+import {
+  documented,
+  type FieldNode,
+  type Fields,
+  type Input,
+  type Output,
+  optional,
+} from '../schema/schema.ts'
 
 const change = struct({
-  revision: told(count, 'It grows by one with each event of the cluster.'),
-  kind: told(word, 'For example `lock.granted`. Ignore unknown kinds.'),
-  namespace: told(word, 'Empty if none.'),
-  name: told(word, 'Empty if none.'),
-  session: told(sessionId, '0 if none.'),
-  owner: told(word, 'Empty if none.'),
+  revision: documented(count, 'It grows by one with each event of the cluster.'),
+  kind: documented(word, 'For example `lock.granted`. Ignore unknown kinds.'),
+  namespace: documented(word, 'Empty if none.'),
+  name: documented(word, 'Empty if none.'),
+  session: documented(sessionId, '0 if none.'),
+  owner: documented(word, 'Empty if none.'),
   token: optional(token),
   value: optional(word, 'Its meaning depends on the kind: see the table of kinds.'),
   reason: optional(word),
@@ -48,7 +55,7 @@ const leaderChanged = event({
   doc: 'The node knows a new leader. All fields absent: it knows no leader.',
   fields: {
     node: optional(memberId, 'Id of the leader.'),
-    address: optional(toldAddress, 'Address at which the leader serves clients.'),
+    address: optional(reportedAddress, 'Address at which the leader serves clients.'),
     name: optional(word, 'Name of the leader.'),
     term: optional(count, 'Term of the leader. A later leader has a higher one.'),
   },
@@ -59,7 +66,7 @@ const watched = event({
   code: 2,
   name: 'watch',
   doc: 'An event that a watch asked for. Events come in the order of revisions.',
-  fields: { watch: told(count, 'Number of the watch.'), change },
+  fields: { watch: documented(count, 'Number of the watch.'), change },
   example: {
     watch: 1,
     change: {
@@ -80,7 +87,7 @@ const sessionLost = event({
   doc: 'The session of the connection has ended, or it is on another connection now. A client that closes its session gets no event.',
   fields: {
     session: sessionId,
-    reason: told(
+    reason: documented(
       word,
       '`expired`, `ended` by an administrator, `revoked` with its certificate or token, `setBack` with the cluster, or `resumed` on another connection.',
     ),
@@ -94,7 +101,7 @@ const watchLost = event({
   doc: 'The node ended a watch. Events may be missing after the last event that it sent.',
   fields: {
     watch: count,
-    reason: told(word, '`slow` or `compacted`.'),
+    reason: documented(word, '`slow` or `compacted`.'),
     oldest: optional(count, 'First revision that the node still has.'),
   },
   example: { watch: 1, reason: 'slow', oldest: 4_900 },
@@ -112,7 +119,7 @@ const membersChanged = event({
   code: 6,
   name: 'members',
   doc: 'The members have changed. Use these addresses when the current connection breaks.',
-  fields: { members: told(memberAddresses, 'Addresses at which the members serve clients.') },
+  fields: { members: documented(memberAddresses, 'Addresses at which the members serve clients.') },
   example: { members: ['10.0.0.2:5555', '10.0.0.3:5555', '10.0.0.4:5555'] },
 })
 
@@ -120,7 +127,7 @@ const repeated = event({
   code: 7,
   name: 'repeated',
   doc: 'Comes before the answer to a `session.call` that was not executed now, because its key was known: it is the first answer.',
-  fields: { request: told(count, 'Id of the request on this connection.') },
+  fields: { request: documented(count, 'Id of the request on this connection.') },
   example: { request: 12 },
 })
 
@@ -130,10 +137,10 @@ const taken = event({
   doc: 'An administrator took something away from an owner of the session.',
   fields: {
     session: sessionId,
-    kind: told(word, '`lock`, `code` or `semaphore`.'),
+    kind: documented(word, '`lock`, `code` or `semaphore`.'),
     name: word,
     owner: word,
-    reason: told(word, 'Why, in words.'),
+    reason: documented(word, 'Why, in words.'),
   },
   example: { session: 17, kind: 'lock', name: 'month-end', owner: 'u1', reason: 'the report hangs' },
 })
@@ -142,7 +149,7 @@ const handOver = event({
   code: 9,
   name: 'handOver',
   doc: 'The leader hands over to this member in a moment. Connect there now, and go on here until this connection is closed: then resume the session there without a pause. A client may ignore it.',
-  fields: { node: memberId, address: toldAddress, name: word },
+  fields: { node: memberId, address: reportedAddress, name: word },
   example: { node: 2, address: '10.0.0.2:5555', name: 'n2' },
 })
 
@@ -153,8 +160,8 @@ const revoked = event({
   fields: {
     session: sessionId,
     owner: word,
-    token: told(token, 'Token of the grant.'),
-    reason: told(word, '`forced` by an administrator, `idle`, or `excluded` by a new rule.'),
+    token: documented(token, 'Token of the grant.'),
+    reason: documented(word, '`forced` by an administrator, `idle`, or `excluded` by a new rule.'),
     grant: optional(
       count,
       'Number of the grant: the licenses of a bundle have one token. From feature level 8 on.',
@@ -167,7 +174,7 @@ const watchProgress = event({
   code: 11,
   name: 'watchProgress',
   doc: 'The node has passed over events that the watch did not ask for. After a break, start the watch behind this revision.',
-  fields: { watch: count, revision: told(count, 'The watch has got all its events up to this one.') },
+  fields: { watch: count, revision: documented(count, 'The watch has got all its events up to this one.') },
   example: { watch: 1, revision: 5_200 },
 })
 

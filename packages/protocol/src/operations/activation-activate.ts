@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { text } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { exampleServiceAnswer, installationId, serviceAnswer, vendorService } from './activation-shapes.ts'
 
 /**
@@ -17,7 +17,7 @@ export const activationActivate = operation({
   doc: 'Binds an installation id to this cluster: the leader asks the service of the vendor, and installs the key that it answers. The same request again is safe.',
   fields: {
     installationId,
-    code: told(text({ min: 1, max: 64 }), 'The one-time code that the portal showed with the id.'),
+    code: documented(text({ min: 1, max: 64 }), 'The one-time code that the portal showed with the id.'),
     service: optional(
       vendorService,
       'For a cluster whose configuration does not name the vendor; it needs feature level 4. What the configuration names always wins. The keys are taken only by a cluster that has no vendor and never had a license key.',

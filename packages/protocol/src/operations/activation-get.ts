@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, oneOf, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { vendorService } from './activation-shapes.ts'
 import { wallMs } from './shapes.ts'
 
@@ -18,15 +18,15 @@ export const activationGet = operation({
   doc: 'The identity of this cluster at the service of the vendor, without its private key.',
   fields: {},
   result: {
-    state: told(
+    state: documented(
       oneOf('none', 'active', 'late', 'released', 'copied'),
       '`none`: not activated. `late`: no refresh for three days. `released`: the id was given up. `copied`: this is a test cluster from a backup of another one, and it never refreshes.',
     ),
-    installationId: told(word, 'Empty without an identity.'),
+    installationId: documented(word, 'Empty without an identity.'),
     clusterUuid: word,
     activatedMs: wallMs,
-    counter: told(count, 'Refreshes that were answered.'),
-    isAsking: told(boolean, 'A request has left, and its answer has not come yet.'),
+    counter: documented(count, 'Refreshes that were answered.'),
+    isAsking: documented(boolean, 'A request has left, and its answer has not come yet.'),
     mark: optional(
       word,
       'Tells this cluster from a copy of it, as the portal does. Each refresh changes it.',

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, text, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { installationId } from './activation-shapes.ts'
 
 /**
@@ -22,9 +22,9 @@ export const activationRequest = operation({
     code: optional(text({ min: 1, max: 64 }), 'The one-time code that the portal showed with this id.'),
   },
   result: {
-    file: told(text({ max: limits.keyFileSizeMax }), 'The text of the signed request.'),
-    code: told(word, 'The same in 20 characters, to be typed at the portal; empty for an activation.'),
-    page: told(word, 'Address of the page for the code; empty if the configuration names no service.'),
+    file: documented(text({ max: limits.keyFileSizeMax }), 'The text of the signed request.'),
+    code: documented(word, 'The same in 20 characters, to be typed at the portal; empty for an activation.'),
+    page: documented(word, 'Address of the page for the code; empty if the configuration names no service.'),
   },
   example: {},
   exampleResult: {

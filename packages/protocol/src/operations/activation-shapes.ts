@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, text, word } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { keyChanges, quantities } from './license-shapes.ts'
 
-export const installationId = told(
+export const installationId = documented(
   text({ min: 1, max: limits.installationIdMax }),
   'The id of the installation, `TR-...`.',
 )
@@ -20,8 +20,8 @@ const signed = text({ max: limits.keySignatureMax })
 
 /** The URL and public keys of the vendor's license service, as the vendor's portal shows them. */
 export const vendorService = struct({
-  url: told(text({ min: 1, max: 512 }), '`https:`, or `http:` to a loopback address.'),
-  publicKeys: told(
+  url: documented(text({ min: 1, max: 512 }), '`https:`, or `http:` to a loopback address.'),
+  publicKeys: documented(
     list(word, { max: VENDOR_KEYS_MAX }),
     'Public keys of the vendor: each is the line inside of a PEM file.',
   ),
@@ -32,7 +32,7 @@ export const vendorService = struct({
  * what the new key changes.
  */
 export const serviceAnswer = {
-  installed: told(boolean, 'False for a dry run, and if the installed key stays as it is.'),
+  installed: documented(boolean, 'False for a dry run, and if the installed key stays as it is.'),
   ...keyChanges,
   file: optional(text({ max: limits.keyFileSizeMax }), 'The whole text of the new key file.'),
   notice: optional(

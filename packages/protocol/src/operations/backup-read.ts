@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, bytes, count, text } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 
 /** Returns the next piece of a backup file of the node that receives the request. */
 export const backupRead = operation({
@@ -12,14 +12,14 @@ export const backupRead = operation({
   scope: 'cluster',
   doc: 'The next piece of a backup of this node. All pieces in their order are the backup file.',
   fields: {
-    backup: byDefault(told(text({ max: 64, plain: true }), 'Empty: a new backup begins.'), ''),
+    backup: byDefault(documented(text({ max: 64, plain: true }), 'Empty: a new backup begins.'), ''),
     piece: byDefault(
-      told(count, 'Number of the piece, from 0. The client may ask for the last piece again.'),
+      documented(count, 'Number of the piece, from 0. The client may ask for the last piece again.'),
       0,
     ),
   },
   result: {
-    backup: told(text({ max: 64, plain: true }), 'Id of the backup for the next requests.'),
+    backup: documented(text({ max: 64, plain: true }), 'Id of the backup for the next requests.'),
     bytes: bytes({ min: 0, max: limits.backupPieceSizeMax }),
     isLast: boolean,
   },

@@ -4,7 +4,7 @@ import { choice, variant } from '../schema/choice.ts'
 import { list } from '../schema/containers.ts'
 import { dictionary, free } from '../schema/free.ts'
 import { integer, name } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import {
   checkoutMode,
   company,
@@ -73,7 +73,7 @@ export const bundle = operation({
   doc: 'Takes licenses, locks, permits and numbers in one step and with one fencing token: all of them or none. A refusal is the refusal of one part, and `part` gives the place of that part.',
   fields: {
     owner,
-    parts: told(
+    parts: documented(
       list(bundlePart, { min: 1, max: limits.bundlePartsMax }),
       'Each part has the code and the fields of its operation, without owner, wait and priority.',
     ),
@@ -81,7 +81,7 @@ export const bundle = operation({
   },
   result: {
     token,
-    results: told(
+    results: documented(
       list(dictionary(free), { max: limits.bundlePartsMax }),
       'The answer to each part, as if it had been sent alone: a map with the names of the result fields as keys.',
     ),

@@ -1,7 +1,7 @@
 import { map } from '../schema/containers.ts'
 import { type Ownership, ofSequence, owned, PUBLIC } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { many } from './shapes.ts'
 
 interface Consumer {
@@ -19,9 +19,9 @@ function ofPattern(pattern: string, { namespace = '', kind }: Consumer): Ownersh
 
 const consumer = map({
   namespace: optional(owned(word, ofConsumer), 'Absent: the caller may not see it.'),
-  kind: told(word, 'As in `memoryExceeded`.'),
+  kind: documented(word, 'As in `memoryExceeded`.'),
   bytes: count,
-  isRefused: told(boolean, 'More of it is refused.'),
+  isRefused: documented(boolean, 'More of it is refused.'),
   count: optional(owned(count, ofConsumer), 'Of a kind with names: how many there are.'),
   pattern: optional(owned(word, ofPattern), 'How most of these names begin, followed by `*`.'),
   isGrowing: optional(boolean, 'It is listed for its growth, and need not be the largest.'),
@@ -29,18 +29,18 @@ const consumer = map({
 
 const nearLimit = map({
   namespace: word,
-  limit: told(word, '`sessionsMax` or `doubtsMax`.'),
+  limit: documented(word, '`sessionsMax` or `doubtsMax`.'),
   count,
   max: count,
 })
 
 /** The schema of the report on how much of the members' memory the ledger uses, and which namespaces use most. */
 export const capacity = map({
-  usedBytes: told(count, 'An estimate, which is the same on all members.'),
+  usedBytes: documented(count, 'An estimate, which is the same on all members.'),
   budgetBytes: optional(count, 'What the fullest heap allows; absent: the heaps are not measured yet.'),
   heapBytes: optional(count, 'The size of that heap.'),
-  members: told(many(word), 'The members that have this heap, as far as this node has heard.'),
-  largest: told(
+  members: documented(many(word), 'The members that have this heap, as far as this node has heard.'),
+  largest: documented(
     many(owned(consumer, () => PUBLIC)),
     'What grows or takes most memory, the likely cause first. Empty while more than half of the budget is free.',
   ),
@@ -48,7 +48,7 @@ export const capacity = map({
     many(owned(map({ namespace: word, name: word }), ofSequence)),
     'Removals that have begun and are not finished, if the caller may see them.',
   ),
-  nearLimits: told(
+  nearLimits: documented(
     many(nearLimit),
     'Namespaces that have reached 80 % of a limit, if the caller may see them.',
   ),

@@ -1,14 +1,14 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { name, text, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { clientName, credentialExample, credentialFields } from './credential-shapes.ts'
 import { limit, many, wallMs } from './shapes.ts'
 
 const credential = struct({
   ...credentialFields,
-  atMs: told(wallMs, 'When it came into the list.'),
-  state: told(
+  atMs: documented(wallMs, 'When it came into the list.'),
+  state: documented(
     word,
     "`valid`, `ended`, `revoked`, `notConfigured` (a token that the leader's configuration does not have), or `otherAuthority` (the leader no longer accepts the authority that signed it).",
   ),

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, count, text } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { clientName, credentialSerial } from './credential-shapes.ts'
 
 /** Revokes a client's certificates and tokens, and ends the sessions that use them. */
@@ -19,7 +19,7 @@ export const credentialRevoke = operation({
     reason: byDefault(text({ max: 4 * limits.reasonLengthMax }), '', 'For the history.'),
     force: byDefault(boolean, false, 'Revokes a name or a serial number that the list does not have.'),
   },
-  result: { sessions: told(count, 'How many sessions have ended.') },
+  result: { sessions: documented(count, 'How many sessions have ended.') },
   example: { name: 'appserver-1', reason: 'the server was stolen' },
   exampleResult: { sessions: 2 },
 })

@@ -1,9 +1,9 @@
 import { count, name, text } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 
-export const clientName = told(name, 'The name in the certificate, or that of the token.')
+export const clientName = documented(name, 'The name in the certificate, or that of the token.')
 
-export const credentialSerial = told(
+export const credentialSerial = documented(
   text({ min: 1, max: 64, plain: true }),
   'Serial number of a certificate, in lower-case hex without leading zeros. For a token: `token:` and the first 16 hex digits of its SHA-256.',
 )

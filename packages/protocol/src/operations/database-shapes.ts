@@ -1,6 +1,6 @@
 import { struct } from '../schema/containers.ts'
 import { count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { wallMs } from './shapes.ts'
 
 /**
@@ -9,7 +9,7 @@ import { wallMs } from './shapes.ts'
  */
 export const numberRow = optional(
   struct({
-    counter: told(word, 'Key of the counter: at most 100 characters of `[A-Za-z0-9_./#-]`.'),
+    counter: documented(word, 'Key of the counter: at most 100 characters of `[A-Za-z0-9_./#-]`.'),
     reservedMs: wallMs,
   }),
   'Only of a reservation with `database`: the values for its row in the table `tranca_numbers`.',

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { list, map } from '../schema/containers.ts'
 import { boolean, float, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { sentenceFields } from '../schema/sentence.ts'
 import { findingDetail } from './history-shapes.ts'
 import { serviceReport } from './service-shapes.ts'
@@ -14,15 +14,15 @@ const finding = map({
 })
 
 const problem = map({
-  severity: told(word, '`bad`: it is among the reasons. `warn`: it is among the warnings.'),
+  severity: documented(word, '`bad`: it is among the reasons. `warn`: it is among the warnings.'),
   ...sentenceFields,
 })
 
 const report = map({
-  ok: told(boolean, 'The node can do its work now.'),
-  leader: told(boolean, 'The node leads and has committed an entry of its term.'),
-  reasons: told(list(word, { max: 64 }), 'Reasons why the node is not ok, in words.'),
-  warnings: told(
+  ok: documented(boolean, 'The node can do its work now.'),
+  leader: documented(boolean, 'The node leads and has committed an entry of its term.'),
+  reasons: documented(list(word, { max: 64 }), 'Reasons why the node is not ok, in words.'),
+  warnings: documented(
     byDefault(list(word, { max: 64 }), []),
     'Problems that somebody should look at, for example an old backup. The node can still do its work.',
   ),

@@ -3,18 +3,18 @@ import { operation } from '../operation.ts'
 import { roles } from '../roles.ts'
 import { list, map } from '../schema/containers.ts'
 import { boolean, count, integer, name, oneOf, text, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { leader, memberAddresses, memberId } from './shapes.ts'
 
 const versionNumber = integer(1, 65_535)
 const featureList = list(text({ min: 1, max: 64, plain: true }), { max: 64 })
 
 const principal = map({
-  name: told(
+  name: documented(
     text({ max: limits.nameSizeMax, plain: true }),
     'Empty where the cluster asks for no credentials.',
   ),
-  role: told(oneOf(...roles), 'What it may do.'),
+  role: documented(oneOf(...roles), 'What it may do.'),
 })
 
 const behalf = map({
@@ -33,10 +33,10 @@ const behalf = map({
 })
 
 const hi = map({
-  min: told(versionNumber, 'Oldest protocol version that the client speaks.'),
-  max: told(versionNumber, 'Newest protocol version that the client speaks.'),
-  features: told(byDefault(featureList, []), 'Features that the client knows.'),
-  client: told(name, 'Name of the client, shown to people.'),
+  min: documented(versionNumber, 'Oldest protocol version that the client speaks.'),
+  max: documented(versionNumber, 'Newest protocol version that the client speaks.'),
+  features: documented(byDefault(featureList, []), 'Features that the client knows.'),
+  client: documented(name, 'Name of the client, shown to people.'),
   software: optional(text({ max: 128, plain: true }), 'Library and version.'),
   auth: optional(text({ max: limits.authSizeMax }), 'Token, if the cluster asks for one.'),
   relay: optional(
@@ -54,22 +54,22 @@ const hi = map({
 })
 
 const welcome = map({
-  version: told(versionNumber, 'The version that both ends speak from now on.'),
-  features: told(byDefault(featureList, []), 'Features that the node knows.'),
+  version: documented(versionNumber, 'The version that both ends speak from now on.'),
+  features: documented(byDefault(featureList, []), 'Features that the node knows.'),
   software: optional(word, "The node's version."),
-  cluster: told(word, 'Id of the cluster.'),
+  cluster: documented(word, 'Id of the cluster.'),
   node: memberId,
-  name: told(word, "The node's name."),
-  role: told(word, '`leader`, `follower`, `candidate` or `learner`.'),
+  name: documented(word, "The node's name."),
+  role: documented(word, '`leader`, `follower`, `candidate` or `learner`.'),
   leader: optional(leader, 'Absent: the node knows no leader.'),
   term: optional(count, 'Term of that leader. Absent: there is none, or the node is of an earlier release.'),
   incarnation: optional(word, 'Each restore changes it. Only terms of the same incarnation can be compared.'),
-  draining: told(byDefault(boolean, false), 'The node takes no new work.'),
+  draining: documented(byDefault(boolean, false), 'The node takes no new work.'),
   via: optional(
     memberId,
     'The follower that relays this connection. Absent: the client is connected to `node` itself.',
   ),
-  members: told(
+  members: documented(
     byDefault(memberAddresses, []),
     'Addresses at which the members serve clients, as far as the node knows.',
   ),
@@ -81,7 +81,7 @@ const welcome = map({
     outstandingMax: count,
   }),
   principal: optional(principal, 'Who the client is for the node.'),
-  serverTimeMs: told(count, "The node's wall clock, milliseconds since 1970. For people only."),
+  serverTimeMs: documented(count, "The node's wall clock, milliseconds since 1970. For people only."),
 })
 
 /**

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, oneOf, text } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 
 /** Sets the external log server to which the leader sends the cluster's history (audit trail). */
 export const historyExport = operation({
@@ -12,7 +12,7 @@ export const historyExport = operation({
   level: 5,
   doc: 'From now on the leader sends each line of the history to this target. A new target first gets all lines that are kept.',
   fields: {
-    target: told(
+    target: documented(
       text({ max: 300, plain: true }),
       '`tls://HOST:PORT` or `tcp://HOST:PORT`, from level 6 also with `?framing=lines` or `?framing=octets`; empty: none.',
     ),
@@ -20,7 +20,7 @@ export const historyExport = operation({
     ca: byDefault(text({ max: 32_768 }), '', 'Authorities of the target, in PEM; empty: the public ones.'),
     insecure: byDefault(boolean, false, 'Allows `tcp` beyond loopback.'),
   },
-  result: { line: told(count, 'Id of the line that records this change.') },
+  result: { line: documented(count, 'Id of the line that records this change.') },
   example: { target: '' },
   exampleResult: { line: 18 },
 })

@@ -2,16 +2,22 @@ import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { type Ownership, owned, ownershipOfEvent, PUBLIC, WHOLE_CLUSTER } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { delivery, findingDetail, incidentKey } from './history-shapes.ts'
 import { limit, many, wallMs } from './shapes.ts'
 
 const line = struct({
-  id: told(count, 'Grows by one from line to line. After a restore it continues from the restored state.'),
+  id: documented(
+    count,
+    'Grows by one from line to line. After a restore it continues from the restored state.',
+  ),
   atMs: wallMs,
-  kind: told(word, 'See *Kinds of history lines*.'),
+  kind: documented(word, 'See *Kinds of history lines*.'),
   name: word,
-  by: told(word, 'The certificate or token that asked for it, the client, and its address; empty: nobody.'),
+  by: documented(
+    word,
+    'The certificate or token that asked for it, the client, and its address; empty: nobody.',
+  ),
   value: word,
   reason: word,
   namespace: optional(word, 'Of the lock, semaphore, sequence or grant.'),

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, integer, oneOf, text, word } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 
 /**
  * Adds a line to the cluster's history (audit trail) about an event outside the ledger, such as a sign-in at the HTTP
@@ -31,7 +31,7 @@ export const historyNote = operation({
     reason: byDefault(word, ''),
     who: byDefault(word, '', 'With `from`: the name that the gateway has verified, if any.'),
     from: byDefault(
-      told(
+      documented(
         text({ max: 64, plain: true }),
         "The IP address of a gateway's caller. Empty: this client did it.",
       ),

@@ -1,18 +1,18 @@
 import { map } from '../schema/containers.ts'
 import { count, text, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { wallMs } from './shapes.ts'
 
 /** The schema of the progress report on the export of the history (audit trail) to an external log server. */
 export const delivery = map({
-  target: told(word, 'Such as `tls://logs.example.com:6514`.'),
+  target: documented(word, 'Such as `tls://logs.example.com:6514`.'),
   format: word,
-  sent: told(count, 'Id of the last line that the target has taken.'),
-  waiting: told(count, 'Lines that it has not taken yet.'),
-  uncounted: told(count, 'Refusals that had no room for a line, and whose sum has none yet.'),
+  sent: documented(count, 'Id of the last line that the target has taken.'),
+  waiting: documented(count, 'Lines that it has not taken yet.'),
+  uncounted: documented(count, 'Refusals that had no room for a line, and whose sum has none yet.'),
   failure: optional(map({ sinceMs: wallMs, reason: word }), 'The last attempt has failed.'),
   hole: optional(
-    map({ atMs: wallMs, reason: told(word, '`dropped` or `restored`.'), lines: word }),
+    map({ atMs: wallMs, reason: documented(word, '`dropped` or `restored`.'), lines: word }),
     'The last time that lines were lost, as its line `history.hole` says it.',
   ),
 })

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, name, oneOf } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { reason, sessionId } from './shapes.ts'
 
 /**
@@ -21,7 +21,7 @@ export const holdingForceRelease = operation({
     session: optional(sessionId, 'Absent: from all holders.'),
     reason,
   },
-  result: { ended: told(count, 'How many holders lost it.') },
+  result: { ended: documented(count, 'How many holders lost it.') },
   example: { kind: 'lock', name: 'month-end', reason: 'the report hangs' },
   exampleResult: { ended: 1 },
 })

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, text } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { keyChanges, keyStart, quantities } from './license-shapes.ts'
 import { previewFields } from './preview-shapes.ts'
 import { many, memberId } from './shapes.ts'
@@ -16,7 +16,7 @@ export const keyInstall = operation({
   scope: 'cluster',
   doc: 'Verifies a key file and installs it. The leader verifies it with the key of the vendor, which its configuration names. The answer says what has changed or would change.',
   fields: {
-    file: told(text({ min: 1, max: limits.keyFileSizeMax }), 'The whole text of the key file.'),
+    file: documented(text({ min: 1, max: limits.keyFileSizeMax }), 'The whole text of the key file.'),
     dryRun: byDefault(boolean, false, 'Only reports what would change.'),
     force: byDefault(
       boolean,
@@ -25,7 +25,7 @@ export const keyInstall = operation({
     ),
   },
   result: {
-    installed: told(boolean, 'False for a dry run.'),
+    installed: documented(boolean, 'False for a dry run.'),
     ...keyChanges,
     provers: optional(
       many(memberId),

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { count, text } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { validity } from './license-shapes.ts'
 import { wallMs } from './shapes.ts'
 
@@ -15,7 +15,7 @@ export const keyShow = operation({
   doc: 'The installed license key.',
   fields: {},
   result: {
-    body: told(
+    body: documented(
       text({ max: limits.keyFileSizeMax }),
       'Canonical JSON of the body of the key; empty if there is no key.',
     ),

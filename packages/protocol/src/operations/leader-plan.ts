@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { memberId } from './shapes.ts'
 
 /**
@@ -16,7 +16,7 @@ export const leaderPlan = operation({
   doc: 'Plans that a member becomes the leader at a time to come. At that time, the leader hands leadership over, once. The cluster keeps the plan, so it survives restarts. If nobody leads in the ten minutes from then on, nothing happens.',
   fields: {
     id: memberId,
-    atMs: told(
+    atMs: documented(
       count,
       "When, by the leader's wall clock, milliseconds since 1970; 0 = the plan is taken back.",
     ),

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, word } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { grant, product, userNamed } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
@@ -16,7 +16,7 @@ export const licenseBorrow = operation({
     owner,
     product,
     user: userNamed,
-    untilWallMs: told(
+    untilWallMs: documented(
       count,
       'Milliseconds since 1970; at most 90 days ahead, and not after the end of the license in force.',
     ),
@@ -30,7 +30,7 @@ export const licenseBorrow = operation({
   },
   result: {
     grant,
-    borrow: told(
+    borrow: documented(
       word,
       'Ticket of the borrowed unit. Anybody who has it can get the token, and give the unit back.',
     ),

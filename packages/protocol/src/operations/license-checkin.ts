@@ -1,11 +1,11 @@
 import { operation } from '../operation.ts'
 import { readField } from '../schema/containers.ts'
 import { oneOf } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
-const status = told(
+const status = documented(
   oneOf('released', 'shared', 'resting', 'lingering'),
   'State of the unit after the check-in: free, still in use by others who share it, kept for reuse, or kept for its consumer.',
 )

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { readField, readOptional } from '../schema/containers.ts'
 import { count, integer } from '../schema/scalars.ts'
-import { byDefault, hintSince, since, told } from '../schema/schema.ts'
+import { byDefault, documented, hintSince, since } from '../schema/schema.ts'
 import {
   about,
   checkoutMode,
@@ -30,7 +30,7 @@ const priority = byDefault(
   0,
   'A larger number goes first. With equal numbers, the earlier request goes first.',
 )
-const counted = told(count, 'Units that count for this consumer now; 0 if nothing is counted.')
+const counted = documented(count, 'Units that count for this consumer now; 0 if nothing is counted.')
 
 /**
  * Takes a license unit for a feature or a product. If the consumer (the user, for example) already has a unit, the new

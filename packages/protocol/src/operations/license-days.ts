@@ -1,14 +1,17 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { installation, many } from './shapes.ts'
 
 const figures = {
-  peak: told(count, 'Most units in use at one time.'),
-  needed: told(count, 'Most units in use and lacked at one time.'),
-  missing: told(count, 'Most units that were needed beyond the contract and the overdraft of that time.'),
+  peak: documented(count, 'Most units in use at one time.'),
+  needed: documented(count, 'Most units in use and lacked at one time.'),
+  missing: documented(
+    count,
+    'Most units that were needed beyond the contract and the overdraft of that time.',
+  ),
 }
 
 const summary = struct({
@@ -16,15 +19,15 @@ const summary = struct({
   installation,
   ...figures,
   knownDays: count,
-  fullDays: told(count, 'Days on which the whole contract was in use, or somebody lacked a unit.'),
-  isCut: told(boolean, 'On some day, too many consumers lacked a unit to count them all.'),
+  fullDays: documented(count, 'Days on which the whole contract was in use, or somebody lacked a unit.'),
+  isCut: documented(boolean, 'On some day, too many consumers lacked a unit to count them all.'),
 })
 
 const day = struct({
-  day: told(word, 'YYYY-MM-DD, in the time zone of the key.'),
-  total: told(count, 'Units of the contract at the end of the day.'),
+  day: documented(word, 'YYYY-MM-DD, in the time zone of the key.'),
+  total: documented(count, 'Units of the contract at the end of the day.'),
   ...figures,
-  refused: told(count, 'Consumers who were refused or had to wait for lack of a unit.'),
+  refused: documented(count, 'Consumers who were refused or had to wait for lack of a unit.'),
 })
 
 /** Compares the daily peaks of license use with the contract, to show whether the contract had enough units. */
@@ -38,10 +41,10 @@ export const licenseDays = operation({
   doc: 'Use against the contract for 13 months. A consumer who lacks a unit counts once, until it gets one or the day ends.',
   fields: { product: optional(product), installation: optional(installation, 'Absent: production.') },
   result: {
-    from: told(word, 'First day of the period.'),
-    to: told(word, 'Today.'),
+    from: documented(word, 'First day of the period.'),
+    to: documented(word, 'Today.'),
     products: many(summary),
-    days: told(many(day), 'Of `product`, the oldest first. Days without data are left out.'),
+    days: documented(many(day), 'Of `product`, the oldest first. Days without data are left out.'),
   },
   example: { product: 4_000 },
   exampleResult: {

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { denialView } from './license-shapes.ts'
 import { installation, limit, many } from './shapes.ts'
 
@@ -9,11 +9,11 @@ const blocked = struct({
   product: count,
   name: word,
   installation,
-  cause: told(word, 'The cause now.'),
-  waiting: told(count, 'Requests in a queue.'),
-  waitedMs: told(count, 'The longest of their waits.'),
-  refused: told(count, 'Users who were refused in the last 15 minutes, and would be refused again.'),
-  example: told(
+  cause: documented(word, 'The cause now.'),
+  waiting: documented(count, 'Requests in a queue.'),
+  waitedMs: documented(count, 'The longest of their waits.'),
+  refused: documented(count, 'Users who were refused in the last 15 minutes, and would be refused again.'),
+  example: documented(
     struct({
       feature: word,
       user: word,

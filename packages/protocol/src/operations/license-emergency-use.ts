@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { feature, module, productAsked, who } from './license-shapes.ts'
 
 /**
@@ -17,7 +17,7 @@ export const licenseEmergencyUse = operation({
   level: 3,
   doc: 'Reports the licenses that a program gave while no member answered. They become part of the usage log, and go to the vendor with it. The same report again changes nothing.',
   fields: {
-    journal: told(
+    journal: documented(
       who,
       'Which program gave them, and since when: the same for every report about this outage.',
     ),
@@ -26,16 +26,16 @@ export const licenseEmergencyUse = operation({
         feature,
         product: productAsked,
         module,
-        hourMs: told(count, 'Begin of the hour, milliseconds since 1970.'),
-        unitMs: told(count, 'Units x milliseconds in use.'),
+        hourMs: documented(count, 'Begin of the hour, milliseconds since 1970.'),
+        unitMs: documented(count, 'Units x milliseconds in use.'),
         checkouts: count,
-        peak: told(count, 'The most units at a time.'),
+        peak: documented(count, 'The most units at a time.'),
       }),
       { max: limits.emergencyHoursMax },
     ),
   },
   result: {
-    kept: told(
+    kept: documented(
       count,
       'How many of them are in the usage log: not those of unknown products, or of days that it does not keep.',
     ),

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import {
   company,
   feature,
@@ -21,15 +21,15 @@ import {
 import { installation, many, sessionId } from './shapes.ts'
 
 export const explainResult = {
-  would: told(word, '`grant` or `refuse`.'),
+  would: documented(word, '`grant` or `refuse`.'),
   field: optional(word, 'Of cause `invalid`: what is missing.'),
   expected: optional(word, 'Of cause `invalid`: why it is needed.'),
-  product: told(count, '0 if refused.'),
-  status: told(word, '`inUse` or `waived`; empty if refused.'),
-  cause: told(word, 'Empty if granted.'),
-  tried: told(many(licenseTried), 'Products that were tried, in order.'),
+  product: documented(count, '0 if refused.'),
+  status: documented(word, '`inUse` or `waived`; empty if refused.'),
+  cause: documented(word, 'Empty if granted.'),
+  tried: documented(many(licenseTried), 'Products that were tried, in order.'),
   rule: optional(rule, 'The rule that decided.'),
-  holders: told(many(licenseHolder), 'Holders of the units.'),
+  holders: documented(many(licenseHolder), 'Holders of the units.'),
   queued: count,
   place: optional(count, 'Place in the queue that a waiting request would get.'),
   earliestFreeMs: optional(count, 'Time from now until a time-out may free the first unit.'),

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, count, integer } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 import { reason } from './shapes.ts'
 
@@ -23,7 +23,7 @@ export const licenseForceRelease = operation({
     reason,
   },
   result: {
-    ended: told(count, 'How many grants ended.'),
+    ended: documented(count, 'How many grants ended.'),
     staysInUse: optional(boolean, 'The same consumer still has the unit in a namespace of others.'),
   },
   example: { grant: 812, coolDownMs: 60_000, reason: 'left for the day' },

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, name } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
@@ -15,11 +15,11 @@ export const licenseLeaseTake = operation({
   role: 'client',
   scope: 'namespace',
   doc: 'Hands one unit of a lease to a holder. A holder that already has one gets no second unit.',
-  fields: { owner, grant, holder: told(name, 'Holder that gets the unit from the lease; any text.') },
+  fields: { owner, grant, holder: documented(name, 'Holder that gets the unit from the lease; any text.') },
   result: {
     grant,
-    taken: told(count, 'Units of the lease that holders have now.'),
-    units: told(count, 'Number of units in the lease.'),
+    taken: documented(count, 'Units of the lease that holders have now.'),
+    units: documented(count, 'Number of units in the lease.'),
   },
   example: { owner: 'dbaccess', grant: 813, holder: 'slave-2/17' },
   exampleResult: { grant: 813, taken: 3, units: 50 },

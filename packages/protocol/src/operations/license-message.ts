@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { oneOf, text } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
 
 /** Sends a text message to the application of a user who holds a license unit. */
@@ -20,7 +20,7 @@ export const licenseMessage = operation({
       'message',
       '`asked`: somebody who was refused asks whether this user still needs the unit. The event is `license.asked`.',
     ),
-    text: told(text({ min: 1, max: limits.reasonSizeMax }), 'What the user reads.'),
+    text: documented(text({ min: 1, max: limits.reasonSizeMax }), 'What the user reads.'),
   },
   result: {},
   example: { grant: 812, text: 'We close the month at 18:00: please save your work.' },

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { metricValue, product, who } from './license-shapes.ts'
 
 /**
@@ -16,7 +16,7 @@ export const licenseMetric = operation({
   doc: 'Reports how many items the metric of an `onDemand` product has, in the installation type of the session. Each company reports its own value, and the sum counts. A value that raises the sum above the limit is refused.',
   fields: {
     product,
-    value: told(metricValue, 'Number of active items.'),
+    value: documented(metricValue, 'Number of active items.'),
     company: since(3, optional(who, 'Company that the value is about; absent: all together.')),
     atMs: since(
       3,
@@ -27,7 +27,7 @@ export const licenseMetric = operation({
     ),
   },
   result: {
-    value: told(count, 'Value of the company from now on.'),
+    value: documented(count, 'Value of the company from now on.'),
     limit: count,
     exceeded: boolean,
     sum: optional(count, 'Of all companies.'),

@@ -1,14 +1,14 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { installation, many, wallMs } from './shapes.ts'
 
 const metric = struct({
-  company: told(word, 'Empty: all companies together.'),
+  company: documented(word, 'Empty: all companies together.'),
   value: count,
-  atMs: told(wallMs, 'When the items were counted.'),
+  atMs: documented(wallMs, 'When the items were counted.'),
   by: optional(word, 'Who reported the value.'),
 })
 

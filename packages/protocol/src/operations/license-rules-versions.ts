@@ -2,16 +2,16 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { rules } from './license-shapes.ts'
 import { wallMs } from './shapes.ts'
 
 const version = struct({
   version: count,
   atMs: wallMs,
-  by: told(word, 'The certificate or token that asked for it, the client, and its address.'),
-  count: told(count, 'How many rules it has.'),
-  usageDays: told(count, 'Days for which usage and denials were kept.'),
+  by: documented(word, 'The certificate or token that asked for it, the client, and its address.'),
+  count: documented(count, 'How many rules it has.'),
+  usageDays: documented(count, 'Days for which usage and denials were kept.'),
   rules: optional(rules, 'Only if one version was asked for.'),
 })
 

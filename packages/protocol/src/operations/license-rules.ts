@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { count, integer } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { rules } from './license-shapes.ts'
 
 /** Replaces all of the administrator's license rules atomically. */
@@ -14,13 +14,13 @@ export const licenseRules = operation({
   doc: 'Replaces all rules in one step. The new rules also apply to existing grants.',
   fields: {
     rules,
-    version: told(count, 'The current version + 1. If another change was faster: `versionDiffers`.'),
+    version: documented(count, 'The current version + 1. If another change was faster: `versionDiffers`.'),
     usageDays: optional(
       integer(0, limits.usageDaysMax),
       'Days for which usage and denials are kept. 0 keeps none. Older records are deleted at once. Absent: no change.',
     ),
   },
-  result: { version: count, ended: told(count, 'Number of grants that the new rules ended.') },
+  result: { version: count, ended: documented(count, 'Number of grants that the new rules ended.') },
   example: {
     rules: [
       { kind: 'reserve', product: 4_000, subject: { type: 'group', value: 'finance' }, amount: 5 },

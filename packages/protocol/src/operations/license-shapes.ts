@@ -2,14 +2,14 @@ import { limits } from '../limits.ts'
 import { list, map, struct } from '../schema/containers.ts'
 import { clusterOnly, ofRule, owned } from '../schema/ownership.ts'
 import { boolean, count, integer, oneOf, text, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { installation, many, namespace, sessionId, token, wallMs } from './shapes.ts'
 
 // This file has the field schemas that several license operations share.
 
 export const who = text({ max: limits.nameSizeMax, plain: true })
 
-export const product = told(integer(1, limits.productMax), "The product's number in the key.")
+export const product = documented(integer(1, limits.productMax), "The product's number in the key.")
 export const productAsked = byDefault(
   integer(0, limits.productMax),
   0,
@@ -71,24 +71,27 @@ export const idleMs = optional(
   integer(0, limits.idleMaxMs),
   'The unit is taken back after this time without a renewal; absent = never.',
 )
-export const grant = told(count, 'Number of the grant.')
-export const grantStatus = told(
+export const grant = documented(count, 'Number of the grant.')
+export const grantStatus = documented(
   oneOf('query', 'inUse', 'waived'),
   '`query`: only asked. `inUse`: uses a unit. `waived`: shares a unit that is already counted.',
 )
-export const unit = told(count, 'Running number of the unit in its pool: L1, L2, ...; 0 for a query.')
+export const unit = documented(count, 'Running number of the unit in its pool: L1, L2, ...; 0 for a query.')
 const nature = oneOf('concurrent', 'onDemand', 'processing', 'enabling', 'named')
-export const userNamed = told(text({ min: 1, max: limits.nameSizeMax, plain: true }), 'User of the ERP.')
+export const userNamed = documented(
+  text({ min: 1, max: limits.nameSizeMax, plain: true }),
+  'User of the ERP.',
+)
 export const metricValue = integer(0, limits.metricMax)
 
 export const rule = owned(
   struct({
     kind: oneOf('reserve', 'max', 'include', 'exclude', 'idle', 'linger', 'overdraft', 'borrowMax'),
-    product: told(integer(0, limits.productMax), '0 = the rule applies to each product separately.'),
-    subject: told(
+    product: documented(integer(0, limits.productMax), '0 = the rule applies to each product separately.'),
+    subject: documented(
       struct({
         type: oneOf('user', 'group', 'host', 'company', 'network', 'all'),
-        value: told(who, 'Empty for `all`. For `network` an IPv4 range such as 10.1.0.0/16.'),
+        value: documented(who, 'Empty for `all`. For `network` an IPv4 range such as 10.1.0.0/16.'),
       }),
       'Consumers to which the rule applies.',
     ),
@@ -123,21 +126,24 @@ export const licenseTried = struct({
   name: word,
   total: count,
   used: count,
-  reserved: told(count, 'Units that rules keep free for consumers that do not use them yet.'),
+  reserved: documented(count, 'Units that rules keep free for consumers that do not use them yet.'),
   overdraft: count,
   queued: count,
-  outcome: told(word, '`free`, `shared` or `reused`; or the cause of the refusal.'),
+  outcome: documented(word, '`free`, `shared` or `reused`; or the cause of the refusal.'),
 })
 
-export const validityState = told(
+export const validityState = documented(
   word,
   '`unlicensed`, `valid`, `contingency`, `expired`, `restricted` or `emergency`.',
 )
 
 export const validationFailureFields = {
-  cause: told(word, '`unreachable`, `timeout`, `refused`, `badAnswer`, `badSignature` or `otherRequest`.'),
-  reason: told(word, 'More about the cause: the code of the error, or why the vendor refuses the key.'),
-  nextMs: told(count, 'Time of the next attempt.'),
+  cause: documented(
+    word,
+    '`unreachable`, `timeout`, `refused`, `badAnswer`, `badSignature` or `otherRequest`.',
+  ),
+  reason: documented(word, 'More about the cause: the code of the error, or why the vendor refuses the key.'),
+  nextMs: documented(count, 'Time of the next attempt.'),
 }
 
 /**
@@ -157,32 +163,35 @@ export const keyStart = {
 
 export const validityFields = {
   state: validityState,
-  reason: told(
+  reason: documented(
     word,
     'Reason for the state, for example `endsSoon`, `notValidated`, `notYet` or `ended`; may be empty.',
   ),
-  endMs: told(
+  endMs: documented(
     count,
     'End of the validity, with the keys that follow without a gap: wall clock, exclusive; 0 if nothing is valid.',
   ),
-  calendarMs: told(count, 'Wall clock that decides the validity.'),
-  validatedMs: told(
+  calendarMs: documented(count, 'Wall clock that decides the validity.'),
+  validatedMs: documented(
     count,
     'From here on the days without an online validation count: the last one, or the installation of the first key.',
   ),
-  serial: told(count, 'Serial of the key; 0 if none.'),
+  serial: documented(count, 'Serial of the key; 0 if none.'),
   customer: word,
   installationId: word,
-  validFrom: told(word, 'First valid day, YYYY-MM-DD.'),
-  validUntil: told(word, 'Last valid day.'),
-  emergencies: told(
+  validFrom: documented(word, 'First valid day, YYYY-MM-DD.'),
+  validUntil: documented(word, 'Last valid day.'),
+  emergencies: documented(
     list(word, { max: limits.itemsMax }),
     'Days with an emergency key in the last three months.',
   ),
   onlineMs: optional(count, 'Last online validation; absent: none yet.'),
   sentDay: optional(count, 'First day (since 1970, UTC) whose usage was not sent to the vendor.'),
   failure: optional(
-    struct({ ...validationFailureFields, sinceMs: told(count, 'The first failure since the last success.') }),
+    struct({
+      ...validationFailureFields,
+      sinceMs: documented(count, 'The first failure since the last success.'),
+    }),
     'Why the last online validation failed; absent: it did not.',
   ),
   usageTerms: optional(
@@ -214,7 +223,7 @@ const reducedBelowUse = struct({
   product: count,
   installation: word,
   used: count,
-  total: told(count, 'Number of units that would remain.'),
+  total: documented(count, 'Number of units that would remain.'),
 })
 
 export const productView = struct({
@@ -222,22 +231,22 @@ export const productView = struct({
   name: word,
   nature,
   installation,
-  total: told(count, 'Units of this installation type; for `onDemand` the limit of the metric.'),
+  total: documented(count, 'Units of this installation type; for `onDemand` the limit of the metric.'),
   overdraft: count,
-  used: told(count, 'Units counted now; for `onDemand` the value of the metric.'),
-  resting: told(count, 'Units that wait for reuse. Another consumer gets them when it needs one.'),
+  used: documented(count, 'Units counted now; for `onDemand` the value of the metric.'),
+  resting: documented(count, 'Units that wait for reuse. Another consumer gets them when it needs one.'),
   lingering: count,
   available: count,
   reserved: count,
   borrowed: count,
-  assigned: told(count, 'For `named`: number of users with a unit.'),
-  inUse: told(count, 'Number of grants that use a unit.'),
-  waived: told(count, 'Number of grants that share a unit.'),
-  query: told(count, 'Number of grants that only asked.'),
+  assigned: documented(count, 'For `named`: number of users with a unit.'),
+  inUse: documented(count, 'Number of grants that use a unit.'),
+  waived: documented(count, 'Number of grants that share a unit.'),
+  query: documented(count, 'Number of grants that only asked.'),
   queued: count,
-  peak: told(count, 'Largest number of units in use at the same time.'),
+  peak: documented(count, 'Largest number of units in use at the same time.'),
   peakMs: wallMs,
-  peakConnections: told(count, 'Largest number of grants at the same time, with any status.'),
+  peakConnections: documented(count, 'Largest number of grants at the same time, with any status.'),
   validity: validityState,
   validUntil: word,
 })
@@ -254,7 +263,7 @@ export const grantView = struct({
   token,
   session: sessionId,
   client: word,
-  namespace: told(word, namespace.doc),
+  namespace: documented(word, namespace.doc),
   owner: word,
   user: word,
   group: word,
@@ -308,7 +317,7 @@ export const countsUntilMs = optional(
 )
 
 export const borrowView = struct({
-  borrow: told(word, 'Id, without the ticket.'),
+  borrow: documented(word, 'Id, without the ticket.'),
   product: count,
   name: word,
   installation,
@@ -324,8 +333,8 @@ export const namedView = struct({
   name: word,
   installation,
   user: word,
-  assigned: told(boolean, 'False: the user was unassigned, and the unit is not free yet.'),
-  grants: told(count, 'Grants that use the unit now.'),
+  assigned: documented(boolean, 'False: the user was unassigned, and the unit is not free yet.'),
+  grants: documented(count, 'Grants that use the unit now.'),
   sinceMs: wallMs,
   freeInMs: optional(count, 'Time until somebody else may get the unit.'),
   by: optional(clusterOnly(word), 'Who assigned the unit, or the client of the first check-out.'),
@@ -346,9 +355,9 @@ export const keyView = struct({
 export const keyChanges = {
   kind: oneOf('license', 'emergency'),
   serial: count,
-  added: told(many(count), 'Products that were added.'),
-  removed: told(many(count), 'Products that were removed.'),
-  changed: told(many(count), 'Products with other terms than before.'),
-  reducedBelowUse: told(many(reducedBelowUse), 'Products with fewer units than are in use.'),
+  added: documented(many(count), 'Products that were added.'),
+  removed: documented(many(count), 'Products that were removed.'),
+  changed: documented(many(count), 'Products with other terms than before.'),
+  reducedBelowUse: documented(many(reducedBelowUse), 'Products with fewer units than are in use.'),
   validity: validityState,
 }

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { product, userNamed } from './license-shapes.ts'
 
 /**
@@ -15,7 +15,7 @@ export const licenseUnassign = operation({
   scope: 'namespace',
   doc: 'Takes the unit of a named product from a user. The unit is free as soon as the last grant ends. If the credential is limited to namespaces, the user of other namespaces keeps the unit.',
   fields: { product, user: userNamed },
-  result: { assigned: told(count, 'Number of users with a unit.'), total: count },
+  result: { assigned: documented(count, 'Number of users with a unit.'), total: count },
   example: { product: 4_016, user: 'ana' },
   exampleResult: { assigned: 12, total: 20 },
 })

@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { dictionary } from '../schema/free.ts'
 import { count, oneOf, text, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { usageDays } from './license-shapes.ts'
 import { after, cursor, installation, limit, many } from './shapes.ts'
 
@@ -13,17 +13,17 @@ import { after, cursor, installation, limit, many } from './shapes.ts'
 const productSizeMax = 1 + String(limits.productMax).length
 
 const usage = struct({
-  key: told(
+  key: documented(
     text({ max: limits.nameSizeMax + productSizeMax }),
     'Number of the product, user, company, or begin of the hour as an ISO instant. For `companyProduct`, the company, a slash and the number of the product: `01/4000`. For `feature`, the feature, a slash and the number of the product: `reports/4001`.',
   ),
   name: word,
-  unitMs: told(count, 'Units x milliseconds in use.'),
+  unitMs: documented(count, 'Units x milliseconds in use.'),
   checkouts: count,
   peak: count,
   peakConnections: count,
-  denied: told(count, 'Number of refused attempts.'),
-  denials: told(dictionary(count), 'Number of denials by cause.'),
+  denied: documented(count, 'Number of refused attempts.'),
+  denials: documented(dictionary(count), 'Number of denials by cause.'),
   refusedUsers: optional(
     count,
     'Users who were refused, however often they tried. Requests without a user count as one. Absent: nobody, or an older member.',
@@ -40,11 +40,11 @@ export const licenseUsage = operation({
   scope: 'public',
   doc: 'Usage by product, user, company, hour, company and product, or feature. It covers whole hours only.',
   fields: {
-    fromMs: told(
+    fromMs: documented(
       count,
       'Wall clock, milliseconds since 1970. Includes hours that begin at this time or later.',
     ),
-    toMs: told(count, 'Includes hours that begin before this time.'),
+    toMs: documented(count, 'Includes hours that begin before this time.'),
     by: oneOf('product', 'user', 'company', 'hour', 'companyProduct', 'feature'),
     after,
     limit,

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, readField, readOptional } from '../schema/containers.ts'
 import { boolean, count, integer } from '../schema/scalars.ts'
-import { byDefault, hintSince, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, hintSince, optional } from '../schema/schema.ts'
 import { lockRequests, owner, token, waitMs } from './shapes.ts'
 
 const wait = byDefault(waitMs, 0)
@@ -32,7 +32,7 @@ const scoped = hintSince(
     'With `ofTask`: the client follows the task that holds this lock, and names the lock in `within` of its requests. So no other request ever counts as within it.',
   ),
 )
-const counts = told(
+const counts = documented(
   list(count, { max: limits.locksPerRequestMax }),
   'How many times the owner holds each name now, in the order of `locks`.',
 )

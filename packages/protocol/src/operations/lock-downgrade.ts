@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { grantMode, grantToken, lockNames, owner } from './shapes.ts'
 
 /**
@@ -16,7 +16,7 @@ export const lockDowngrade = operation({
   level: 2,
   doc: 'Turns exclusive locks into shared ones without releasing them, so nobody else can get exclusive access in between. The tokens stay the same. Locks that are already shared do not change. From feature level 8, a request with `token` or `mode` turns one grant, and a name stays exclusive while the owner has another exclusive grant of it.',
   fields: { owner, names: lockNames, token: grantToken, mode: grantMode },
-  result: { downgraded: told(count, 'How many of the names have become shared.') },
+  result: { downgraded: documented(count, 'How many of the names have become shared.') },
   example: { owner: 'u1', names: ['SA1000001'], token: 42 },
   exampleResult: { downgraded: 1 },
 })

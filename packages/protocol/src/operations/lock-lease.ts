@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { integer } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { lockNames, owner, token } from './shapes.ts'
 
 /** Keeps locks held for a given time, even if the program that acquired them stops. */
@@ -16,7 +16,7 @@ export const lockLease = operation({
   fields: {
     owner,
     names: lockNames,
-    durationMs: told(
+    durationMs: documented(
       integer(1, limits.minLifeMaxMs),
       'The session does not expire during this time from now, even without a heartbeat.',
     ),

@@ -2,10 +2,10 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, readField, readOptional } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { grantMode, grantToken, lockNames, owner } from './shapes.ts'
 
-const counts = told(
+const counts = documented(
   list(count, { max: limits.locksPerRequestMax }),
   'How many times the owner still holds each name.',
 )

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { declaration, many, memberId } from './shapes.ts'
 
 export const memberFields = {
@@ -10,14 +10,14 @@ export const memberFields = {
   peer: word,
   client: word,
   drained: boolean,
-  drainedMs: told(count, 'Wall clock at which the member was drained; 0 = it is not drained.'),
-  drainForMs: told(count, 'How long the member is drained; 0 = until somebody undrains it.'),
+  drainedMs: documented(count, 'Wall clock at which the member was drained; 0 = it is not drained.'),
+  drainForMs: documented(count, 'How long the member is drained; 0 = until somebody undrains it.'),
   leadAtMs: optional(
     count,
     'Wall clock at which the member is planned to become the leader; absent: it is not.',
   ),
-  starts: told(count, 'How often the member has started.'),
-  lastIndex: told(count, 'Last index of its log when it was last seen.'),
+  starts: documented(count, 'How often the member has started.'),
+  lastIndex: documented(count, 'Last index of its log when it was last seen.'),
   generation: optional(
     count,
     'Grows when another machine replaces the member; absent below feature level 5.',

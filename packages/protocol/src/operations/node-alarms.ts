@@ -2,12 +2,12 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, map } from '../schema/containers.ts'
 import { boolean, count, text, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { many, memberId } from './shapes.ts'
 
 const failure = map({
-  kind: told(word, '`target`, `watcher` or `settings`.'),
-  address: told(word, 'Names the target, without its secret.'),
+  kind: documented(word, '`target`, `watcher` or `settings`.'),
+  address: documented(word, 'Names the target, without its secret.'),
   reason: text({ max: limits.reasonSizeMax }),
 })
 
@@ -17,14 +17,17 @@ const failure = map({
  */
 export const alarmJobFields = {
   member: memberId,
-  targets: told(count, 'How many targets its settings have.'),
+  targets: documented(count, 'How many targets its settings have.'),
   digest: optional(word, 'The same at members that have the same targets and watcher.'),
-  failures: told(list(failure, { max: 32 }), 'The targets whose last delivery has failed.'),
+  failures: documented(list(failure, { max: 32 }), 'The targets whose last delivery has failed.'),
 }
 
-export const alarmAgeMs = told(count, 'Time since this node heard from that job.')
+export const alarmAgeMs = documented(count, 'Time since this node heard from that job.')
 
-const memory = told(text({ max: limits.alarmMemorySizeMax }), 'What the job has sent. Nodes do not read it.')
+const memory = documented(
+  text({ max: limits.alarmMemorySizeMax }),
+  'What the job has sent. Nodes do not read it.',
+)
 
 /**
  * Exchanges reports between the members' `tranca alarm` jobs (which send alerts). The nodes keep the reports only in

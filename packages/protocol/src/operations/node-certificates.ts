@@ -2,16 +2,16 @@ import { operation } from '../operation.ts'
 import { map } from '../schema/containers.ts'
 import { clusterOnly, owned } from '../schema/ownership.ts'
 import { boolean, text, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { many, wallMs } from './shapes.ts'
 
 const client = map({
   name: word,
   role: word,
-  endMs: told(wallMs, 'When its certificate ends.'),
-  authority: told(word, 'Fingerprint of the authority that signed it.'),
-  seenMs: told(wallMs, 'When the client last used it.'),
-  isConnected: told(boolean, 'A connection with it is open now. False for clients of the HTTP port.'),
+  endMs: documented(wallMs, 'When its certificate ends.'),
+  authority: documented(word, 'Fingerprint of the authority that signed it.'),
+  seenMs: documented(wallMs, 'When the client last used it.'),
+  isConnected: documented(boolean, 'A connection with it is open now. False for clients of the HTTP port.'),
 })
 
 const certificates = map({
@@ -21,7 +21,7 @@ const certificates = map({
     'For each client of the last two days: the certificates of its open connections, and the last one that it used. The earliest end comes first.',
   ),
   authorities: byDefault(
-    many(map({ fingerprint: told(word, 'SHA-256 of the certificate, in hex.'), endMs: wallMs })),
+    many(map({ fingerprint: documented(word, 'SHA-256 of the certificate, in hex.'), endMs: wallMs })),
     [],
     'The authorities that the node accepts. Empty: no TLS.',
   ),

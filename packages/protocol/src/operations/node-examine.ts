@@ -3,7 +3,7 @@ import { map } from '../schema/containers.ts'
 import { dictionary } from '../schema/free.ts'
 import { clusterOnly, owned } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
 import { capacity } from './capacity-shapes.ts'
 import { delivery } from './history-shapes.ts'
@@ -16,28 +16,28 @@ import { stuckLocks } from './stuck-lock-shapes.ts'
 const member = map({ id: memberId, name: word, peer: word, client: word })
 
 const disk = map({
-  use: told(word, '`data` or `backup`.'),
+  use: documented(word, '`data` or `backup`.'),
   path: word,
   freeBytes: count,
   totalBytes: count,
-  freeFiles: told(count, 'Files that can still be created (inodes).'),
-  totalFiles: told(count, '0: the file system has no such limit.'),
-  inMemory: told(optional(boolean), 'The file system loses its content when the machine restarts.'),
+  freeFiles: documented(count, 'Files that can still be created (inodes).'),
+  totalFiles: documented(count, '0: the file system has no such limit.'),
+  inMemory: documented(optional(boolean), 'The file system loses its content when the machine restarts.'),
 })
 
 const probe = map({
-  port: told(word, '`client` or `http`.'),
-  address: told(word, 'Empty: no leader was known, and there is no virtual address.'),
-  ageMs: told(count, 'Time since the last try ended.'),
-  passed: told(many(word), 'Its steps that worked: `connect`, `tls`, `login`, `write`.'),
+  port: documented(word, '`client` or `http`.'),
+  address: documented(word, 'Empty: no leader was known, and there is no virtual address.'),
+  ageMs: documented(count, 'Time since the last try ended.'),
+  passed: documented(many(word), 'Its steps that worked: `connect`, `tls`, `login`, `write`.'),
   failure: optional(
     map({
       step: word,
-      reason: told(
+      reason: documented(
         word,
         'A cause, a code of the system, `timeout`, `closed`, `otherProgram` or `otherCluster`.',
       ),
-      forMs: told(count, 'Time from the first to the last of the tries that failed in a row.'),
+      forMs: documented(count, 'Time from the first to the last of the tries that failed in a row.'),
     }),
   ),
 })
@@ -52,16 +52,16 @@ const directoryServer = map({
 })
 
 const refusedClient = map({
-  name: told(word, 'From its certificate, else its own word. Nobody has checked it.'),
+  name: documented(word, 'From its certificate, else its own word. Nobody has checked it.'),
   host: word,
-  reason: told(
+  reason: documented(
     word,
     '`certificateEnded`, `certificateNotYetValid`, `certificateRevoked` (by `access.revoked`), `revoked` (by `credential.revoke`), `unknownAuthority`, `notAClient`, `badToken` or `noCredentials`.',
   ),
   count,
-  forMs: told(count, 'Time from the first refusal to the last.'),
-  ageMs: told(count, 'Time since the last refusal.'),
-  isLasting: told(boolean, 'It is more than a single mistake at a command line, or a stranger.'),
+  forMs: documented(count, 'Time from the first refusal to the last.'),
+  ageMs: documented(count, 'Time since the last refusal.'),
+  isLasting: documented(boolean, 'It is more than a single mistake at a command line, or a stranger.'),
 })
 
 const metricReport = map({ namespace: word, value: count, atMs: wallMs })
@@ -71,24 +71,24 @@ const metricConflict = map({
   name: word,
   installation: word,
   company: word,
-  counted: told(metricReport, 'The latest report, which counts.'),
+  counted: documented(metricReport, 'The latest report, which counts.'),
   other: metricReport,
 })
 
 const examination = map({
-  wallMs: told(wallMs, 'Wall clock of this machine.'),
-  runtime: told(word, 'Version of Node.js.'),
-  user: told(word, 'User that runs the node.'),
-  configured: told(many(member), 'The members that its configuration names.'),
-  settings: told(
+  wallMs: documented(wallMs, 'Wall clock of this machine.'),
+  runtime: documented(word, 'Version of Node.js.'),
+  user: documented(word, 'User that runs the node.'),
+  configured: documented(many(member), 'The members that its configuration names.'),
+  settings: documented(
     dictionary(word),
     'Settings that should be equal on all members, by their names; secrets as short hashes.',
   ),
-  peers: told(
+  peers: documented(
     many(
       map({
         id: memberId,
-        isReached: told(boolean, 'This node has an accepted connection to the member.'),
+        isReached: documented(boolean, 'This node has an accepted connection to the member.'),
         troubles: byDefault(many(word), [], 'Each address that does not work, and why.'),
         problem: optional(sentence, '`troubles` as data.'),
         roundTripUs: optional(count, 'The shortest of the latest round trips, in microseconds.'),
@@ -114,8 +114,8 @@ const examination = map({
   backup: optional(
     map({
       everyHours: count,
-      lastMs: told(wallMs, 'When the last good backup was written; 0: none is known.'),
-      failures: told(count, 'Failed attempts since the start.'),
+      lastMs: documented(wallMs, 'When the last good backup was written; 0: none is known.'),
+      failures: documented(count, 'Failed attempts since the start.'),
     }),
     'Scheduled backups; absent: none are configured here.',
   ),
@@ -132,7 +132,7 @@ const examination = map({
   directory: optional(
     map({
       servers: many(directoryServer),
-      hasLocalAdmin: told(boolean, 'An administrator can sign in without the directory.'),
+      hasLocalAdmin: documented(boolean, 'An administrator can sign in without the directory.'),
     }),
     "The company's directory, as its gateway last found it; absent: none is configured, or it was not asked yet.",
   ),
@@ -146,8 +146,8 @@ const examination = map({
   ),
   container: optional(
     map({
-      isSupervised: told(boolean, '`tranca node supervise` runs the renewal and the alarms.'),
-      isRenewalIdle: told(boolean, 'The renewal has not succeeded for minutes.'),
+      isSupervised: documented(boolean, '`tranca node supervise` runs the renewal and the alarms.'),
+      isRenewalIdle: documented(boolean, 'The renewal has not succeeded for minutes.'),
     }),
     'Absent: it does not run in the container image.',
   ),
@@ -156,11 +156,11 @@ const examination = map({
     'What this node met when it last did what an ERP does, at the address that ERPs use. Absent: it does not try.',
   ),
   neverReconciled: optional(
-    map({ count, namespace: word, sequence: told(word, 'The first of them.') }),
+    map({ count, namespace: word, sequence: documented(word, 'The first of them.') }),
     'At the leader: gapless sequences that have issued numbers and were never compared with their documents.',
   ),
   newCountersHeld: optional(
-    map({ count, namespace: told(word, 'The first of them.') }),
+    map({ count, namespace: documented(word, 'The first of them.') }),
     'At the leader: namespaces in use in which no counter may begin since a restore.',
   ),
   databases: optional(many(databaseView), 'At the leader: the databases that need an administrator.'),
@@ -171,9 +171,9 @@ const examination = map({
   ),
   recoveryFile: optional(
     map({
-      atMs: told(wallMs, 'When it was written.'),
-      settings: told(word, 'Its settings, in the form of a query string; secrets as short hashes.'),
-      current: told(dictionary(word), 'The same settings as this node has them now.'),
+      atMs: documented(wallMs, 'When it was written.'),
+      settings: documented(word, 'Its settings, in the form of a query string; secrets as short hashes.'),
+      current: documented(dictionary(word), 'The same settings as this node has them now.'),
     }),
     'The last recovery file; absent: the cluster knows of none.',
   ),
@@ -181,7 +181,7 @@ const examination = map({
   isAddressCertified: optional(boolean, 'Its certificate for clients names the virtual address.'),
   balancer: optional(
     map({
-      uncertified: told(many(word), 'Its hosts that the certificate for clients does not name.'),
+      uncertified: documented(many(word), 'Its hosts that the certificate for clients does not name.'),
       unaskedMs: optional(count, 'Time since somebody asked it for `/leader`, or since its start.'),
     }),
     'Absent: no load balancer is configured.',
@@ -193,10 +193,10 @@ const examination = map({
   lostSessions: optional(
     map({
       count,
-      silent: told(count, 'Those whose connection fell silent, or that never reached this leader.'),
-      of: told(count, 'Sessions that there were before.'),
-      names: told(clusterOnly(many(word)), 'Some of their clients.'),
-      ageMs: told(count, 'Time since the last one expired.'),
+      silent: documented(count, 'Those whose connection fell silent, or that never reached this leader.'),
+      of: documented(count, 'Sessions that there were before.'),
+      names: documented(clusterOnly(many(word)), 'Some of their clients.'),
+      ageMs: documented(count, 'Time since the last one expired.'),
       machines: optional(count, 'How many machines the silent ones came from.'),
     }),
     'Sessions that expired together while it led, and whose clients have not come back.',

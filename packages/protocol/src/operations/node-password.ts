@@ -1,5 +1,5 @@
 import { operation } from '../operation.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { passwordHash, userName, userRole } from './user-shapes.ts'
 
 /**
@@ -14,7 +14,7 @@ export const nodePassword = operation({
   scope: 'cluster',
   doc: "Like `user.password`, but from this node's own copy of the ledger, which may be out of date. It needs no leader.",
   fields: { name: userName },
-  result: { role: userRole, password: told(passwordHash, 'Empty: this copy has no such person.') },
+  result: { role: userRole, password: documented(passwordHash, 'Empty: this copy has no such person.') },
   example: { name: 'marina.luz' },
   exampleResult: { role: 'keyUser', password: '$argon2id$v=19$m=19456,t=2,p=1$c2FsdHNhbHQ$aGFzaA' },
 })

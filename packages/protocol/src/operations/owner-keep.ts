@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list } from '../schema/containers.ts'
 import { count, name } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 /**
  * Lets a client name the owners (users or threads) of its session that are still alive. The ledger then releases
@@ -17,11 +17,14 @@ export const ownerKeep = operation({
   level: 3,
   doc: 'Names the owners that are alive: their leases begin again. All other owners of the session are released, except those that are newer than the previous `owner.keep`, because the list may be older than they are.',
   fields: {
-    owners: told(list(name, { max: limits.ownersMax, distinct: '' }), 'Users or threads that are alive.'),
+    owners: documented(
+      list(name, { max: limits.ownersMax, distinct: '' }),
+      'Users or threads that are alive.',
+    ),
   },
   result: {
-    released: told(count, 'Owners that were released.'),
-    young: told(count, 'Owners that are not in the list and were kept this time.'),
+    released: documented(count, 'Owners that were released.'),
+    young: documented(count, 'Owners that are not in the list and were kept this time.'),
   },
   example: { owners: ['maria@4711', 'ana@4712'] },
   exampleResult: { released: 2, young: 0 },

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { policyFields } from './policy-shapes.ts'
 
 /** Replaces the policy for the web pages: the information that users see when they are refused a license. */
@@ -12,7 +12,7 @@ export const policySet = operation({
   scope: 'cluster',
   level: 3,
   doc: 'Replaces the information that users see when they are refused a license.',
-  fields: { ...policyFields, version: told(count, 'One more than the version that is replaced.') },
+  fields: { ...policyFields, version: documented(count, 'One more than the version that is replaced.') },
   result: { version: count },
   example: { holders: 'count', helpDesk: 'IT', telephone: '+55 11 4003-0000', version: 3 },
   exampleResult: { version: 3 },

@@ -1,11 +1,11 @@
 import { struct } from '../schema/containers.ts'
 import { boolean, name, text } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { scopePart } from './shapes.ts'
 
 /** The request fields that select which sequences, periods or counters are to be removed. */
 export const removalFields = {
-  name: told(name, 'A sequence. With `*` at its end: all sequences that begin like this.'),
+  name: documented(name, 'A sequence. With `*` at its end: all sequences that begin like this.'),
   before: optional(
     text({ min: 4, max: 10, plain: true }),
     'A year, month or day. Only the counters of periods that end before it go, and the sequences stay.',

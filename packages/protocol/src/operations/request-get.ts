@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { dictionary, free } from '../schema/free.ts'
 import { bytes, count, oneOf, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
 /** Returns the state (unknown, waiting, done or refused) of a command that was sent with `session.call`. */
@@ -16,11 +16,14 @@ export const requestGet = operation({
   doc: 'The state of a command that was sent with `session.call`, by its key. It changes nothing.',
   fields: {
     session: sessionId,
-    key: told(bytes({ min: 0, max: limits.sessionKeySize }), 'Key of the session.'),
-    request: told(bytes({ min: limits.sessionKeySize, max: limits.sessionKeySize }), 'Key of the command.'),
+    key: documented(bytes({ min: 0, max: limits.sessionKeySize }), 'Key of the session.'),
+    request: documented(
+      bytes({ min: limits.sessionKeySize, max: limits.sessionKeySize }),
+      'Key of the command.',
+    ),
   },
   result: {
-    state: told(
+    state: documented(
       oneOf('unknown', 'waiting', 'done', 'refused'),
       '`unknown`: it never came, or its answer is no longer kept.',
     ),

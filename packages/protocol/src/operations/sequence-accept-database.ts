@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, name, word } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { reason, settledScope, value } from './shapes.ts'
 
@@ -28,7 +28,7 @@ export const sequenceAcceptDatabase = operation({
       7,
       optional(
         struct({
-          counter: told(word, 'As in `committed` of `sequence.databases`, with or without its hash.'),
+          counter: documented(word, 'As in `committed` of `sequence.databases`, with or without its hash.'),
           value,
         }),
         'Accepts nothing, and says that a client has wrongly reported this number as committed.',
@@ -36,7 +36,7 @@ export const sequenceAcceptDatabase = operation({
     ),
   },
   result: {
-    count: told(
+    count: documented(
       count,
       'How many confirmed numbers that its table lacks were accepted, or how many reports were dismissed.',
     ),

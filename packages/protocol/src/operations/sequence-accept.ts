@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { byDefault, optional, since, told } from '../schema/schema.ts'
+import { byDefault, documented, optional, since } from '../schema/schema.ts'
 import { owner, reason } from './shapes.ts'
 
 /**
@@ -16,7 +16,7 @@ export const sequenceAccept = operation({
   fields: {
     owner,
     name: byDefault(
-      told(word, 'Empty: all sequences of the namespace, also those that do not exist yet.'),
+      documented(word, 'Empty: all sequences of the namespace, also those that do not exist yet.'),
       '',
     ),
     reason,
@@ -28,7 +28,7 @@ export const sequenceAccept = operation({
       ),
     ),
   },
-  result: { count: told(count, 'Number of counters that were held.') },
+  result: { count: documented(count, 'Number of counters that were held.') },
   example: { owner: 'admin', name: 'nf', reason: 'compared with the ERP' },
   exampleResult: { count: 2 },
 })

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list } from '../schema/containers.ts'
 import { count, name } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { authorizedRange, owner, reason, scope, sequenceSpec } from './shapes.ts'
 
 /**
@@ -21,11 +21,14 @@ export const sequenceAuthorize = operation({
     owner,
     name,
     scope,
-    ranges: told(list(authorizedRange, { max: limits.rangesMax }), 'In ascending order, without overlap.'),
+    ranges: documented(
+      list(authorizedRange, { max: limits.rangesMax }),
+      'In ascending order, without overlap.',
+    ),
     reason,
     spec: optional(sequenceSpec, 'Definition for a sequence that does not exist yet.'),
   },
-  result: { count: told(count, 'How many numbers the ranges still have.') },
+  result: { count: documented(count, 'How many numbers the ranges still have.') },
   example: {
     owner: 'admin',
     name: 'factura',

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, name, text } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { many, scopePart, sequenceSpec } from './shapes.ts'
 
@@ -17,7 +17,10 @@ export const sequenceBind = operation({
   fields: { name, database: optional(databaseId, 'Absent: the binding ends.') },
   result: {
     spec: sequenceSpec,
-    revision: told(count, 'Larger with each request. It tells which of two copies of the counters is newer.'),
+    revision: documented(
+      count,
+      'Larger with each request. It tells which of two copies of the counters is newer.',
+    ),
     closedBefore: optional(
       text({ min: 4, max: 10, plain: true }),
       'From level 8: the periods that end before this year, month or day are closed.',

@@ -2,24 +2,24 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, oneOf, text } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 
 const counter = text({ min: 1, max: 100, plain: true })
 const serial = text({ min: 1, max: 64, plain: true })
 
 const task = struct({
-  counter: told(counter, 'Column `counter` of the mark.'),
-  mark: told(serial, 'Column `serial_no` of the mark. Its other columns are 0.'),
-  waitMs: told(count, 'The client waits this long before it inserts the mark.'),
-  spans: told(
-    list(struct({ counter, from: serial, to: serial, tag: told(count, 'For the cluster.') }), {
+  counter: documented(counter, 'Column `counter` of the mark.'),
+  mark: documented(serial, 'Column `serial_no` of the mark. Its other columns are 0.'),
+  waitMs: documented(count, 'The client waits this long before it inserts the mark.'),
+  spans: documented(
+    list(struct({ counter, from: serial, to: serial, tag: documented(count, 'For the cluster.') }), {
       max: limits.tableSpansMax,
     }),
     'For each one, the client counts the rows with `aborted = 0` from `from` to `to`.',
   ),
-  beganMs: told(count, 'For the cluster.'),
-  step: told(count, 'For the cluster.'),
+  beganMs: documented(count, 'For the cluster.'),
+  step: documented(count, 'For the cluster.'),
 })
 
 /**

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { removalFields } from './removal-shapes.ts'
 import { wallMs } from './shapes.ts'
 
@@ -21,7 +21,7 @@ export const sequenceClose = operation({
       'Allows a removed name again. `name` is the `pattern` of the refusal. Removed counters then begin at their start.',
     ),
   },
-  result: { revision: told(count, 'For `sequence.remove`.'), closedMs: wallMs },
+  result: { revision: documented(count, 'For `sequence.remove`.'), closedMs: wallMs },
   example: { name: 'nf', before: '2020' },
   exampleResult: { revision: 5_120, closedMs: 1_795_262_400_000 },
 })

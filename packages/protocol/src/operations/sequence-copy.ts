@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, name } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 
 /**
@@ -16,8 +16,11 @@ export const sequenceCopy = operation({
   level: 6,
   doc: 'Gives the namespace of the session the sequences of another one, for tests. Its counters begin after the last number of both, and lose their open numbers and gap records. It is refused if the namespace has sequences and is no such copy.',
   fields: {
-    from: told(name, 'The namespace that is copied. It does not change.'),
-    database: told(databaseId, 'Id of the copy of the database. It gets no numbers in any other namespace.'),
+    from: documented(name, 'The namespace that is copied. It does not change.'),
+    database: documented(
+      databaseId,
+      'Id of the copy of the database. It gets no numbers in any other namespace.',
+    ),
   },
   result: { sequences: count, counters: count },
   example: { from: 'producao', database: 482_113_907 },

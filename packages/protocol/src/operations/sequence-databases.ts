@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { filledScope, limit, many, namespaceAsked, value, wallMs } from './shapes.ts'
 
@@ -11,12 +11,12 @@ const numbers = struct({
   from: value,
   to: value,
   count,
-  inDoubt: told(boolean, 'The numbers are in doubt. Otherwise they are confirmed.'),
+  inDoubt: documented(boolean, 'The numbers are in doubt. Otherwise they are confirmed.'),
 })
 
 const observer = struct({
   client: word,
-  server: told(word, 'The database server and catalog, as far as the client has named them, or `-`.'),
+  server: documented(word, 'The database server and catalog, as far as the client has named them, or `-`.'),
 })
 
 /**
@@ -26,17 +26,17 @@ const observer = struct({
 export const databaseView = struct({
   namespace: word,
   database: databaseId,
-  client: told(word, 'The first client that used it.'),
+  client: documented(word, 'The first client that used it.'),
   sinceMs: wallMs,
   mark: optional(struct({ counter: word, value: word }), 'The row of its last check.'),
   checkedMs: optional(wallMs, 'Its last check. Absent: only clients of earlier releases use it.'),
-  missing: told(
+  missing: documented(
     many(numbers),
     'Confirmed numbers that its table lacks, and then numbers that may have been committed before it went back.',
   ),
-  isEmptied: told(boolean, 'The table had no mark at all, so the documents may still be there.'),
-  isIncomplete: told(boolean, 'More numbers may be missing than the cluster could remember.'),
-  moreRanges: told(count, 'How many ranges did not fit into the lists.'),
+  isEmptied: documented(boolean, 'The table had no mark at all, so the documents may still be there.'),
+  isIncomplete: documented(boolean, 'More numbers may be missing than the cluster could remember.'),
+  moreRanges: documented(count, 'How many ranges did not fit into the lists.'),
   twinMs: optional(
     wallMs,
     'When a second table with this id last answered, if that was recently, or if it may have the missing numbers.',
@@ -44,21 +44,21 @@ export const databaseView = struct({
   aheadMs: optional(wallMs, 'When its table showed a mark that the cluster had forgotten.'),
   second: optional(
     struct({
-      first: told(databaseId, 'The database that had a counter before it.'),
-      drawn: told(many(numbers), 'What it has confirmed.'),
-      waiting: told(many(numbers), 'The numbers in doubt of the first database.'),
+      first: documented(databaseId, 'The database that had a counter before it.'),
+      drawn: documented(many(numbers), 'What it has confirmed.'),
+      waiting: documented(many(numbers), 'The numbers in doubt of the first database.'),
     }),
     'It shares a counter with an earlier database, and no administrator has accepted that.',
   ),
   committed: optional(
-    many(struct({ counter: told(word, 'As the table names it.'), value, client: word })),
+    many(struct({ counter: documented(word, 'As the table names it.'), value, client: word })),
     'Numbers that clients saw committed, and that a restore of the cluster has lost. At most 20 counters are shown.',
   ),
   checkedBy: optional(observer, 'The client of its last check.'),
   other: optional(
     struct({
       checkedBy: observer,
-      numbers: told(
+      numbers: documented(
         many(numbers),
         'Confirmed numbers that the first table lacks. They are not in `missing`.',
       ),
@@ -69,12 +69,12 @@ export const databaseView = struct({
     struct({
       sinceMs: wallMs,
       checkedBy: observer,
-      numbers: told(many(numbers), 'Confirmed numbers whose rows are gone. They are not in `missing`.'),
+      numbers: documented(many(numbers), 'Confirmed numbers whose rows are gone. They are not in `missing`.'),
     }),
     'Within the last day, its table was emptied or created again.',
   ),
   unchecked: optional(
-    struct({ client: word, failure: told(word, 'The error, or `-` if the client has sent none.') }),
+    struct({ client: word, failure: documented(word, 'The error, or `-` if the client has sent none.') }),
     'It confirms numbers, and its checks do not finish.',
   ),
   keepsMarks: optional(boolean, 'Its clients do not delete the old marks.'),

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, name } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { owner, reason, settledScope, value } from './shapes.ts'
 
 /** Declares confirmed numbers as a gap in the sequence, because their documents were lost. */
@@ -24,7 +24,7 @@ export const sequenceDeclareLost = operation({
       optional(boolean, 'Also takes the numbers of open `lost` records, and of records in the state `used`.'),
     ),
   },
-  result: { count: told(count, 'How many numbers had no gap record before.') },
+  result: { count: documented(count, 'How many numbers had no gap record before.') },
   example: {
     owner: 'fiscal',
     name: 'nf',

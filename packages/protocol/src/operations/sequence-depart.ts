@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, name } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { documentKey, owner, reservationId, settledScope, value } from './shapes.ts'
 
 /**
@@ -23,7 +23,7 @@ export const sequenceDepart = operation({
     id: reservationId,
     document: byDefault(documentKey, ''),
   },
-  result: { value, id: told(count, 'Id of the reservation. It stays the same.') },
+  result: { value, id: documented(count, 'Id of the reservation. It stays the same.') },
   example: {
     owner: 'u1',
     name: 'nf',

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, name } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { settledScope, value } from './shapes.ts'
 
 /** Lets a client report that it has found documents with numbers that the cluster had recorded as lost. */
@@ -24,7 +24,7 @@ export const sequenceDocumented = operation({
       'Also takes them out of the gap records of `sequence.declareLost` that are open, rejected or reopened. They are confirmed again, or `used` if the record has a protocol of the authority. In other open records they become `used`.',
     ),
   },
-  result: { count: told(count, 'How many numbers were missing, or were taken out of a gap.') },
+  result: { count: documented(count, 'How many numbers were missing, or were taken out of a gap.') },
   example: {
     name: 'nf',
     scope: { company: '01', branch: '0101', period: '2026' },

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list } from '../schema/containers.ts'
 import { boolean, name } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { scope, sequenceSpec, value } from './shapes.ts'
 
 const values = list(value, { max: limits.emergencyNumbersMax })
@@ -24,8 +24,8 @@ export const sequenceEmergencyUse = operation({
     scope,
     spec: optional(sequenceSpec, 'Definition for a sequence that does not exist yet.'),
     last: optional(value, 'The largest number that any program has issued.'),
-    used: told(values, 'Numbers that are on documents.'),
-    unused: told(values, 'Numbers that were rolled back. They become open gaps.'),
+    used: documented(values, 'Numbers that are on documents.'),
+    unused: documented(values, 'Numbers that were rolled back. They become open gaps.'),
     isRecorded: byDefault(
       boolean,
       false,
@@ -33,11 +33,11 @@ export const sequenceEmergencyUse = operation({
     ),
   },
   result: {
-    twice: told(
+    twice: documented(
       values,
       'Those of `used` that the cluster had issued or declared as unused. Their records have the code `twice`.',
     ),
-    isSettled: told(
+    isSettled: documented(
       boolean,
       'False: the sequence is unknown, or a number does not fit it. The counter then issues nothing until `sequence.set`.',
     ),

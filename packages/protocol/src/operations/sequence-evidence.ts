@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, name } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { filledScope, many, namespaceAsked, scope, value, wallMs } from './shapes.ts'
 
@@ -10,14 +10,14 @@ const range = struct({ from: value, to: value })
 const table = struct({
   database: databaseId,
   oldest: optional(range, 'The oldest numbers that the cluster remembers this database to have confirmed.'),
-  used: told(
+  used: documented(
     many(range),
     'Of a held counter: the rows that clients have found, from `anchor` on and in gaps.',
   ),
   anchor: optional(value, 'The largest confirmed number when the count began.'),
-  isCounted: told(boolean, '`used` is complete and recent.'),
-  isCounting: told(boolean, 'A connected client is about to complete it.'),
-  hasMoved: told(boolean, 'The database has changed its server since the restored state.'),
+  isCounted: documented(boolean, '`used` is complete and recent.'),
+  isCounting: documented(boolean, 'A connected client is about to complete it.'),
+  hasMoved: documented(boolean, 'The database has changed its server since the restored state.'),
 })
 
 /**
@@ -35,9 +35,9 @@ export const sequenceEvidence = operation({
   fields: { namespace: namespaceAsked, name: optional(name), scope: optional(scope) },
   result: {
     nowMs: wallMs,
-    level: told(count, 'The feature level. Below 7, the cluster collects no evidence.'),
+    level: documented(count, 'The feature level. Below 7, the cluster collects no evidence.'),
     heldMs: optional(wallMs, 'When the cluster was last restored or set back.'),
-    isClosed: told(boolean, 'New counters wait for `sequence.accept`.'),
+    isClosed: documented(boolean, 'New counters wait for `sequence.accept`.'),
     hasSequences: optional(
       boolean,
       'Without `name`: the namespace has a sequence, with counters or without.',
@@ -50,16 +50,16 @@ export const sequenceEvidence = operation({
       many(struct({ name, scope: filledScope, value })),
       'Without `name`: counters that an emergency has stopped with this value; at most 1,000.',
     ),
-    refused: told(
+    refused: documented(
       many(struct({ name, scope: filledScope })),
       'Counters that do not exist, and for which a program has asked since.',
     ),
-    floors: told(many(struct({ name, scope: filledScope, value })), 'See `sequence.expect`.'),
-    uses: told(
+    floors: documented(many(struct({ name, scope: filledScope, value })), 'See `sequence.expect`.'),
+    uses: documented(
       many(struct({ database: databaseId, name })),
       'Which database has recently drawn from which sequence; at most 1,000 pairs.',
     ),
-    tables: told(many(table), 'One for each database of the namespace.'),
+    tables: documented(many(table), 'One for each database of the namespace.'),
     isReleasing: optional(boolean, '`sequence.accept` has not released all its counters yet.'),
   },
   example: { namespace: 'producao' },

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, name } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { reason, scope, value } from './shapes.ts'
 
 /**
@@ -19,13 +19,16 @@ export const sequenceExpect = operation({
   doc: 'After a restore, records the last numbers of a sequence that the cluster does not have. The first draw brings the definition. If it asks for one of these counters and all numbers fit, the counters continue after them. Otherwise the sequence stays held.',
   fields: {
     name,
-    floors: list(struct({ scope, value: told(value, 'As on the document, with or without its prefix.') }), {
-      min: 1,
-      max: limits.numbersPerRequestMax,
-    }),
+    floors: list(
+      struct({ scope, value: documented(value, 'As on the document, with or without its prefix.') }),
+      {
+        min: 1,
+        max: limits.numbersPerRequestMax,
+      },
+    ),
     reason,
   },
-  result: { count: told(count, 'How many were recorded: none, if the cluster was never restored.') },
+  result: { count: documented(count, 'How many were recorded: none, if the cluster was never restored.') },
   example: {
     name: 'cte',
     floors: [{ scope: { company: '01', branch: '0101' }, value: '000005' }],

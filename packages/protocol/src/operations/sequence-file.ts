@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { list } from '../schema/containers.ts'
 import { count, name, word } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { filingState, owner } from './shapes.ts'
 
 /** Records the state of the declarations of number gaps to the tax authority, such as filed, accepted or rejected. */
@@ -16,12 +16,12 @@ export const sequenceFile = operation({
   fields: {
     owner,
     name,
-    gaps: told(list(count, { min: 1, max: 1_000 }), 'The ids of gap records of the sequence.'),
+    gaps: documented(list(count, { min: 1, max: 1_000 }), 'The ids of gap records of the sequence.'),
     state: filingState,
     protocol: byDefault(word, '', 'The number that the authority gave to the declaration.'),
     code: byDefault(word, '', 'The code of a rejection.'),
   },
-  result: { count: told(count, 'How many records were changed.') },
+  result: { count: documented(count, 'How many records were changed.') },
   example: { owner: 'fiscal', name: 'nf', gaps: [5_012], state: 'accepted', protocol: '135260000000001' },
   exampleResult: { count: 1 },
 })

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, name, oneOf, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import {
   after,
   cursor,
@@ -22,7 +22,7 @@ const gap = struct({
   from: value,
   to: value,
   count,
-  kind: told(
+  kind: documented(
     oneOf('jump', 'declared', 'lost', 'expired', 'unauthorized'),
     '`jump`: skipped and never issued. `declared`: removed permanently. `lost`: perhaps issued before a restore that lost the record. `expired`: the rest of an authorized range whose last day is over. `unauthorized`: between two authorized ranges.',
   ),
@@ -30,8 +30,8 @@ const gap = struct({
   session: sessionId,
   client: word,
   owner: word,
-  wallMs: told(wallMs, 'The time from which its declaration is due: when its numbers were left out.'),
-  id: told(count, 'Of this record, for `sequence.file`.'),
+  wallMs: documented(wallMs, 'The time from which its declaration is due: when its numbers were left out.'),
+  id: documented(count, 'Of this record, for `sequence.file`.'),
   filing: optional(
     struct({ state: filingState, protocol: word, code: word, client: word, owner: word, wallMs }),
     'Absent: nobody has begun to declare it.',
@@ -48,11 +48,11 @@ const stranded = struct({
   from: value,
   to: value,
   count,
-  cause: told(
+  cause: documented(
     oneOf('periodEnded', 'rangeEnded', 'idle'),
     'Their period or authorized range is over, or nobody has drawn from the counter for a week.',
   ),
-  wallMs: told(wallMs, 'The time from which their declaration is due.'),
+  wallMs: documented(wallMs, 'The time from which their declaration is due.'),
 })
 
 /** Lists the gaps of a sequence: the ranges of numbers that will never be issued, each with its author and reason. */

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, name, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import {
   filledScope,
   heldFrom,
@@ -35,10 +35,10 @@ export const sequenceGet = operation({
     scope: filledScope,
     spec: sequenceSpec,
     last: optional(value, 'Largest value that was issued or skipped so far.'),
-    next: told(value, 'Value that the next request would get; empty after an overflow.'),
-    free: told(count, 'Numbers that were given back and not issued again yet.'),
+    next: documented(value, 'Value that the next request would get; empty after an overflow.'),
+    free: documented(count, 'Numbers that were given back and not issued again yet.'),
     reserved: many(reservation),
-    gaps: told(count, 'Number of gap records.'),
+    gaps: documented(count, 'Number of gap records.'),
     left: optional(count, 'Values left before the overflow.'),
     heldFrom,
     inDoubt: byDefault(count, 0, 'Numbers in doubt: see `sequence.inDoubt`.'),

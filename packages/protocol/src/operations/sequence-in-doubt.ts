@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { ofSequence, owned } from '../schema/ownership.ts'
 import { boolean, count, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId, numberRow } from './database-shapes.ts'
 import {
   documentKey,
@@ -17,13 +17,13 @@ import {
 } from './shapes.ts'
 
 const doubt = struct({
-  id: told(count, 'Id of the reservation, for `sequence.confirm` and `sequence.rollback`.'),
+  id: documented(count, 'Id of the reservation, for `sequence.confirm` and `sequence.rollback`.'),
   name,
   scope: filledScope,
   value,
-  prefix: told(word, 'The prefix with which the number was issued.'),
+  prefix: documented(word, 'The prefix with which the number was issued.'),
   document: documentKey,
-  session: told(sessionId, 'Session that sent the document. It may have ended.'),
+  session: documented(sessionId, 'Session that sent the document. It may have ended.'),
   client: word,
   owner: word,
   sinceMs: wallMs,

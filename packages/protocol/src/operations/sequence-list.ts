@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, name, oneOf, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import {
   after,
   cursor,
@@ -23,7 +23,7 @@ const summary = struct({
   last: optional(value),
   next: value,
   free: count,
-  reserved: told(count, 'How many numbers are reserved.'),
+  reserved: documented(count, 'How many numbers are reserved.'),
   gaps: count,
   heldFrom,
   inDoubt: byDefault(count, 0, 'Numbers in doubt: see `sequence.inDoubt`.'),

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import {
   documentKey,
@@ -26,7 +26,7 @@ export const sequenceLookup = operation({
     name,
     scope: filledScope,
     value,
-    state: told(
+    state: documented(
       word,
       '`neverIssued`, `reserved`, `inDoubt`, `confirmed`, `free` (given back, and issued again next), `gap`, or `issued` (a fast sequence). `confirmed` and `issued` also stand for numbers that were in use before the counter began.',
     ),

@@ -1,13 +1,13 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, name, oneOf } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { many, namespaceAsked, scope, value, wallMs } from './shapes.ts'
 
 const run = struct({
   from: value,
   to: value,
-  state: told(
+  state: documented(
     oneOf('free', 'stranded', 'reserved', 'inDoubt', 'confirmed'),
     '`stranded`: free, but no document will get it; see `sequence.gaps`.',
   ),

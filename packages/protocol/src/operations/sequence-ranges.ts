@@ -1,16 +1,16 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, name, oneOf, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { authorizedRangeFields, many, namespaceAsked, scope } from './shapes.ts'
 
 const range = struct({
   ...authorizedRangeFields,
-  state: told(
+  state: documented(
     oneOf('coming', 'current', 'used', 'expired', 'atSite', 'offered'),
     '`coming`: not begun. `current`: the next number is in it. `used`: no number is left. `expired`: its last day is over. `atSite`: another cluster has it. `offered`: it belongs to a site that has not fetched it yet.',
   ),
-  left: told(count, 'Numbers that it can still give.'),
+  left: documented(count, 'Numbers that it can still give.'),
   runsOutOn: optional(
     word,
     'The day on which it will have no number left, if numbers are issued as fast as now.',

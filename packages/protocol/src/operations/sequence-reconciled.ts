@@ -2,10 +2,10 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, name, text } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { reconciliationFields, scopePart } from './shapes.ts'
 
-const position = told(text({ min: 0, max: 80 }), '`period/value`. Positions are compared as texts.')
+const position = documented(text({ min: 0, max: 80 }), '`period/value`. Positions are compared as texts.')
 const span = struct({ from: position, to: position })
 
 /** Records the result of a reconciliation: a comparison of a sequence's numbers with the application's documents. */
@@ -22,7 +22,7 @@ export const sequenceReconciled = operation({
     company: optional(scopePart, 'Only this company was compared.'),
     branch: optional(scopePart, 'Only this branch was compared.'),
     within: optional(span, 'Only these periods and numbers were compared.'),
-    results: told(
+    results: documented(
       list(
         struct({ ...reconciliationFields, span: optional(span, 'From the first difference to the last.') }),
         { max: limits.reconciliationsPerRequestMax },
@@ -30,7 +30,7 @@ export const sequenceReconciled = operation({
       'One for each company and branch.',
     ),
   },
-  result: { count, kept: told(count, 'How many earlier results keep their differences.') },
+  result: { count, kept: documented(count, 'How many earlier results keep their differences.') },
   example: {
     name: 'nf',
     results: [{ company: '01', branch: '0101', documents: 4_711, differences: 0, inFlight: 2 }],

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { after, cursor, limit, many, namespaceAsked, prefix, reconciliationFields, wallMs } from './shapes.ts'
 
 const reconciliation = struct({
@@ -9,7 +9,7 @@ const reconciliation = struct({
   ...reconciliationFields,
   client: word,
   wallMs,
-  hasMoved: told(boolean, 'New numbers were issued since.'),
+  hasMoved: documented(boolean, 'New numbers were issued since.'),
 })
 
 /**

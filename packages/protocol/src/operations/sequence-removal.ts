@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, count, name, text } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { removalFields } from './removal-shapes.ts'
 import { after, cursor, many, namespaceAsked, sessionId, wallMs } from './shapes.ts'
 
@@ -22,21 +22,21 @@ export const sequenceRemoval = operation({
     after,
   },
   result: {
-    sequences: told(
+    sequences: documented(
       count,
       'Sequences with such a name. With `before` or `scope` they stay, and with `before` only those with periods count.',
     ),
     counters: count,
-    gaps: told(count, 'Gap records.'),
+    gaps: documented(count, 'Gap records.'),
     semaphores: count,
     databases: count,
-    names: told(many(name), 'The first few sequences that go, or that lose a counter.'),
+    names: documented(many(name), 'The first few sequences that go, or that lose a counter.'),
     drawnMs: optional(wallMs, 'When a gapless counter of this page last issued a new number.'),
-    state: told(
+    state: documented(
       text({ max: 16, plain: true }),
       '`open`: `sequence.close` has not covered this. `closed`: it has, and the removal is not finished. `removed`: it is.',
     ),
-    records: told(text({ max: limits.reportSizeMax }), 'Lines of JSON; empty without `withRecords`.'),
+    records: documented(text({ max: limits.reportSizeMax }), 'Lines of JSON; empty without `withRecords`.'),
     next: optional(cursor),
   },
   example: { namespace: 'producao', name: 'nf', before: '2020' },

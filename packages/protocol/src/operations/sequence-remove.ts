@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { removalFields } from './removal-shapes.ts'
 import { after, cursor, wallMs } from './shapes.ts'
 
@@ -18,15 +18,15 @@ export const sequenceRemove = operation({
   doc: 'Removes one batch of what `sequence.close` has closed. Store the records of `sequence.removal` between the two, and repeat this until `next` is absent. It is refused with `removalRefused` at an obstacle, and if the records are out of date.',
   fields: {
     ...removalFields,
-    revision: told(count, 'From `sequence.close`.'),
-    closedMs: told(wallMs, 'From `sequence.close`.'),
-    digest: told(
+    revision: documented(count, 'From `sequence.close`.'),
+    closedMs: documented(wallMs, 'From `sequence.close`.'),
+    digest: documented(
       word,
       'SHA-256 of the stored records, in small hexadecimal digits. `tranca audit` confirms it later.',
     ),
     after,
   },
-  result: { counters: told(count, 'How many this batch has removed.'), next: optional(cursor) },
+  result: { counters: documented(count, 'How many this batch has removed.'), next: optional(cursor) },
   example: {
     name: 'nf',
     before: '2020',

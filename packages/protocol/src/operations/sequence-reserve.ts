@@ -2,11 +2,11 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, integer, name, word } from '../schema/scalars.ts'
-import { hintSince, optional, since, told } from '../schema/schema.ts'
+import { documented, hintSince, optional, since } from '../schema/schema.ts'
 import { databaseId, numberRow } from './database-shapes.ts'
 import { owner, scope, sequenceSpec, value } from './shapes.ts'
 
-const confirm = list(struct({ value, id: told(count, 'Id of the reservation.') }), {
+const confirm = list(struct({ value, id: documented(count, 'Id of the reservation.') }), {
   max: limits.confirmationsMax,
 })
 
@@ -68,7 +68,7 @@ export const sequenceReserve = operation({
     period: word,
     expiresInMs: optional(count),
     reissued: boolean,
-    id: told(count, 'Id of the reservation: see `sequence.confirm`.'),
+    id: documented(count, 'Id of the reservation: see `sequence.confirm`.'),
     previous: optional(
       word,
       'Only of a chained sequence: the hash of the last confirmed document; empty for the first one.',
@@ -84,7 +84,7 @@ export const sequenceReserve = operation({
           value,
           prefix: word,
           reissued: boolean,
-          id: told(count, 'Id of the reservation.'),
+          id: documented(count, 'Id of the reservation.'),
           confirmed: optional(count, 'As `confirmed`, for the `confirm` of this draw.'),
         }),
         { max: limits.numbersPerRequestMax },

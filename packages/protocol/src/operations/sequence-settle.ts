@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, name, oneOf } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { documentKey, owner, reason, settledScope, value } from './shapes.ts'
 
@@ -23,7 +23,7 @@ export const sequenceSettle = operation({
     name,
     scope: settledScope,
     action: oneOf('confirm', 'rollback', 'depart'),
-    numbers: list(struct({ value, id: told(count, 'Id of the reservation.') }), {
+    numbers: list(struct({ value, id: documented(count, 'Id of the reservation.') }), {
       min: 1,
       max: limits.numbersPerRequestMax,
     }),
@@ -32,7 +32,7 @@ export const sequenceSettle = operation({
     document: byDefault(documentKey, '', 'As in `sequence.depart`.'),
   },
   result: {
-    settled: told(
+    settled: documented(
       count,
       'How many of the numbers are now as the request wants. If that is not all, send the request for each number: its answer has the cause.',
     ),

@@ -1,16 +1,16 @@
 import { map } from '../schema/containers.ts'
 import { clusterOnly, ofSequence, owned } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { many } from './shapes.ts'
 
 const stopFields = {
-  service: told(word, '`numbers`, `locks` or `licenses`.'),
-  cause: told(
+  service: documented(word, '`numbers`, `locks` or `licenses`.'),
+  cause: documented(
     word,
     'The cause with which requests are refused, `diskFull`, `leaseEnded` at a site, `numberFails` if the next number keeps coming back, or `counterMissing`: the restored data lacks the counter.',
   ),
-  isTotal: told(boolean, 'It stops the service for everybody.'),
+  isTotal: documented(boolean, 'It stops the service for everybody.'),
   sinceMs: optional(count, 'Wall clock of its beginning, or of the first refusal that this leader saw.'),
   count: optional(count, 'How many counters it stops.'),
   of: optional(count, 'How many counters there are.'),
@@ -22,7 +22,7 @@ const stopFields = {
  */
 export const serviceReport = optional(
   map({
-    hasKey: told(boolean, 'A license key is installed.'),
+    hasKey: documented(boolean, 'A license key is installed.'),
     stops: many(map(stopFields)),
     siteDuplicates: optional(
       count,

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { bytes, integer } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
 /** Wraps and executes a command for a session that is not bound to a connection (see `session.begin`). */
@@ -16,12 +16,15 @@ export const sessionCall = operation({
   doc: 'Sends a command of a session that belongs to no connection. The answer is the answer of that command. It counts as a heartbeat of the session. The ledger keeps the answer by `request` for some minutes: the same request with the same key gets the first answer, and if it still waits, it keeps its place. Another command with that key is refused with `idReused`.',
   fields: {
     session: sessionId,
-    key: told(bytes({ min: 0, max: limits.sessionKeySize }), 'Key of the session. Members do not store it.'),
+    key: documented(
+      bytes({ min: 0, max: limits.sessionKeySize }),
+      'Key of the session. Members do not store it.',
+    ),
     request: optional(
       bytes({ min: limits.sessionKeySize, max: limits.sessionKeySize }),
       'Random bytes that the caller makes for this command. Absent: it may be done twice.',
     ),
-    command: told(
+    command: documented(
       bytes({ min: 1, max: limits.frameSizeMax }),
       'The command, as the body of a frame; its id and its acks count for nothing.',
     ),

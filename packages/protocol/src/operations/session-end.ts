@@ -1,5 +1,5 @@
 import { operation } from '../operation.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { reason, sessionId } from './shapes.ts'
 
 /** Lets an administrator end the session of any client. */
@@ -11,7 +11,7 @@ export const sessionEnd = operation({
   scope: 'cluster',
   level: 3,
   doc: 'Ends a session of any client, as if it had expired: its lock-delay applies. Numbers in doubt stay in doubt. The client gets the event `sessionLost`.',
-  fields: { session: told(sessionId, 'The session to end.'), reason },
+  fields: { session: documented(sessionId, 'The session to end.'), reason },
   result: {},
   example: { session: 17, reason: 'the machine hangs' },
   exampleResult: {},

@@ -1,19 +1,19 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { bytes, count, integer, name } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { installation, namespace, sessionId } from './shapes.ts'
 
 /** The fields of every operation that opens a session. */
 export const openingFields = {
-  key: told(
+  key: documented(
     bytes({ min: limits.sessionKeySize, max: limits.sessionKeySize }),
     'Random bytes that the client makes. They identify the session and give access to it.',
   ),
   namespace,
-  client: told(name, 'Name shown to people.'),
+  client: documented(name, 'Name shown to people.'),
   installation,
-  ttlMs: told(
+  ttlMs: documented(
     integer(limits.ttlMinMs, limits.ttlMaxMs),
     'The session ends after this time without a heartbeat.',
   ),

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list } from '../schema/containers.ts'
 import { bytes, count } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
 /** Moves an existing session to the current connection, after its previous connection broke. */
@@ -16,12 +16,16 @@ export const sessionResume = operation({
   fields: {
     session: sessionId,
     key: bytes({ min: limits.sessionKeySize, max: limits.sessionKeySize }),
-    outstanding: told(
+    outstanding: documented(
       list(count, { max: limits.outstandingMax }),
       'Ids of all requests that have no answer yet.',
     ),
   },
-  result: { session: sessionId, generation: told(count, 'One more than before the request.'), ttlMs: count },
+  result: {
+    session: sessionId,
+    generation: documented(count, 'One more than before the request.'),
+    ttlMs: count,
+  },
   example: { session: 17, key: Uint8Array.from({ length: 16 }, (_, i) => i), outstanding: [5, 6] },
   exampleResult: { session: 17, generation: 2, ttlMs: 30_000 },
 })

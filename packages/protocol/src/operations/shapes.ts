@@ -1,17 +1,17 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
-import { byDefault, hintSince, optional, type Schema, since, told } from '../schema/schema.ts'
+import { byDefault, documented, hintSince, optional, type Schema, since } from '../schema/schema.ts'
 
 // This file has the field schemas that several operations on sessions, locks and sequences share.
 
-export const namespace = told(name, 'Environment to which the names belong.')
-export const namespaceAsked = told(
+export const namespace = documented(name, 'Environment to which the names belong.')
+export const namespaceAsked = documented(
   text({ max: limits.nameSizeMax, plain: true }),
   'Environment; empty = the namespace of the session on this connection.',
 )
-export const owner = told(name, 'User or thread inside the session; any text.')
-export const sessionId = told(count, 'Number of the session.')
+export const owner = documented(name, 'User or thread inside the session; any text.')
+export const sessionId = documented(count, 'Number of the session.')
 export const memberId = integer(1, limits.memberIdMax)
 /**
  * The fields that an administrator can set for a member: its location, whether it is a witness (leads only if no other
@@ -35,7 +35,7 @@ export const drainForMs = byDefault(
 )
 /** The schema of a random value, written in hexadecimal digits. */
 export const nonce = text({ min: 1, max: 64, plain: true })
-export const mark = told(
+export const mark = documented(
   bytes({ min: 1, max: limits.markSizeMax }),
   'How far the cluster has come. Only members can read it.',
 )
@@ -43,23 +43,23 @@ export const mark = told(
  * The schema of a member's address that a node sends to a client. The syntax is not checked again, because it was
  * checked when the address was configured or the member was added.
  */
-export const toldAddress = text({ min: 1, max: limits.addressSizeMax, plain: true })
-export const memberAddresses = list(toldAddress, { max: limits.membersMax })
-export const installation = told(
+export const reportedAddress = text({ min: 1, max: limits.addressSizeMax, plain: true })
+export const memberAddresses = list(reportedAddress, { max: limits.membersMax })
+export const installation = documented(
   oneOf('production', 'homologation', 'development'),
   'Type of the installation.',
 )
 const mode = oneOf('exclusive', 'shared')
-export const waitMs = told(
+export const waitMs = documented(
   integer(-1, limits.waitMaxMs),
   'How long to wait in the queue: 0 = try, -1 = until canceled.',
 )
-export const token = told(count, 'Fencing token. It grows with every grant in the whole cluster.')
+export const token = documented(count, 'Fencing token. It grows with every grant in the whole cluster.')
 export const askedBy = optional(
   word,
   'The administrator who asked for it, for people. Absent: nobody asked, and the leader decided.',
 )
-export const wallMs = told(count, "The leader's wall clock, milliseconds since 1970. Data only.")
+export const wallMs = documented(count, "The leader's wall clock, milliseconds since 1970. Data only.")
 export const permits = integer(1, limits.permitsMax)
 
 const lockMode = byDefault(mode, 'exclusive')
@@ -69,7 +69,7 @@ export const lockRequest = struct({ name, mode: lockMode }, (reader) => ({
   mode: readField(reader, lockMode),
 }))
 
-export const lockRequests = told(
+export const lockRequests = documented(
   list(lockRequest, {
     min: 1,
     max: limits.locksPerRequestMax,
@@ -77,7 +77,7 @@ export const lockRequests = told(
   }),
   'All of them or none are taken. A repeated name counts once, and is exclusive if any of its items is. Only a client that has announced the feature `repeats` may repeat one.',
 )
-export const lockNames = told(
+export const lockNames = documented(
   list(name, { min: 1, max: limits.locksPerRequestMax, below: { level: 8, max: 64, distinct: '' } }),
   'A repeated name counts once.',
 )
@@ -109,21 +109,24 @@ export const waiter = struct({
   client: word,
   owner: word,
   mode,
-  id: told(count, 'Id of the waiting request.'),
+  id: documented(count, 'Id of the waiting request.'),
   sinceMs: wallMs,
   waitMs: signed,
 })
 
-export const value = told(text({ max: limits.valueSizeMax }), 'Value of a sequence, without its prefix.')
+export const value = documented(
+  text({ max: limits.valueSizeMax }),
+  'Value of a sequence, without its prefix.',
+)
 export const reservationId = optional(
   count,
   'Id of the reservation. Any session of the namespace may use it, also after the owner has ended.',
 )
-export const documentKey = told(
+export const documentKey = documented(
   text({ max: limits.nameSizeMax, plain: true }),
   'Key of the document that carries the number, for people and for the ERP that settles it.',
 )
-export const reason = told(text({ max: limits.reasonSizeMax }), 'Why, in words.')
+export const reason = documented(text({ max: limits.reasonSizeMax }), 'Why, in words.')
 export const heldFrom = optional(
   count,
   'A restore from this log index holds the counter. It issues nothing until somebody sets or accepts it.',
@@ -131,7 +134,7 @@ export const heldFrom = optional(
 export const scopePart = text({ max: limits.valueSizeMax, plain: true })
 const period = optional(scopePart, 'Absent: the current period, if the sequence is reset by period.')
 
-export const scope = told(
+export const scope = documented(
   struct({ company: scopePart, branch: scopePart, period }, (reader) => {
     const company = readField(reader, scopePart)
     const branch = readField(reader, scopePart)
@@ -145,21 +148,21 @@ export const scope = told(
  * The field that selects the counter (company, branch and period) of a number that is already issued. If the sequence
  * has periods, the field must name the number's period, because that period may have ended since.
  */
-export const settledScope = told(
+export const settledScope = documented(
   scope,
   'Which counter of the sequence. If periods reset the sequence, `period` is necessary: use the period with which the number was issued.',
 )
 
 export const sequenceSpec = struct({
   kind: oneOf('gapless', 'fast'),
-  digits: told(oneOf('decimal', 'soma1'), 'Order of the values.'),
-  width: told(integer(1, limits.widthMax), 'Number of digits in each value.'),
+  digits: documented(oneOf('decimal', 'soma1'), 'Order of the values.'),
+  width: documented(integer(1, limits.widthMax), 'Number of digits in each value.'),
   prefix: byDefault(
     text({ max: limits.valueSizeMax, plain: true }),
     '',
     'Printed before each value. From feature level 6, `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. From level 7, `{yy}` may replace `{year}`.',
   ),
-  start: told(value, 'First value of each counter, so also of each period, with the full width.'),
+  start: documented(value, 'First value of each counter, so also of each period, with the full width.'),
   reset: byDefault(oneOf('never', 'year', 'month', 'day'), 'never', 'Each period has its own counter.'),
   utcOffsetMinutes: byDefault(
     integer(-limits.utcOffsetMinutesMax, limits.utcOffsetMinutesMax),
@@ -181,7 +184,7 @@ export const sequenceSpec = struct({
   ),
 })
 
-const day = told(
+const day = documented(
   text({ min: 10, max: 10, plain: true }),
   'A day, such as `2026-11-21`, in the time zone of the sequence.',
 )
@@ -203,17 +206,17 @@ export const authorizedRange = struct(authorizedRangeFields)
 export const reconciliationFields = {
   company: scopePart,
   branch: scopePart,
-  documents: told(count, 'How many documents were compared.'),
-  differences: told(count, 'How many numbers are wrong.'),
-  inFlight: told(count, 'How many numbers were too new to be checked.'),
+  documents: documented(count, 'How many documents were compared.'),
+  differences: documented(count, 'How many numbers are wrong.'),
+  inFlight: documented(count, 'How many numbers were too new to be checked.'),
 }
 
-export const hash = told(
+export const hash = documented(
   text({ min: 1, max: 512 }),
   'Hash or signature of the document, as text. The cluster does not look into it.',
 )
 
-export const filingState = told(
+export const filingState = documented(
   oneOf('exported', 'filed', 'accepted', 'rejected', 'reopened', 'used'),
   'How far the declaration of a gap is. `used`: the numbers are in use, for example in the old system, so there is nothing to declare.',
 )
@@ -223,7 +226,7 @@ export const prefix = byDefault(
   '',
   'Only names that begin with this text.',
 )
-export const cursor = told(text({ max: 2_048 }), 'Where the next page begins.')
+export const cursor = documented(text({ max: 2_048 }), 'Where the next page begins.')
 export const after = optional(cursor, "The last page's `next`.")
 export const limit = byDefault(integer(1, limits.pageMax), 100, 'Rows of a page.')
 export const total = optional(count, 'On a first page that has `next`: the rows of all pages.')
@@ -242,7 +245,7 @@ export const holdersFrom = optional(
 )
 export const queueLength = optional(count, 'How many wait, if `queue` is full: it has at most 1,000.')
 
-export const leader = struct({ node: memberId, address: toldAddress, name: optional(word) })
+export const leader = struct({ node: memberId, address: reportedAddress, name: optional(word) })
 
 /**
  * Returns the schema of a list that has only the general size limit, because the sender bounds its length. Examples are

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { siteName } from './site-shapes.ts'
 
 /**
@@ -23,7 +23,7 @@ export const siteAdd = operation({
       'The cluster of the site is gone, and the next one that reports takes its place. What the old one has counts until its time is over.',
     ),
   },
-  result: { added: told(boolean, 'False: the site was there.') },
+  result: { added: documented(boolean, 'False: the site was there.') },
   example: { site: 'curitiba' },
   exampleResult: { added: true },
 })

@@ -1,22 +1,22 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { many } from './shapes.ts'
 import { siteConflict, siteCounters, siteTermsFields } from './site-shapes.ts'
 
 const lease = struct({
-  kind: told(
+  kind: documented(
     word,
     '`late`: a renewal was missed. `ended`: the lease is over. `loans`: loans last longer than the lease. `named`: more users are named than the site has units.',
   ),
   site: word,
-  isOwn: told(boolean, 'This cluster is the site. False: it is its center.'),
+  isOwn: documented(boolean, 'This cluster is the site. False: it is its center.'),
   product,
   name: word,
-  endMs: told(count, 'When the lease ends, by the wall clock; 0: it has ended.'),
-  count: told(count, 'With `loans` and `named`: how many are too many.'),
+  endMs: documented(count, 'When the lease ends, by the wall clock; 0: it has ended.'),
+  count: documented(count, 'With `loans` and `named`: how many are too many.'),
 })
 
 /**

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import { siteUnitList } from './site-shapes.ts'
 
 /**
@@ -25,7 +25,7 @@ export const siteGiveBack = operation({
     returns: byDefault(count, 0, 'With `all`: as the center said with `siteOlder`.'),
     calendarMs: byDefault(count, 0, 'With `all`: as the center said. Units that it gave before are refused.'),
   },
-  result: { count: told(count, 'How many were given up.') },
+  result: { count: documented(count, 'How many were given up.') },
   example: { units: [{ product: 4_000, unit: 6 }] },
   exampleResult: { count: 1 },
 })

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { many, wallMs } from './shapes.ts'
 import { siteName, siteProduct } from './site-shapes.ts'
 
@@ -22,8 +22,8 @@ export const siteList = operation({
     sites: many(
       struct({
         site: siteName,
-        joined: told(boolean, 'False: no cluster has reported with this name yet.'),
-        contactMs: told(wallMs, 'When the site reported last; 0: never.'),
+        joined: documented(boolean, 'False: no cluster has reported with this name yet.'),
+        contactMs: documented(wallMs, 'When the site reported last; 0: never.'),
         products: many(siteProduct),
       }),
     ),

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, integer, name, word } from '../schema/scalars.ts'
-import { byDefault, hintSince, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, hintSince, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { authorizedRangeFields, namespace, sequenceSpec } from './shapes.ts'
 import {
@@ -34,17 +34,17 @@ export const siteReport = operation({
   fields: {
     site: siteName,
     cluster: siteCluster,
-    returns: told(
+    returns: documented(
       count,
       'How often the site has given units back. Fewer than the center knows: the site came back from an old copy, and may have units that others use now (`siteOlder`).',
     ),
     used: list(struct({ product, units: count }), { max: limits.siteProductsMax }),
-    returned: told(
+    returned: documented(
       list(
         struct({
           product,
           unit: siteUnit,
-          issuedMs: told(count, 'When the center gave it, by its own calendar.'),
+          issuedMs: documented(count, 'When the center gave it, by its own calendar.'),
         }),
         { max: limits.siteUnitsMax },
       ),
@@ -60,13 +60,13 @@ export const siteReport = operation({
     ),
   },
   result: {
-    shares: told(
+    shares: documented(
       list(
         struct({
           product,
           min: siteMin,
           max: siteMax,
-          units: told(
+          units: documented(
             list(integer(0, limits.siteUnitsMax), { max: limits.siteUnitsMax }),
             'Which units the center counts for this cluster. What the site has besides must be fetched again.',
           ),
@@ -81,7 +81,7 @@ export const siteReport = operation({
           namespace,
           name,
           scope: struct({ company: word, branch: word }),
-          spec: told(sequenceSpec, 'That of the center.'),
+          spec: documented(sequenceSpec, 'That of the center.'),
           ...rangeFields,
         }),
         { max: limits.siteRangesMax },

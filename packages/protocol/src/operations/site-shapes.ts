@@ -1,31 +1,31 @@
 import { limits } from '../limits.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, integer, name, text, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { namespace, value } from './shapes.ts'
 
 // This file has the field schemas that several operations on sites share. A site is a secondary cluster that leases
 // license units from the cluster with the contract.
 
-export const siteName = told(
+export const siteName = documented(
   text({ min: 1, max: limits.installationIdMax, plain: true }),
   'Name of the site, as its license key has it. Upper and lower case are the same.',
 )
 
-export const siteCluster = told(
+export const siteCluster = documented(
   text({ min: 1, max: 128, plain: true }),
   'Which cluster the site is: `cluster` of its `site.units`. Units belong to one cluster, so that two with the same name never share one.',
 )
 
 const most = integer(0, limits.siteUnitsMax)
-export const siteMin = told(most, 'Units that the site has also while nobody uses them.')
-export const siteMax = told(most, 'Units that it gets if its users need them; 0: none from now on.')
+export const siteMin = documented(most, 'Units that the site has also while nobody uses them.')
+export const siteMax = documented(most, 'Units that it gets if its users need them; 0: none from now on.')
 
 /**
  * The ordinal number, from 1, of one of the license units of a product that a site (a secondary cluster) has leased.
  */
-export const siteUnit = told(
+export const siteUnit = documented(
   integer(1, limits.siteUnitsMax),
   "Which one of the product's units at this site.",
 )
@@ -37,8 +37,11 @@ export const siteUnitList = list(struct({ product, unit: siteUnit }), { max: lim
  * its share was changed or removed.
  */
 export const stillLent = {
-  lent: told(count, 'Units that the site has now.'),
-  untilMs: told(count, 'When the last of them ends at the latest, milliseconds since 1970; 0: it has none.'),
+  lent: documented(count, 'Units that the site has now.'),
+  untilMs: documented(
+    count,
+    'When the last of them ends at the latest, milliseconds since 1970; 0: it has none.',
+  ),
 }
 
 export const siteProduct = struct({
@@ -53,19 +56,22 @@ export const siteProduct = struct({
 const counter = { namespace, name, company: word, branch: word }
 const span = { from: value, to: value }
 
-export const siteRanges = told(
+export const siteRanges = documented(
   list(struct({ ...counter, ...span }), { max: limits.siteRangesMax }),
   'The ranges that the site has got from the center.',
 )
 
 export const siteSequences = list(struct({ namespace, name }), { max: limits.siteRangesMax })
 
-export const siteCounters = told(
+export const siteCounters = documented(
   list(
     struct({
       ...counter,
       last: value,
-      spans: told(list(struct(span), { max: limits.siteSpansMax }), 'Numbers that it has issued, ascending.'),
+      spans: documented(
+        list(struct(span), { max: limits.siteSpansMax }),
+        'Numbers that it has issued, ascending.',
+      ),
     }),
     { max: limits.siteCountersMax },
   ),
@@ -73,12 +79,12 @@ export const siteCounters = told(
 )
 
 export const siteConflict = struct({
-  kind: told(
+  kind: documented(
     word,
     '`twice`: two places have issued these numbers. `outside`: the site has issued them, and they are in none of its ranges. `next`: the same, and the center would issue them next. `again`: it has issued them, and its counter went back. `unknownRange`: the center does not know this range of the site. `notFetched`: the site has not fetched this range.',
   ),
   site: word,
-  other: told(word, 'With `twice`: the other site; empty: the center.'),
+  other: documented(word, 'With `twice`: the other site; empty: the center.'),
   ...counter,
   ...span,
   hasRange: optional(boolean, 'The site has a range of this counter.'),
@@ -86,12 +92,15 @@ export const siteConflict = struct({
 })
 
 export const siteTermsFields = {
-  leaseMs: told(count, 'For how long the center lends units.'),
-  products: told(
+  leaseMs: documented(count, 'For how long the center lends units.'),
+  products: documented(
     list(struct({ product, units: count }), { max: limits.siteProductsMax }),
     'How many units the site keeps renewing. Products that are not there: none.',
   ),
   ranges: siteRanges,
-  sequences: told(siteSequences, 'The sequences that the center shares with the site.'),
-  conflicts: told(list(siteConflict, { max: limits.siteConflictsMax }), 'As the center has reported them.'),
+  sequences: documented(siteSequences, 'The sequences that the center shares with the site.'),
+  conflicts: documented(
+    list(siteConflict, { max: limits.siteConflictsMax }),
+    'As the center has reported them.',
+  ),
 }

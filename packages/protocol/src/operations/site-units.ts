@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { many } from './shapes.ts'
 
@@ -19,16 +19,16 @@ export const siteUnits = operation({
   doc: 'The units that the center has lent to this site, also those whose time is over.',
   fields: {},
   result: {
-    site: told(word, 'Name of this site in its license key; empty: it is none.'),
-    cluster: told(word, 'Which cluster this is. Another one is another cluster, also after a restore.'),
-    returns: told(count, 'How often units were given back.'),
+    site: documented(word, 'Name of this site in its license key; empty: it is none.'),
+    cluster: documented(word, 'Which cluster this is. Another one is another cluster, also after a restore.'),
+    returns: documented(count, 'How often units were given back.'),
     units: many(
       struct({
         product,
         unit: count,
-        issuedMs: told(count, 'When the center gave it, by its own calendar.'),
-        leftMs: told(count, 'For how long it is still lent; 0: no longer.'),
-        returned: told(boolean, 'It was given back before its time was over.'),
+        issuedMs: documented(count, 'When the center gave it, by its own calendar.'),
+        leftMs: documented(count, 'For how long it is still lent; 0: no longer.'),
+        returned: documented(boolean, 'It was given back before its time was over.'),
       }),
     ),
     refused: optional(

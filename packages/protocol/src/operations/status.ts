@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { map } from '../schema/containers.ts'
 import { owned, PUBLIC, WHOLE_CLUSTER } from '../schema/ownership.ts'
 import { boolean, count, float, signed, word } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
 import { serviceReport } from './service-shapes.ts'
 import { declaration, drainForMs, leader, many, memberId } from './shapes.ts'
@@ -10,7 +10,7 @@ import { declaration, drainForMs, leader, many, memberId } from './shapes.ts'
 const path = map({
   address: word,
   works: boolean,
-  isUsed: told(boolean, 'What the node that answers sends to the member goes over it.'),
+  isUsed: documented(boolean, 'What the node that answers sends to the member goes over it.'),
   reason: optional(word, 'Why it does not work.'),
   problem: optional(sentence, '`reason` as data.'),
 })
@@ -20,7 +20,7 @@ const member = map({
   name: word,
   peer: word,
   client: word,
-  role: told(word, '`voter` or `learner`.'),
+  role: documented(word, '`voter` or `learner`.'),
   drained: boolean,
   drainedMs: byDefault(count, 0, 'Wall clock at which the member was drained.'),
   drainForMs,
@@ -28,7 +28,7 @@ const member = map({
     count,
     'Feature level of its version, as the member last reported it. Missing: not heard yet.',
   ),
-  alive: told(boolean, 'The node that answers has heard from this member recently.'),
+  alive: documented(boolean, 'The node that answers has heard from this member recently.'),
   match: optional(count, 'Last log index that the member is known to have. Only the leader knows it.'),
   lag: optional(count, 'Entries behind the leader.'),
   state: optional(
@@ -47,25 +47,25 @@ const member = map({
 })
 
 const hardlock = map({
-  ready: told(boolean, 'The node can prove that it may lead.'),
-  devices: told(
+  ready: documented(boolean, 'The node can prove that it may lead.'),
+  devices: documented(
     many(
       map({
-        serial: told(word, 'Empty: the device is missing.'),
+        serial: documented(word, 'Empty: the device is missing.'),
         model: word,
-        forMs: told(count, 'How long the device has been present or missing.'),
+        forMs: documented(count, 'How long the device has been present or missing.'),
         trouble: optional(word, 'Code of the reason why the device is missing.'),
         outdatedClone: optional(boolean, 'The clone of this TPM lets it lock itself after a few power cuts.'),
       }),
     ),
     'Devices of this node, in the order of use.',
   ),
-  members: told(
+  members: documented(
     many(
       map({
         id: memberId,
-        serial: told(word, 'Serial of the device that the member shows; empty: none.'),
-        mayLead: told(boolean, 'The node that answers accepts the hardlock of this member.'),
+        serial: documented(word, 'Serial of the device that the member shows; empty: none.'),
+        mayLead: documented(boolean, 'The node that answers accepts the hardlock of this member.'),
         agoMs: count,
       }),
     ),
@@ -74,8 +74,11 @@ const hardlock = map({
 })
 
 const tpm = map({
-  serial: told(word, 'Empty: the TPM cannot be used.'),
-  storageKey: told(word, 'Public area of its storage key in base64, from which the vendor makes a clone.'),
+  serial: documented(word, 'Empty: the TPM cannot be used.'),
+  storageKey: documented(
+    word,
+    'Public area of its storage key in base64, from which the vendor makes a clone.',
+  ),
   trouble: optional(word, 'Code of the reason why it cannot be used.'),
 })
 
@@ -83,8 +86,8 @@ const report = map({
   node: memberId,
   name: word,
   cluster: word,
-  version: told(word, 'Software version.'),
-  role: told(
+  version: documented(word, 'Software version.'),
+  role: documented(
     word,
     '`leader`, `follower`, `candidate`, `learner` (without a vote) or `waiting` (takes no part yet).',
   ),
@@ -109,9 +112,9 @@ const report = map({
   held: byDefault(count, 0, 'Number of counters that issue nothing since a restore.'),
   setBack: optional(
     map({
-      atMs: told(count, 'When it was found.'),
-      proof: told(word, '`less` or `ahead`, as in the history.'),
-      witness: told(
+      atMs: documented(count, 'When it was found.'),
+      proof: documented(word, '`less` or `ahead`, as in the history.'),
+      witness: documented(
         owned(word, (_, { proof }: { readonly proof: string }) =>
           proof === 'less' ? PUBLIC : WHOLE_CLUSTER,
         ),
@@ -127,16 +130,16 @@ const report = map({
   hash: optional(map({ index: count, digest: word }), 'Hash of the ledger at a log index.'),
   virtualAddress: optional(
     map({
-      address: told(word, 'Address with its prefix length.'),
+      address: documented(word, 'Address with its prefix length.'),
       interface: word,
-      state: told(
+      state: documented(
         word,
         '`none`, `probing`, `held`, `leaving`, `lost`, `taken`, `noPermission`, `interfaceDown` or `failed`.',
       ),
-      sinceMs: told(count, 'How long this state has lasted.'),
-      leftMs: told(count, 'The address leaves this machine after this time, unless it is renewed.'),
-      moves: told(count, 'How many times this machine took the address since the start.'),
-      seenBy: told(many(word), 'Members that see the address at this machine.'),
+      sinceMs: documented(count, 'How long this state has lasted.'),
+      leftMs: documented(count, 'The address leaves this machine after this time, unless it is renewed.'),
+      moves: documented(count, 'How many times this machine took the address since the start.'),
+      seenBy: documented(many(word), 'Members that see the address at this machine.'),
       reason: optional(word),
       announceFailure: optional(word, 'Why the other machines were not told that the address is here.'),
     }),
@@ -155,7 +158,10 @@ const report = map({
   tpms: optional(many(tpm), 'The TPMs in the configuration of this node.'),
   clocks: optional(
     many(
-      map({ member: memberId, aheadMs: told(signed, 'Its wall clock minus that of the answering node.') }),
+      map({
+        member: memberId,
+        aheadMs: documented(signed, 'Its wall clock minus that of the answering node.'),
+      }),
     ),
     'Clocks of the other members, as far as the node has heard from them.',
   ),
@@ -164,9 +170,9 @@ const report = map({
   hasUnservedClients: optional(boolean, 'Clients may be refused or cut off: `node.examine` says more.'),
   rights: optional(
     map({
-      isLimited: told(boolean, 'It has a limit by namespace or by name.'),
+      isLimited: documented(boolean, 'It has a limit by namespace or by name.'),
       hasNames: optional(boolean, 'It has a limit by name.'),
-      namespaces: told(many(word), 'Names, or beginnings of names followed by `*`.'),
+      namespaces: documented(many(word), 'Names, or beginnings of names followed by `*`.'),
     }),
     'What `access.rights` of this member allows the caller. Absent up to release 0.4.0.',
   ),

@@ -1,26 +1,26 @@
 import { map } from '../schema/containers.ts'
 import { owned } from '../schema/ownership.ts'
 import { count, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { holder, many, waiter } from './shapes.ts'
 
 const stuckLock = map({
   namespace: word,
   name: word,
-  holder: told(holder, 'The oldest holder.'),
+  holder: documented(holder, 'The oldest holder.'),
   holderCount: count,
-  heldMs: told(count, 'How long that holder has had it.'),
+  heldMs: documented(count, 'How long that holder has had it.'),
   waitedMs: optional(
     count,
     'How long requests have waited for that holder, also if they gave up and came again. Absent: it is stuck because it refuses requests.',
   ),
-  queued: told(count, 'Requests that wait now.'),
-  waiters: told(many(waiter), 'The first of them.'),
+  queued: documented(count, 'Requests that wait now.'),
+  waiters: documented(many(waiter), 'The first of them.'),
   missed: optional(
     map({
       count,
-      ageMs: told(count, 'Time since the last one.'),
-      last: told(many(map({ client: word, owner: word })), 'Who sent the last ones.'),
+      ageMs: documented(count, 'Time since the last one.'),
+      last: documented(many(map({ client: word, owner: word })), 'Who sent the last ones.'),
     }),
     'Requests that were refused or gave up because of that holder, as far as this member has seen them.',
   ),
@@ -32,8 +32,8 @@ const stuckLock = map({
 
 export const stuckLocks = optional(
   map({
-    count: told(count, 'The locks of at most 100 holders in each namespace are counted.'),
-    locks: told(
+    count: documented(count, 'The locks of at most 100 holders in each namespace are counted.'),
+    locks: documented(
       many(owned(stuckLock, ({ namespace, name }) => ({ namespace, kind: 'lock', name }))),
       'One for each of up to ten holders, the longest wait first.',
     ),

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 import { many, wallMs } from './shapes.ts'
 import { userName, userRole } from './user-shapes.ts'
 
@@ -15,7 +15,11 @@ export const userList = operation({
   fields: {},
   result: {
     users: many(
-      struct({ name: userName, role: userRole, passwordMs: told(wallMs, 'When the password was set.') }),
+      struct({
+        name: userName,
+        role: userRole,
+        passwordMs: documented(wallMs, 'When the password was set.'),
+      }),
     ),
   },
   example: {},

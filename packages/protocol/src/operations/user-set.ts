@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
-import { optional, since, told } from '../schema/schema.ts'
+import { documented, optional, since } from '../schema/schema.ts'
 import { passwordHash, userName, userRole } from './user-shapes.ts'
 
 /** Creates or changes the account of a person who may sign in to the web pages. */
@@ -15,7 +15,7 @@ export const userSet = operation({
   fields: {
     name: userName,
     role: userRole,
-    password: told(passwordHash, 'Argon2id, in the PHC format; empty: the password stays as it is.'),
+    password: documented(passwordHash, 'Argon2id, in the PHC format; empty: the password stays as it is.'),
     replaces: since(
       5,
       optional(
@@ -24,7 +24,7 @@ export const userSet = operation({
       ),
     ),
   },
-  result: { added: told(boolean, 'False: the person was there, and was changed.') },
+  result: { added: documented(boolean, 'False: the person was there, and was changed.') },
   example: {
     name: 'marina.luz',
     role: 'keyUser',

@@ -1,16 +1,16 @@
 import { limits } from '../limits.ts'
 import { personRoles } from '../roles.ts'
 import { oneOf, text } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { documented } from '../schema/schema.ts'
 
 // This file has the field schemas that the `user.*` operations share. These operations manage the people who sign in to
 // the web pages with a name and a password.
 
-export const userName = told(
+export const userName = documented(
   text({ min: 1, max: limits.userNameSizeMax, plain: true }),
   'Name with which the person signs in.',
 )
-export const userRole = told(
+export const userRole = documented(
   oneOf(...personRoles),
   '`monitor` looks, `keyUser` also takes units back and names users, `admin` does everything.',
 )

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list } from '../schema/containers.ts'
 import { boolean, count, text } from '../schema/scalars.ts'
-import { byDefault, optional, told } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { prefix } from './shapes.ts'
 
 /** Starts a watch: a subscription to the ledger's events, from the current revision or from a given one. */
@@ -14,7 +14,7 @@ export const watchStart = operation({
   scope: 'namespace',
   doc: 'Asks for events. If the node no longer has the first revision, it refuses with `compacted`. If the revision does not exist yet, it refuses with `futureRevision`; a node that is behind refuses with `notLeader`.',
   fields: {
-    namespace: told(
+    namespace: documented(
       text({ max: limits.nameSizeMax, plain: true }),
       'Environment; empty = only the events of the cluster itself.',
     ),
@@ -31,8 +31,8 @@ export const watchStart = operation({
     ),
   },
   result: {
-    watch: told(count, 'Number of the watch on this connection.'),
-    revision: told(count, 'The watch sends the events after this revision.'),
+    watch: documented(count, 'Number of the watch on this connection.'),
+    revision: documented(count, 'The watch sends the events after this revision.'),
   },
   example: { namespace: 'producao', kinds: ['lock.granted'], prefix: 'SA1' },
   exampleResult: { watch: 1, revision: 5_000 },

@@ -149,6 +149,6 @@ export function hintSince<S extends Schema<unknown, 'optional'>>(level: number, 
 }
 
 /** Returns a copy of a schema with `doc` as its description in the generated documentation. */
-export function told<S extends Schema<unknown, Presence>>(schema: S, doc: string): S {
+export function documented<S extends Schema<unknown, Presence>>(schema: S, doc: string): S {
   return { ...schema, doc }
 }

@@ -6,13 +6,13 @@ import { textOf } from './text.ts'
 
 /** One line of a trace: what happened, and what was said about it. */
 export function describeMove({ id, input, spends }: Action, step: Step | undefined): string {
-  const what = input.kind === 'deliver' ? describeMessage(input.message) : deed(input)
+  const what = input.kind === 'deliver' ? describeMessage(input.message) : describeInput(input)
   const again = spends === 'duplicate' ? ' (and stays on its way)' : ''
   const fault = step?.faults[0]
   return `${id}: ${what}${again}${fault === undefined ? '' : ` -> ${fault}`}`
 }
 
-function deed(input: Exclude<Action['input'], { kind: 'deliver' }>): string {
+function describeInput(input: Exclude<Action['input'], { kind: 'deliver' }>): string {
   switch (input.kind) {
     case 'campaign':
       return 'stands for election'

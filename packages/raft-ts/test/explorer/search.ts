@@ -307,7 +307,7 @@ class Search {
       yield this.#delivery(m, undefined)
       if (mayDuplicate) yield this.#delivery(m, 'duplicate')
     }
-    for (const [i, local] of state.locals.entries()) yield* this.#deeds(state, i + 1, local)
+    for (const [i, local] of state.locals.entries()) yield* this.#localActions(state, i + 1, local)
   }
 
   /** Writes and applying that are asked for and not done. */
@@ -320,7 +320,7 @@ class Search {
   }
 
   /** What a member, its clock or its users may do of their own accord. */
-  *#deeds(state: State, id: NodeId, local: number): Iterable<Action> {
+  *#localActions(state: State, id: NodeId, local: number): Iterable<Action> {
     const { termMax, changes = [], options } = this.#world
     const { raw } = this.#automata[id - 1]!.view(local)
     const may = (spending: Spending) =>

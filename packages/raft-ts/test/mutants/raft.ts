@@ -136,8 +136,9 @@ export const mutants: readonly Mutant[] = [
     id: 'stale-storage-acknowledgment',
     bug: 'an acknowledgment of a write of an earlier term is counted (ABA)',
     file: `${src}/step.ts`,
-    find: '      // believe nothing of an earlier term (ABA). A snapshot that was applied stays applied.\n',
-    replace: '      if (m.index !== 0) raft.log.unstable.stableTo(m.index, m.logTerm)\n',
+    find: 'snapshotApplied(raft, m.snapshot)\n      return\n    default:',
+    replace:
+      'snapshotApplied(raft, m.snapshot)\n      if (m.index !== 0) raft.log.unstable.stableTo(m.index, m.logTerm)\n      return\n    default:',
     catchers: ['table:raft-ts/features', 'conformance', 'simulator'],
   },
   {

@@ -60,10 +60,10 @@ export class SnapshotBuilder {
     const { rows, digest } = this.#hashes
     if (this.#reader.unfinished > 0 || rows !== this.meta.rows || digest !== this.meta.digest) {
       const found = `${rows} rows with hash ${digest}`
-      const told = `${this.meta.rows} rows with hash ${this.meta.digest}`
+      const announced = `${this.meta.rows} rows with hash ${this.meta.digest}`
       throw new StorageError(
         'SNAPSHOT_DAMAGED',
-        `the snapshot at ${this.meta.index} brought ${found}, not ${told}`,
+        `the snapshot at ${this.meta.index} brought ${found}, not ${announced}`,
       )
     }
     this.#batch.push({ type: 'put', key: metaKey, value: encodeRow(metaKey, this.meta) })

@@ -146,7 +146,7 @@ function outcomeOf(said: Readonly<Record<string, unknown>>): Outcome | undefined
 }
 
 /** In words, for a report. */
-export function told(outcome: Outcome): string {
+export function describeOutcome(outcome: Outcome): string {
   switch (outcome.kind) {
     case 'ok':
       return JSON.stringify(outcome.value)

@@ -9,7 +9,8 @@
  *
  * const reports = await runClient('python3 packages/client-python/test/driver.py')
  */
-export { Driver, type Outcome, told } from './driver.ts'
+/** @deprecated Use `describeOutcome`. */
+export { Driver, describeOutcome, describeOutcome as told, type Outcome } from './driver.ts'
 export { RudeGateways } from './http/rude-gateways.ts'
 export { kitFeature, kitKey } from './license.ts'
 export { type ProgramStage, play } from './programs/play.ts'

@@ -1,5 +1,5 @@
 import type { KitCluster } from './cluster/kit-cluster.ts'
-import { type Driver, type Outcome, told } from './driver.ts'
+import { type Driver, describeOutcome, type Outcome } from './driver.ts'
 
 /** What a client must do when a cluster does something to it, and how that is tried. */
 export interface Scenario<On = Stage> {
@@ -87,7 +87,7 @@ export class Steps {
   readonly done = async (op: string, fields: object = {}): Promise<Readonly<Record<string, unknown>>> => {
     const outcome = await this.ask(op, fields)
     if (outcome.kind === 'ok') return outcome.value
-    throw new Unexpected(`${op} ended with ${told(outcome)}`)
+    throw new Unexpected(`${op} ended with ${describeOutcome(outcome)}`)
   }
 
   /** Draws a number of a counter that nobody else uses: the next one, or a request was done twice or never. */
@@ -112,7 +112,7 @@ export class Steps {
   readonly lost = async (op: string, fields: object): Promise<void> => {
     const outcome = await this.ask(op, fields)
     if (outcome.kind === 'failed' && outcome.reason === 'sessionLost') return
-    throw new Unexpected(`${op} ended with ${told(outcome)}, not with the failure sessionLost`)
+    throw new Unexpected(`${op} ended with ${describeOutcome(outcome)}, not with the failure sessionLost`)
   }
 }
 

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { checkWritable, makeFolder, told } from '@tranca/tool'
+import { checkWritable, makeFolder } from '@tranca/tool'
+import { formatError } from '@tranca/tool/internal'
 import { type DrillArguments, helpText, parseArguments, scenarioLines } from './arguments.ts'
 import { drill } from './drill.ts'
 import { allDrills, drillNamed } from './drills.ts'
@@ -70,7 +71,7 @@ async function main(args: readonly string[]): Promise<number> {
     }
     const code = exitCodeOf(error)
     process.stderr.write(
-      `${code === exitCodes.cannot ? `${args[0]}: not done: ` : ''}${told(error, 'npm run drill')}\n`,
+      `${code === exitCodes.cannot ? `${args[0]}: not done: ` : ''}${formatError(error, 'npm run drill')}\n`,
     )
     return code
   }

@@ -10,10 +10,10 @@ import type { Verdict } from './verdict.ts'
 
 /** One trial in one line. */
 export function trialLine({ number, events, silences }: TrialResult): string {
-  const told = Object.entries(silences).map(([kind, ms]) => `${kind} ${millis(ms)}`)
+  const formatted = Object.entries(silences).map(([kind, ms]) => `${kind} ${millis(ms)}`)
   const last = events.at(-1)
   const seconds = ((last?.atMs ?? 0) / 1_000).toFixed(1)
-  return `  trial ${number}: ${events[0]?.text ?? ''}; without an answer, ms: ${told.join(', ')}; ${seconds} s`
+  return `  trial ${number}: ${events[0]?.text ?? ''}; without an answer, ms: ${formatted.join(', ')}; ${seconds} s`
 }
 
 /** A peer's silence, and Tranca's of the same run; NaN if there is none. */

@@ -1,8 +1,10 @@
 // What all drills share: options, help, seed, needs, folder, report and exit code.
+
 import { randomInt } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { told, UsageError, wholeNumber } from '@tranca/tool'
+import { UsageError, wholeNumber } from '@tranca/tool'
+import { formatError } from '@tranca/tool/internal'
 import {
   checkChoice,
   listOf,
@@ -124,7 +126,7 @@ export async function withCleanup<T>(work: (defer: DrillContext['defer']) => Pro
     for (const close of closers) {
       await Promise.resolve()
         .then(close)
-        .catch((error) => process.stderr.write(`${told(error, 'cleanup')}\n`))
+        .catch((error) => process.stderr.write(`${formatError(error, 'cleanup')}\n`))
     }
   }
 }

@@ -176,12 +176,12 @@ await t.test('a history without a flaw has nothing lost and nothing doubled', as
 const wordsOf = (history: History) => operationsOf(seenIn(history), { units: 'users' })
 
 await t.test('what clients saw is told to the checker as it was', async (t) => {
-  const told = story()
-  const client = told.clients[0]!
-  told.ok(client, [14, 15], readFast('u1'), { next: value(3) })
-  told.refused(client, [16, 17], nextFast('u1'), 'overflow')
-  told.unknown(client, 18, lockOf('u1', lockName(0)))
-  const operations = wordsOf(told)
+  const printed = story()
+  const client = printed.clients[0]!
+  printed.ok(client, [14, 15], readFast('u1'), { next: value(3) })
+  printed.refused(client, [16, 17], nextFast('u1'), 'overflow')
+  printed.unknown(client, 18, lockOf('u1', lockName(0)))
+  const operations = wordsOf(printed)
   t.strictSame(
     operations.map(({ op, status }) => `${op} ${status}`),
     [
@@ -206,26 +206,26 @@ await t.test('what clients saw is told to the checker as it was', async (t) => {
 })
 
 await t.test('a client that was cut off leaves what it held, and no request that is lost', async (t) => {
-  const told = new Story()
-  const gone = told.client('c1')
-  told.ok(gone, [1, 2], lockOf('u1', lockName(0)), { token: 5, counts: [1] })
-  told.ok(gone, [3, 4], checkoutOf('u1'), granted(7, 1))
-  told.unknown(gone, 5, nextFast('u1'))
+  const printed = new Story()
+  const gone = printed.client('c1')
+  printed.ok(gone, [1, 2], lockOf('u1', lockName(0)), { token: 5, counts: [1] })
+  printed.ok(gone, [3, 4], checkoutOf('u1'), granted(7, 1))
+  printed.unknown(gone, 5, nextFast('u1'))
   Object.assign(gone, { end: 'cut', endedMs: 6 })
-  const next = told.client('c2')
-  told.ok(next, [8, 9], lockOf('u2', lockName(0)), { token: 6, counts: [1] })
-  t.match(checkHistory(wordsOf(told)), { verdict: 'ok' })
-  t.strictSame(tallyOf(told, counters(1, 0)), { lost: [], doubled: [] })
+  const next = printed.client('c2')
+  printed.ok(next, [8, 9], lockOf('u2', lockName(0)), { token: 6, counts: [1] })
+  t.match(checkHistory(wordsOf(printed)), { verdict: 'ok' })
+  t.strictSame(tallyOf(printed, counters(1, 0)), { lost: [], doubled: [] })
   Object.assign(gone, { end: undefined, endedMs: undefined })
-  t.match(checkHistory(wordsOf(told)), { verdict: 'violation' }, 'one that lives still holds it')
+  t.match(checkHistory(wordsOf(printed)), { verdict: 'violation' }, 'one that lives still holds it')
 })
 
 await t.test('after a disaster the ERP knows the largest numbers that anybody heard of', async (t) => {
-  const told = story()
-  const client = told.clients[0]!
-  told.ok(client, [14, 15], readFast('u1'), { next: value(9) })
-  told.unknown(client, 16, nextFast('u1'))
-  t.strictSame([...heardNumbers(told.calls)].sort(), [
+  const printed = story()
+  const client = printed.clients[0]!
+  printed.ok(client, [14, 15], readFast('u1'), { next: value(9) })
+  printed.unknown(client, 16, nextFast('u1'))
+  t.strictSame([...heardNumbers(printed.calls)].sort(), [
     [FAST, 8],
     [GAPLESS, 1],
   ])

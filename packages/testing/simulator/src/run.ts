@@ -47,7 +47,7 @@ export interface Verdict {
   readonly events: number
   readonly entries: number
   /** Pieces of work that clients finished. */
-  readonly deeds: number
+  readonly actions: number
   /** Objects of which nobody found out in time whether what clients saw of them can be. */
   readonly undecided: number
   readonly virtualMs: number
@@ -272,8 +272,8 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<Verdict> {
       const { isMissing, isUnproved } = leader.replica.ledger.hardlocks
       return !isMissing && (dongles === undefined || (dongles.serves(leader.id) && !isUnproved))
     }
-    const isTold = cluster.leader?.replica?.ledger.hardlocks.needsProofs === true
-    const patienceMs = provedMs + (isTold ? 0 : size * triedMs)
+    const needsProofs = cluster.leader?.replica?.ledger.hardlocks.needsProofs === true
+    const patienceMs = provedMs + (needsProofs ? 0 : size * triedMs)
     if (!(await until(schedule.nowMs + patienceMs, isProved))) {
       if (!isBroken()) world.complain('rest', `led without a hardlock ${patienceMs} ms later: ${stateOf()}`)
       return
@@ -382,7 +382,7 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<Verdict> {
       scene,
       events: schedule.count,
       entries: panel.agreement.last,
-      deeds: applications.reduce((sum, { done }) => sum + done, 0),
+      actions: applications.reduce((sum, { done }) => sum + done, 0),
       undecided: order.undecided.length,
       virtualMs: schedule.nowMs,
     }

@@ -363,16 +363,16 @@ t.test('a watch that misses something, tells it twice, or gives up without need'
         show(checker.follow('w', { namespace: 'erp', prefix: 'a', kinds: [] }))
       },
     )
-  const told = (revision: number, more: Partial<LedgerEvent> = {}): LedgerEvent => {
+  const reported = (revision: number, more: Partial<LedgerEvent> = {}): LedgerEvent => {
     const shown = event('lock.granted', { revision, name: 'a', ...more })
     return (shown as Extract<Happening, { kind: 'event' }>).event
   }
   t.same(
     follow((watching) => {
       watching.startsAt(3)
-      for (const revision of [3, 5]) watching.told(told(revision))
+      for (const revision of [3, 5]) watching.reported(reported(revision))
       t.equal(watching.due?.revision, 6)
-      watching.told(told(6))
+      watching.reported(reported(6))
       t.equal(watching.due, undefined)
       watching.compacted(8)
     }),
@@ -381,7 +381,7 @@ t.test('a watch that misses something, tells it twice, or gives up without need'
   t.same(
     follow((watching) => {
       watching.startsBy(6)
-      for (const revision of [5, 6]) watching.told(told(revision))
+      for (const revision of [5, 6]) watching.reported(reported(revision))
     }),
     [],
     'it may begin before it was asked for the last time',
@@ -389,7 +389,7 @@ t.test('a watch that misses something, tells it twice, or gives up without need'
   const see = (...revisions: number[]) =>
     follow((watching) => {
       watching.startsAt(3)
-      for (const revision of revisions) watching.told(told(revision))
+      for (const revision of revisions) watching.reported(reported(revision))
     })
   t.match(see(3, 6), [/told of event 6, and never of 5/])
   t.match(see(5), [/never of 3/])
@@ -398,14 +398,14 @@ t.test('a watch that misses something, tells it twice, or gives up without need'
   t.match(
     follow((watching) => {
       watching.startsAt(3)
-      watching.told(told(4, { name: 'b' }))
+      watching.reported(reported(4, { name: 'b' }))
     }),
     [/asked for/],
   )
   t.match(
     follow((watching) => {
       watching.startsAt(3)
-      watching.told(told(3, { owner: 'somebody else' }))
+      watching.reported(reported(3, { owner: 'somebody else' }))
     }),
     [/asked for/],
   )
@@ -419,8 +419,8 @@ t.test('a watch that misses something, tells it twice, or gives up without need'
   t.match(
     follow((watching) => {
       watching.startsBy(6)
-      watching.told(told(3))
-      watching.told(told(6))
+      watching.reported(reported(3))
+      watching.reported(reported(6))
     }),
     [/never of 5/],
   )

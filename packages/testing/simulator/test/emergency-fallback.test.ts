@@ -3,11 +3,11 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
+  type EmergencyAwareSession,
   type EmergencyNumber,
   type Fallback,
   openAdmin,
   type SequenceOptions,
-  type SteadySession,
 } from '@tranca/client'
 import { featureLevel } from '@tranca/protocol'
 import t, { type Test } from 'tap'
@@ -36,7 +36,7 @@ async function start(t: Test, level: number = featureLevel) {
   }
   const open = (namespace?: string) => scene.awaits('connect', scene.program(host, { fallback }, namespace))
   const erp = await open()
-  const until = async (status: SteadySession['status']) => {
+  const until = async (status: EmergencyAwareSession['status']) => {
     t.ok(await scene.reach(60_000, () => erp.status === status), `status ${status}`)
   }
   const take = async (

@@ -11,9 +11,9 @@ t.test('some seeds pass, whatever ran before them', async (t) => {
   const openFiles = () => (process.platform === 'linux' ? readdirSync('/proc/self/fd').length : 0)
   const before = openFiles()
   for (const seed of testSeeds(40)) {
-    const { failure, deeds } = await runSeed({ seed })
+    const { failure, actions } = await runSeed({ seed })
     t.equal(failure, undefined, `npm run simulate -- --seed ${seed}`)
-    t.ok(deeds > 0, `clients got something done in seed ${seed}`)
+    t.ok(actions > 0, `clients got something done in seed ${seed}`)
   }
   t.ok(openFiles() < before + 10, 'no run leaves files open: thousands follow each other in one process')
 })

@@ -6,8 +6,8 @@ t.setTimeout(800_000)
 
 for (const seed of [1, 2, 4]) {
   await t.test(`seed ${seed} breaks no rule`, async (t) => {
-    const { failure, deeds } = await runSeed({ seed })
+    const { failure, actions } = await runSeed({ seed })
     t.equal(failure, undefined)
-    t.ok(deeds > 0, 'clients got answers')
+    t.ok(actions > 0, 'clients got answers')
   })
 }

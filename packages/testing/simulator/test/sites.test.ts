@@ -87,16 +87,16 @@ class Scene extends Play {
 
   /** As the manual says it. */
   async setUp(): Promise<void> {
-    const desk = this.world.addHost('desk')
+    const workstation = this.world.addHost('desk')
     for (const [cluster, file] of [
       [this.center, keys.center],
       [this.site, keys.site],
     ] as const) {
-      const admin = this.adminOf(desk, cluster)
+      const admin = this.adminOf(workstation, cluster)
       await admin.request({ op: 'key.install', file })
       await admin.close()
     }
-    const session = await this.sessionOf(desk, this.center, 'desk')
+    const session = await this.sessionOf(workstation, this.center, 'desk')
     await session.request({ op: 'site.add', site: SITE, replace: false })
     await session.request({ op: 'site.delegate', site: SITE, product: PRODUCT, min: 2, max: 5 })
     const days = { validFrom: '0000-01-01', validUntil: '9999-12-31' }

@@ -33,8 +33,8 @@ export function parseRule(text: string): Rule {
 /** One rule in each line; `#` begins a comment. */
 export function parseRules(text: string): Rule[] {
   return text.split('\n').flatMap((line) => {
-    const told = line.replace(/#.*/, '').trim()
-    return told === '' ? [] : [parseRule(told)]
+    const withoutComment = line.replace(/#.*/, '').trim()
+    return withoutComment === '' ? [] : [parseRule(withoutComment)]
   })
 }
 

@@ -94,10 +94,11 @@ function planRelease(
   known: string | undefined,
   { vouched }: Neighbors,
 ): Move {
-  const { facts, about, rows, digits, answered: told } = view
+  const { facts, about, rows, digits, answered: answeredLast } = view
   const answer = draft.answerTo(draft.idOf('last', facts))
-  if (answer !== undefined && told === undefined) draft.refusals.push({ code: 'badAnswer', value: answer })
-  const value = largest(known, /^0+$/.test(told ?? '') ? undefined : told)
+  if (answer !== undefined && answeredLast === undefined)
+    draft.refusals.push({ code: 'badAnswer', value: answer })
+  const value = largest(known, /^0+$/.test(answeredLast ?? '') ? undefined : answeredLast)
   const first = firstOf(draft, view)
   const skipped = value === undefined ? [] : skippedTo(view, value, first)
   const isVouched =
@@ -105,7 +106,8 @@ function planRelease(
     value === (facts.claim?.value ?? facts.last) &&
     without(skipped, rows, digits).length === 0 &&
     facts.tables.every(({ database, hasMoved }) => vouched.has(database) && !hasMoved)
-  if (told === undefined && !isVouched && !draft.askLast(about, value, view)) return stayHeld(draft, view)
+  if (answeredLast === undefined && !isVouched && !draft.askLast(about, value, view))
+    return stayHeld(draft, view)
   if (value === undefined) return NONE
   const before: Step[] =
     skipped.length === 0 ? [] : [{ code: 'advance', ...about, value, ...(first && { first }) }]

@@ -67,9 +67,9 @@ export function DeclarationDialog({
         { tone: 'info', text: words.will },
       ]}
       back={texts.close}
-      deed={files ? undefined : texts.numbers.open.download}
+      action={files ? undefined : texts.numbers.open.download}
       disabled={kind === 'lost' && !ticked.hasNoDocument}
-      onDeed={act}
+      onAction={act}
       onClose={onClose}
     >
       {files?.map((file) => (

@@ -6,7 +6,7 @@ import type { OpenRow } from '../../api/numbers.ts'
 import type { Gap } from '../../server/names.ts'
 import { useMonitor } from '../context.ts'
 import { counterName } from '../counter-scope.ts'
-import { FileDialog, GapDialog, SettleDialog, useOwner } from '../numbering-deeds.tsx'
+import { FileDialog, GapDialog, SettleDialog, useOwner } from '../numbering-actions.tsx'
 import { DeclarationDialog } from './declaration-dialog.tsx'
 import { RoleButton } from './role-button.tsx'
 import type { Settling } from './use-settlement.ts'
@@ -162,8 +162,8 @@ function TwiceDialog({
       title={title}
       will={[{ tone: 'info', text: words.correctedWill }]}
       back={texts.numbering.keep}
-      deed={words.corrected}
-      onDeed={act}
+      action={words.corrected}
+      onAction={act}
       onClose={onClose}
     />
   )

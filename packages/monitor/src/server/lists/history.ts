@@ -14,11 +14,11 @@ export type HistoryLine = ResultOf<'history.list'>['lines'][number]
 export type TellHistory = (line: HistoryLine, language: 'pt-BR' | 'en') => string
 
 /** What was done, in the words of a language. */
-export interface Deed extends HistoryLine {
+export interface DescribedLine extends HistoryLine {
   readonly what: string
 }
 
-export const deeds: Listing<Deed> = {
+export const historyLines: Listing<DescribedLine> = {
   key: ({ id }) => id,
   sort: '-at',
   columns: {
@@ -41,7 +41,7 @@ export const timeline: Listing<TimelineRow> = {
   sort: '-at',
   keepsOrder: true,
   columns: {
-    ...deeds.columns,
+    ...historyLines.columns,
     until: { of: ({ untilMs }) => untilMs, kind: 'time' },
     namespace: { of: ({ namespace }) => namespace },
   },

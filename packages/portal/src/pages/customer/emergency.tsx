@@ -190,7 +190,7 @@ function Make({
       <div class="dialog-foot">
         {!mayAsk && <span class="left">{words.notReader}</span>}
         <button class="button main" type="submit" disabled={!mayAsk}>
-          {words.deed}
+          {words.action}
         </button>
       </div>
       {given && (

@@ -207,7 +207,7 @@ function Send({ mayAsk, reference: first }: { mayAsk: boolean; reference: string
       </div>
       <div class="dialog-foot">
         <button class="button main" type="submit" disabled={!mayAsk}>
-          {words.deed}
+          {words.action}
         </button>
       </div>
     </form>

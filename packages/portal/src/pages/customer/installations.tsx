@@ -148,8 +148,8 @@ function CreateDialog({ onMade, onClose }: { onMade: (made: NewInstallation) => 
             ]
           : []),
       ]}
-      deed={words.createDeed}
-      onDeed={async ({ alias = '', type, contract = value.contract.contract, takes }) => {
+      action={words.createAction}
+      onAction={async ({ alias = '', type, contract = value.contract.contract, takes }) => {
         const takesFreeUnits = takes === 'free'
         onMade(
           await act('createInstallation', {
@@ -166,7 +166,7 @@ function CreateDialog({ onMade, onClose }: { onMade: (made: NewInstallation) => 
   )
 }
 
-type Deed =
+type Action =
   | 'rename'
   | 'move'
   | 'release'
@@ -179,7 +179,7 @@ function One({ id }: { id: string }) {
   const { nowMs } = useLive()
   const words = texts.installations
   const { value: one, trouble } = useRead('installation', { installation: id })
-  const [deed, setDeed] = useState<Deed>()
+  const [action, setAction] = useState<Action>()
   const [made, setMade] = useState<NewInstallation>()
   const [failure, setFailure] = useState<unknown>()
   const isAdministrator = me.company?.role === 'administrator'
@@ -209,7 +209,7 @@ function One({ id }: { id: string }) {
           {words.back}
         </a>
         {one.state === 'created' ? (
-          <button class="button main" type="button" disabled={!isTechnical} onClick={() => setDeed('code')}>
+          <button class="button main" type="button" disabled={!isTechnical} onClick={() => setAction('code')}>
             {words.newCode}
           </button>
         ) : (
@@ -241,7 +241,7 @@ function One({ id }: { id: string }) {
             rivals={one.rivals}
             foot={isAdministrator ? words.duplicateFoot : words.onlyAdministrator}
             mayChoose={isAdministrator}
-            onKeep={({ rival, cluster, mark }) => setDeed({ keep: rival, cluster: `${cluster}, ${mark}` })}
+            onKeep={({ rival, cluster, mark }) => setAction({ keep: rival, cluster: `${cluster}, ${mark}` })}
           />
         )}
         <div class="cols-2">
@@ -266,16 +266,16 @@ function One({ id }: { id: string }) {
                     class="button"
                     type="button"
                     disabled={!isAdministrator || isGone}
-                    onClick={() => setDeed(name)}
+                    onClick={() => setAction(name)}
                   >
-                    {words.deeds[name]}
+                    {words.actionLabels[name]}
                   </button>
                 ))}
                 <button
                   class="button"
                   type="button"
                   disabled={!isAdministrator || one.lastRefreshMs === undefined}
-                  onClick={() => setDeed('forget')}
+                  onClick={() => setAction('forget')}
                 >
                   {words.forget}
                 </button>
@@ -304,8 +304,8 @@ function One({ id }: { id: string }) {
         <LentPanel one={one} />
         <HistoryPanel history={one.history} />
       </div>
-      {deed !== undefined && (
-        <DeedDialog one={one} deed={deed} onMade={setMade} onClose={() => setDeed(undefined)} />
+      {action !== undefined && (
+        <ActionDialog one={one} action={action} onMade={setMade} onClose={() => setAction(undefined)} />
       )}
       {made && <NewIdDialog made={made} onClose={() => setMade(undefined)} />}
     </>
@@ -365,14 +365,14 @@ function useLossWords({ loss: { left, held }, units }: Answer<'installation'>): 
   ]
 }
 
-function DeedDialog({
+function ActionDialog({
   one,
-  deed,
+  action,
   onMade,
   onClose,
 }: {
   one: Answer<'installation'>
-  deed: Deed
+  action: Action
   onMade: (made: NewInstallation) => void
   onClose: () => void
 }) {
@@ -390,13 +390,13 @@ function DeedDialog({
     refresh()
     onMade(made)
   }
-  if (deed === 'rename') {
+  if (action === 'rename') {
     return (
       <AskDialog
         title={words.renameTitle(one.alias)}
         fields={[{ name: 'alias', label: words.name, value: one.alias, sizeMax: 60 }]}
-        deed={words.deeds.rename}
-        onDeed={async ({ alias = '' }, { alias: seen = '' }) => {
+        action={words.actionLabels.rename}
+        onAction={async ({ alias = '' }, { alias: seen = '' }) => {
           await act('renameInstallation', { installation, alias, seen })
           done(words.renamed(alias))
         }}
@@ -404,18 +404,18 @@ function DeedDialog({
       />
     )
   }
-  if (deed === 'code') {
+  if (action === 'code') {
     return (
       <AskDialog
         title={words.newCodeTitle(one.alias)}
         will={[{ tone: 'info', text: words.newCodeWill }]}
-        deed={words.newCode}
-        onDeed={async () => renew(await act('newCode', { installation }))}
+        action={words.newCode}
+        onAction={async () => renew(await act('newCode', { installation }))}
         onClose={onClose}
       />
     )
   }
-  if (deed === 'move') {
+  if (action === 'move') {
     return (
       <AskDialog
         title={words.moveTitle(one.alias)}
@@ -426,14 +426,14 @@ function DeedDialog({
           { tone: 'info', text: words.moveNotNeeded },
         ]}
         back={words.keep}
-        deed={words.deeds.move}
+        action={words.actionLabels.move}
         danger
-        onDeed={async () => renew(await act('moveInstallation', { installation }))}
+        onAction={async () => renew(await act('moveInstallation', { installation }))}
         onClose={onClose}
       />
     )
   }
-  if (deed === 'forget') {
+  if (action === 'forget') {
     return (
       <AskDialog
         title={words.forgetTitle(one.alias)}
@@ -442,9 +442,9 @@ function DeedDialog({
           { tone: 'info', text: words.forgetStays },
         ]}
         back={words.keep}
-        deed={words.forget}
+        action={words.forget}
         danger
-        onDeed={async () => {
+        onAction={async () => {
           await act('deleteUsage', { installation })
           done(words.forgotten)
         }}
@@ -452,15 +452,15 @@ function DeedDialog({
       />
     )
   }
-  if (deed === 'release') {
+  if (action === 'release') {
     return (
       <AskDialog
         title={words.releaseTitle(one.alias)}
         will={[{ tone: 'bad', text: words.releaseEnds(one.cluster ?? words.noCluster) }, ...loss]}
         back={words.keep}
-        deed={words.deeds.release}
+        action={words.actionLabels.release}
         danger
-        onDeed={async () => {
+        onAction={async () => {
           await act('releaseInstallation', { installation })
           done(words.released(one.alias))
         }}
@@ -470,14 +470,14 @@ function DeedDialog({
   }
   return (
     <AskDialog
-      title={words.resolveTitle(deed.cluster)}
+      title={words.resolveTitle(action.cluster)}
       will={[
         { tone: 'bad', text: words.resolveOther },
-        { tone: 'ok', text: words.resolveKept(deed.cluster) },
+        { tone: 'ok', text: words.resolveKept(action.cluster) },
       ]}
-      deed={words.keepThis}
-      onDeed={async () => {
-        await act('resolveDuplicate', { installation, keep: deed.keep })
+      action={words.keepThis}
+      onAction={async () => {
+        await act('resolveDuplicate', { installation, keep: action.keep })
         done(words.resolved)
       }}
       onClose={onClose}

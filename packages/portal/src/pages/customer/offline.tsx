@@ -109,7 +109,7 @@ export function OfflinePage() {
           <div class="dialog-foot">
             {able.length === 0 && <span class="left">{words.noneAble}</span>}
             <button class="button main" type="submit" disabled={!mayAsk || able.length === 0}>
-              {words.deed}
+              {words.action}
             </button>
           </div>
         </form>

@@ -10,8 +10,8 @@ import { useRead } from '../use-read.ts'
 const roles: readonly CustomerRole[] = ['technical', 'administrator', 'reader']
 
 type Asked =
-  | { readonly deed: 'invite'; readonly people: readonly PortalPerson[] }
-  | { readonly deed: 'role' | 'remove'; readonly person: PortalPerson }
+  | { readonly action: 'invite'; readonly people: readonly PortalPerson[] }
+  | { readonly action: 'role' | 'remove'; readonly person: PortalPerson }
 
 /** People of the customer who may sign in here. */
 export function PeoplePage() {
@@ -41,7 +41,7 @@ export function PeoplePage() {
           class="button main"
           type="button"
           disabled={!isAdministrator || value === undefined}
-          onClick={() => setAsked({ deed: 'invite', people: value!.people })}
+          onClick={() => setAsked({ action: 'invite', people: value!.people })}
         >
           {words.invite}
         </button>
@@ -77,16 +77,16 @@ export function PeoplePage() {
                   <Badge tone={person.role === 'administrator' ? 'warn' : 'idle'}>{words.off}</Badge>
                 ),
                 <div class="row-actions">
-                  {(['role', 'remove'] as const).map((deed) => (
+                  {(['role', 'remove'] as const).map((action) => (
                     <button
-                      key={deed}
+                      key={action}
                       class="button small quiet"
                       type="button"
                       disabled={!isAdministrator}
-                      aria-label={`${words.deeds[deed]} ${person.name}`}
-                      onClick={() => setAsked({ deed, person })}
+                      aria-label={`${words.actionLabels[action]} ${person.name}`}
+                      onClick={() => setAsked({ action, person })}
                     >
-                      {words.deeds[deed]}
+                      {words.actionLabels[action]}
                     </button>
                   ))}
                 </div>,
@@ -95,7 +95,7 @@ export function PeoplePage() {
           />
         </Panel>
       )}
-      {asked?.deed === 'invite' && (
+      {asked?.action === 'invite' && (
         <AskDialog
           title={words.inviteTitle}
           fields={[
@@ -103,8 +103,8 @@ export function PeoplePage() {
             { name: 'email', label: words.email, kind: 'email', hint: words.emailHint },
             roleField('technical'),
           ]}
-          deed={words.invite}
-          onDeed={async ({ name = '', email = '', role }) => {
+          action={words.invite}
+          onAction={async ({ name = '', email = '', role }) => {
             const seen = asked.people.find((one) => one.email === email.toLowerCase())?.role ?? 'none'
             await act('invite', { name, email, role: role as CustomerRole, seen })
             done(words.isInvited(name), words.inviteSent(email))
@@ -112,12 +112,12 @@ export function PeoplePage() {
           onClose={close}
         />
       )}
-      {asked?.deed === 'role' && (
+      {asked?.action === 'role' && (
         <AskDialog
           title={words.roleTitle(asked.person.name)}
           fields={[roleField(asked.person.role)]}
-          deed={words.deeds.role}
-          onDeed={async ({ role }) => {
+          action={words.actionLabels.role}
+          onAction={async ({ role }) => {
             const { email, role: seen } = asked.person
             await act('changeRole', { email, role: role as CustomerRole, seen })
             done(words.roleChanged(asked.person.name, texts.roles[role as CustomerRole]))
@@ -125,14 +125,14 @@ export function PeoplePage() {
           onClose={close}
         />
       )}
-      {asked?.deed === 'remove' && (
+      {asked?.action === 'remove' && (
         <AskDialog
           title={words.removeTitle(asked.person.name)}
           will={[{ tone: 'warn', text: words.removeWill }]}
           back={words.keep}
-          deed={words.deeds.remove}
+          action={words.actionLabels.remove}
           danger
-          onDeed={async () => {
+          onAction={async () => {
             await act('removePerson', { email: asked.person.email, seen: asked.person.role })
             done(words.removed(asked.person.name))
           }}

@@ -161,8 +161,8 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
               { tone: 'warn', text: words.declineWill },
               { tone: 'info', text: words.declineLater },
             ]}
-            deed={words.decline}
-            onDeed={async () => {
+            action={words.decline}
+            onAction={async () => {
               show(await act('declineEula', { eula: eula.id, version }).catch(showNewer))
               setDeclining(false)
               toast(words.declined)

@@ -120,9 +120,9 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
       title={words.publish}
       sub={words.publishSub}
       back={texts.cancel}
-      deed={words.publish}
+      action={words.publish}
       disabled={found === undefined || found.changes.length === 0}
-      onDeed={async () => {
+      onAction={async () => {
         try {
           await act('publishCatalog', { text: seen!.text, version: seen!.version })
         } catch (error) {

@@ -89,9 +89,9 @@ export function ContractDialog({ form: first, isNew, onSaved, onClose }: Contrac
           </button>
         )
       }
-      deed={change === undefined ? words.review : words.save}
+      action={change === undefined ? words.review : words.save}
       disabled={change?.kind === 'same'}
-      onDeed={submit}
+      onAction={submit}
       onClose={onClose}
     >
       {change?.kind === 'same' && <Empty title={words.same} />}

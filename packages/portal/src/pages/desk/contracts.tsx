@@ -128,9 +128,9 @@ function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: ()
       title={words.import}
       sub={words.importSub}
       back={texts.cancel}
-      deed={changes === undefined ? words.import : words.importNow(news.length)}
+      action={changes === undefined ? words.import : words.importNow(news.length)}
       disabled={news.length === 0}
-      onDeed={async () => {
+      onAction={async () => {
         try {
           await act('importContracts', question!)
         } catch (error) {

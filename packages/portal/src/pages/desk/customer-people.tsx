@@ -53,7 +53,7 @@ export function CustomerPeople({ customer: { id, people } }: { customer: Custome
               ),
               <div class="row-actions">
                 {person.secondFactor && button(access.reset, person, setResetting)}
-                {button(common.deeds.remove, person, setRemoving)}
+                {button(common.actionLabels.remove, person, setRemoving)}
               </div>,
             ],
           }))}
@@ -69,9 +69,9 @@ export function CustomerPeople({ customer: { id, people } }: { customer: Custome
           ]}
           fields={[{ name: 'proof', label: access.removeProof, hint: words.proofHint }]}
           back={common.keep}
-          deed={common.deeds.remove}
+          action={common.actionLabels.remove}
           danger
-          onDeed={async ({ proof = '' }) => {
+          onAction={async ({ proof = '' }) => {
             await act('removeCustomerPerson', {
               customer: id,
               email: removing.email,

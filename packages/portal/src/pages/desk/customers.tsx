@@ -130,8 +130,8 @@ function All({ query: given }: PageProps) {
             { name: 'taxId', label: words.taxId },
             { name: 'salesman', label: words.salesman, isOptional: true },
           ]}
-          deed={words.create}
-          onDeed={async ({ id = '', name = '', taxId = '', salesman = '' }) => {
+          action={words.create}
+          onAction={async ({ id = '', name = '', taxId = '', salesman = '' }) => {
             await act('createCustomer', {
               id,
               name,
@@ -157,7 +157,7 @@ function One({ id }: { id: string }) {
   const { value: one, trouble } = useRead('customer', { customer: id })
   const { value: demand } = useRead('customerDemand', { customer: id })
   const productName = useProductNames()
-  const [deed, setDeed] = useState<'administrator' | 'merge' | 'contract'>()
+  const [action, setAction] = useState<'administrator' | 'merge' | 'contract'>()
   if (one === undefined) {
     return (
       <>
@@ -166,7 +166,7 @@ function One({ id }: { id: string }) {
       </>
     )
   }
-  const close = () => setDeed(undefined)
+  const close = () => setAction(undefined)
   const columns = contractColumns({ texts, format, productName }).filter(({ name }) => name !== 'customer')
   return (
     <>
@@ -179,7 +179,7 @@ function One({ id }: { id: string }) {
           type="button"
           disabled={me.desk !== 'supervisor'}
           title={me.desk === 'supervisor' ? undefined : texts.onlySupervisor}
-          onClick={() => setDeed('merge')}
+          onClick={() => setAction('merge')}
         >
           {words.merge}
         </button>
@@ -187,7 +187,7 @@ function One({ id }: { id: string }) {
           class="button"
           type="button"
           disabled={me.desk === 'reader'}
-          onClick={() => setDeed('administrator')}
+          onClick={() => setAction('administrator')}
         >
           {words.administrator}
         </button>
@@ -195,7 +195,7 @@ function One({ id }: { id: string }) {
           class="button"
           type="button"
           disabled={me.desk === 'reader'}
-          onClick={() => setDeed('contract')}
+          onClick={() => setAction('contract')}
         >
           {texts.contractPage.create}
         </button>
@@ -281,7 +281,7 @@ function One({ id }: { id: string }) {
           installations={one.installationList.map(({ id, alias }) => ({ installation: id, alias }))}
         />
       </div>
-      {deed === 'contract' && (
+      {action === 'contract' && (
         <ContractDialog
           form={{
             ...emptyForm,
@@ -295,7 +295,7 @@ function One({ id }: { id: string }) {
           onClose={close}
         />
       )}
-      {deed === 'administrator' && (
+      {action === 'administrator' && (
         <AskDialog
           title={words.administratorTitle(one.name)}
           sub={words.administratorSub}
@@ -304,8 +304,8 @@ function One({ id }: { id: string }) {
             { name: 'email', label: texts.people.email, kind: 'email' },
             { name: 'proof', label: words.proof, hint: words.proofHint, kind: 'area' },
           ]}
-          deed={words.administrator}
-          onDeed={async ({ name = '', email = '', proof = '' }) => {
+          action={words.administrator}
+          onAction={async ({ name = '', email = '', proof = '' }) => {
             await act('setFirstAdministrator', {
               customer: id,
               name,
@@ -319,7 +319,7 @@ function One({ id }: { id: string }) {
           onClose={close}
         />
       )}
-      {deed === 'merge' && (
+      {action === 'merge' && (
         <AskDialog
           title={words.mergeTitle(one.name)}
           will={[
@@ -327,9 +327,9 @@ function One({ id }: { id: string }) {
             { tone: 'info', text: words.mergeMoves },
           ]}
           fields={[{ name: 'into', label: words.into, hint: words.intoHint }]}
-          deed={words.merge}
+          action={words.merge}
           danger
-          onDeed={async ({ into = '' }) => {
+          onAction={async ({ into = '' }) => {
             await act('mergeCustomers', { from: id, into })
             close()
             refresh()

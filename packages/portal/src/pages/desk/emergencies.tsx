@@ -160,7 +160,7 @@ function Issue({ first, onIssue }: { first: string; onIssue: () => void }) {
         )}
         <div class="dialog-foot">
           <button class="button main" type="submit" disabled={!mayIssue}>
-            {texts.emergency.deed}
+            {texts.emergency.action}
           </button>
         </div>
       </Panel>

@@ -141,8 +141,8 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
           },
         ]),
       ]}
-      deed={words.publish}
-      onDeed={async (values) => {
+      action={words.publish}
+      onAction={async (values) => {
         const linesOf = (name: string) =>
           (values[name] ?? '')
             .split('\n')

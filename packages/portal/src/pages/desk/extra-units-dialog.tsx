@@ -56,8 +56,8 @@ export function ExtraUnitsDialog({ details, removed, onClose }: ExtraUnitsDialog
       title={removed ? words.removeTitle : words.add}
       sub={removed ? words.removeHint : words.foot}
       back={texts.cancel}
-      deed={removed ? words.remove : texts.contractPage.save}
-      onDeed={save}
+      action={removed ? words.remove : texts.contractPage.save}
+      onAction={save}
       onClose={onClose}
     >
       {removed ? (

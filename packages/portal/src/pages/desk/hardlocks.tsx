@@ -92,9 +92,9 @@ export function HardlocksPage({ query }: PageProps) {
             { tone: 'info', text: words.strikeThen },
           ]}
           fields={[{ name: 'reason', label: texts.emergency.reason, kind: 'area', sizeMax: 150 }]}
-          deed={words.strike}
+          action={words.strike}
           danger
-          onDeed={async ({ reason = '' }) => {
+          onAction={async ({ reason = '' }) => {
             const { installation, serial } = struck
             await act('strikeHardlock', { installation, serial, reason: reason.replaceAll(/\s*\n\s*/g, ' ') })
             setStruck(undefined)

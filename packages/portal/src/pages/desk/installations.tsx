@@ -147,7 +147,7 @@ function All({ query }: PageProps) {
   )
 }
 
-type Deed = 'revoke' | 'liftRevocation' | 'extend' | 'unblock' | 'raiseEmergency' | 'confirmLoss'
+type Action = 'revoke' | 'liftRevocation' | 'extend' | 'unblock' | 'raiseEmergency' | 'confirmLoss'
 
 function One({ id }: { id: string }) {
   const { texts, format, me, refresh } = usePortal()
@@ -155,7 +155,7 @@ function One({ id }: { id: string }) {
   const words = texts.installations
   const desk = texts.deskInstallations
   const { value: one, trouble } = useRead('deskInstallation', { installation: id })
-  const [deed, setDeed] = useState<Deed>()
+  const [action, setAction] = useState<Action>()
   const [given, setGiven] = useState<KeyDownload>()
   const [code, setCode] = useState<Answer<'unblock'>>()
   const [kept, setKept] = useState<Rival>()
@@ -169,7 +169,12 @@ function One({ id }: { id: string }) {
   }
   const isSupervisor = me.desk === 'supervisor'
   const isGone = one.state === 'released'
-  const deeds = [one.revoked ? 'liftRevocation' : 'revoke', 'extend', 'unblock', 'raiseEmergency'] as const
+  const actionLabels = [
+    one.revoked ? 'liftRevocation' : 'revoke',
+    'extend',
+    'unblock',
+    'raiseEmergency',
+  ] as const
   return (
     <>
       <PageHead title={one.alias} aside={<span class="code">{one.id}</span>}>
@@ -196,9 +201,9 @@ function One({ id }: { id: string }) {
                 class="button small"
                 type="button"
                 disabled={!isSupervisor}
-                onClick={() => setDeed('confirmLoss')}
+                onClick={() => setAction('confirmLoss')}
               >
-                {desk.deeds.confirmLoss.name}
+                {desk.actionLabels.confirmLoss.name}
               </button>
             }
           >
@@ -251,15 +256,15 @@ function One({ id }: { id: string }) {
                 ]}
               />
               <div class="actions">
-                {deeds.map((name) => (
+                {actionLabels.map((name) => (
                   <button
                     key={name}
                     class="button"
                     type="button"
                     disabled={!isSupervisor || isGone}
-                    onClick={() => setDeed(name)}
+                    onClick={() => setAction(name)}
                   >
-                    {desk.deeds[name].name}
+                    {desk.actionLabels[name].name}
                   </button>
                 ))}
               </div>
@@ -269,13 +274,13 @@ function One({ id }: { id: string }) {
         <LentPanel one={one} />
         <HistoryPanel history={one.history} />
       </div>
-      {deed && (
-        <DeedDialog
+      {action && (
+        <ActionDialog
           one={one}
-          deed={deed}
+          action={action}
           onGiven={setGiven}
           onCode={setCode}
-          onClose={() => setDeed(undefined)}
+          onClose={() => setAction(undefined)}
         />
       )}
       {kept && (
@@ -286,8 +291,8 @@ function One({ id }: { id: string }) {
             { tone: 'ok', text: words.resolveKept(kept.cluster) },
           ]}
           fields={[{ name: 'reason', label: texts.emergency.reason, kind: 'area' }]}
-          deed={words.keepThis}
-          onDeed={async ({ reason = '' }) => {
+          action={words.keepThis}
+          onAction={async ({ reason = '' }) => {
             const keep = { keep: kept.rival, reason: reason.replaceAll(/\s*\n\s*/g, ' ') }
             await act('settleDuplicate', { installation: id, ...keep })
             setKept(undefined)
@@ -317,21 +322,21 @@ function One({ id }: { id: string }) {
   )
 }
 
-function DeedDialog({
+function ActionDialog({
   one,
-  deed,
+  action,
   onGiven,
   onCode,
   onClose,
 }: {
   one: Answer<'deskInstallation'>
-  deed: Deed
+  action: Action
   onGiven: (given: KeyDownload) => void
   onCode: (code: Answer<'unblock'>) => void
   onClose: () => void
 }) {
   const { texts, refresh } = usePortal()
-  const words = texts.deskInstallations.deeds[deed]
+  const words = texts.deskInstallations.actionLabels[action]
   const installation = one.id
   const [seen] = useState(one.revision)
   return (
@@ -339,7 +344,7 @@ function DeedDialog({
       title={words.title(one.alias, one.customerName)}
       will={words.will.map(([tone, text]) => ({ tone, text }))}
       fields={[
-        ...(deed === 'extend'
+        ...(action === 'extend'
           ? [
               {
                 name: 'validUntil',
@@ -351,13 +356,13 @@ function DeedDialog({
           : []),
         { name: 'reason', label: texts.emergency.reason, kind: 'area' },
       ]}
-      deed={words.name}
-      danger={deed === 'revoke'}
-      onDeed={async ({ reason: typed = '', validUntil = '' }) => {
+      action={words.name}
+      danger={action === 'revoke'}
+      onAction={async ({ reason: typed = '', validUntil = '' }) => {
         const reason = typed.replaceAll(/\s*\n\s*/g, ' ')
-        if (deed === 'extend') onGiven(await act('extend', { installation, validUntil, reason, seen }))
-        else if (deed === 'unblock') onCode(await act('unblock', { installation, reason, seen }))
-        else await act(deed, { installation, reason, seen })
+        if (action === 'extend') onGiven(await act('extend', { installation, validUntil, reason, seen }))
+        else if (action === 'unblock') onCode(await act('unblock', { installation, reason, seen }))
+        else await act(action, { installation, reason, seen })
         onClose()
         refresh()
         toast(words.done)

@@ -62,10 +62,10 @@ export function DeskPeoplePage() {
                     class="button small quiet"
                     type="button"
                     disabled={!isSupervisor || one.email === me.email}
-                    aria-label={`${texts.people.deeds.role} ${one.name}`}
+                    aria-label={`${texts.people.actionLabels.role} ${one.name}`}
                     onClick={() => setAsked({ ...value, person: one })}
                   >
-                    {texts.people.deeds.role}
+                    {texts.people.actionLabels.role}
                   </button>
                 </div>,
               ],
@@ -95,8 +95,8 @@ export function DeskPeoplePage() {
               ],
             },
           ]}
-          deed={person === undefined ? words.add : texts.people.deeds.role}
-          onDeed={async ({ name = person?.name ?? '', email = person?.email ?? '', role }) => {
+          action={person === undefined ? words.add : texts.people.actionLabels.role}
+          onAction={async ({ name = person?.name ?? '', email = person?.email ?? '', role }) => {
             const seen = asked.people.find((one) => one.email === email.toLowerCase())?.role ?? 'none'
             await act('setDeskPerson', { name, email, role: role as DeskRole | 'none', seen })
             setAsked(undefined)

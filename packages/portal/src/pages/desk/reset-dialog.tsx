@@ -20,9 +20,9 @@ export function ResetDialog({ person: { email, name }, onClose }: ResetDialogPro
         { tone: 'info', text: words.resetThen },
       ]}
       fields={[{ name: 'proof', label: customers.proof, hint: customers.proofHint }]}
-      deed={words.reset}
+      action={words.reset}
       danger
-      onDeed={async ({ proof = '' }) => {
+      onAction={async ({ proof = '' }) => {
         await act('resetSecondFactor', { email, proof })
         onClose()
         refresh()

@@ -32,8 +32,8 @@ export function SignedTermDialog({ request, onClose }: { request: string; onClos
     <Dialog
       title={`${words.title} ${term.reference}`}
       back={texts.close}
-      deed={words.save}
-      onDeed={() => saveFile(fileName, bytesOf(term.file))}
+      action={words.save}
+      onAction={() => saveFile(fileName, bytesOf(term.file))}
       onClose={onClose}
     >
       <Pairs

@@ -46,8 +46,8 @@ export function TodayPage({ query }: PageProps) {
   const chosen = query.get('kind') ?? ''
   const sentenceOf = ({ kind, facts }: Case) => {
     const { until } = facts
-    const told = until === undefined ? facts : { ...facts, until: format.calendarDay(String(until)) }
-    return words.sentences[kind](told, texts.clusterRefusals)
+    const shownFacts = until === undefined ? facts : { ...facts, until: format.calendarDay(String(until)) }
+    return words.sentences[kind](shownFacts, texts.clusterRefusals)
   }
   return (
     <>
@@ -221,8 +221,8 @@ export function TodayPage({ query }: PageProps) {
               hint: closing.kind === 'request' ? words.answerHint : words.noteHint,
             },
           ]}
-          deed={words.close}
-          onDeed={async ({ answer = '' }) => {
+          action={words.close}
+          onAction={async ({ answer = '' }) => {
             await act('closeCase', { id: closing.id, answer: answer.replaceAll(/\s*\n\s*/g, ' ') })
             setClosing(undefined)
             refresh()

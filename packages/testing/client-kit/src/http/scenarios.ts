@@ -1,4 +1,4 @@
-import { told } from '../driver.ts'
+import { describeOutcome } from '../driver.ts'
 import { application } from '../scenarios/application.ts'
 import { losses } from '../scenarios/losses.ts'
 import { reach } from '../scenarios/reach.ts'
@@ -173,14 +173,14 @@ export const httpScenarios: readonly Scenario<HttpStage>[] = [
       await take('a')
       const held = await ask('lock.acquire', lock('a'))
       if (held.kind !== 'refused' || held.cause !== 'held' || held.detail.name !== 'a') {
-        throw new Unexpected(`a lock that is held: ${told(held)}`)
+        throw new Unexpected(`a lock that is held: ${describeOutcome(held)}`)
       }
       const body = '{"type":"brandNew","status":409,"why":1}'
       const headers = { 'content-type': 'application/problem+json' }
       gateways.conduct = once(isCommand, { instead: { status: 409, headers, body } })
       const odd = await ask('lock.acquire', lock('b'))
       if (odd.kind !== 'refused' || odd.cause !== 'brandNew') {
-        throw new Unexpected(`an unknown cause: ${told(odd)}`)
+        throw new Unexpected(`an unknown cause: ${describeOutcome(odd)}`)
       }
       await next()
       return 'held and brandNew, as they were sent'

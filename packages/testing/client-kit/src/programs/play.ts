@@ -1,4 +1,4 @@
-import { type Outcome, told } from '../driver.ts'
+import { describeOutcome, type Outcome } from '../driver.ts'
 import { Call } from './call.ts'
 import { lossCodes, Model } from './model.ts'
 import {
@@ -357,7 +357,7 @@ class Player {
     const outcome = await this.#stage.ask(op, fields)
     this.#answers++
     if (outcome.kind === 'ok') return { value: outcome.value }
-    return { code: outcome.kind === 'failed' ? outcome.reason : told(outcome), value: {} }
+    return { code: outcome.kind === 'failed' ? outcome.reason : describeOutcome(outcome), value: {} }
   }
 
   /** A result stands behind its step if nothing has happened in between. */

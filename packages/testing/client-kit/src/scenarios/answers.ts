@@ -1,4 +1,4 @@
-import { told } from '../driver.ts'
+import { describeOutcome } from '../driver.ts'
 import { type Scenario, times, Unexpected } from '../stage.ts'
 
 /** What a node says when it has not done a request: it is done elsewhere, or later. */
@@ -38,12 +38,12 @@ export const answers: readonly Scenario[] = [
       cluster.take('a')
       const held = await ask('lock.acquire', lock('a'))
       if (held.kind !== 'refused' || held.cause !== 'held' || held.detail.name !== 'a') {
-        throw new Unexpected(`a lock that is held: ${told(held)}`)
+        throw new Unexpected(`a lock that is held: ${describeOutcome(held)}`)
       }
       cluster.conduct = () => ({ refusal: { cause: 'brandNew', detail: { why: 1 } } })
       const odd = await ask('lock.acquire', lock('b'))
       if (odd.kind !== 'refused' || odd.cause !== 'brandNew')
-        throw new Unexpected(`an unknown cause: ${told(odd)}`)
+        throw new Unexpected(`an unknown cause: ${describeOutcome(odd)}`)
       cluster.conduct = () => undefined
       await next()
       return 'held and brandNew, as they were sent'

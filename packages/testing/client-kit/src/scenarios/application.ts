@@ -1,4 +1,4 @@
-import { type Outcome, told } from '../driver.ts'
+import { describeOutcome, type Outcome } from '../driver.ts'
 import { type AnyStage, patienceMs, type Scenario, Unexpected, Unsupported, until } from '../stage.ts'
 
 // What an application does to its client: callers leave, deadlines pass, and thread pools fill up.
@@ -27,7 +27,7 @@ export const application: readonly Scenario<AnyStage>[] = [
       await Promise.race([whenWaiting('a'), call.outcome])
       await cancel(call)
       const outcome = await call.outcome
-      if (!isCanceled(outcome)) throw new Unexpected(`the wait ended with ${told(outcome)}`)
+      if (!isCanceled(outcome)) throw new Unexpected(`the wait ended with ${describeOutcome(outcome)}`)
       // A reader does not overtake a writer that waits.
       await done('lock.acquire', { ...shared, owner: 'later' })
       return 'the request behind it was granted'
@@ -71,7 +71,8 @@ export const application: readonly Scenario<AnyStage>[] = [
       }
       for (const [op, fields] of Object.entries(calls)) {
         const outcome = await leave(stage, op, fields)
-        if (outcome.kind !== 'ok') throw new Unexpected(`${op} was done, and ended with ${told(outcome)}`)
+        if (outcome.kind !== 'ok')
+          throw new Unexpected(`${op} was done, and ended with ${describeOutcome(outcome)}`)
       }
       return 'depart, confirm and next reported that they were done'
     },
@@ -84,7 +85,7 @@ export const application: readonly Scenario<AnyStage>[] = [
       await take('a')
       const outcome = await ask('lock.acquire', lock('a', -20))
       if (outcome.kind === 'refused' && outcome.cause === 'held') return 'refused with held'
-      throw new Unexpected(`a wait of -20 ms ended with ${told(outcome)}`)
+      throw new Unexpected(`a wait of -20 ms ended with ${describeOutcome(outcome)}`)
     },
   },
   {
@@ -130,13 +131,13 @@ async function leave({ driver, holdAnswers }: AnyStage, op: string, fields: obje
   send()
   const outcome = await call.outcome
   if (outcome.kind === 'ok' || isCanceled(outcome)) return outcome
-  throw new Unexpected(`${op} ended with ${told(outcome)}`)
+  throw new Unexpected(`${op} ended with ${describeOutcome(outcome)}`)
 }
 
 async function cancel(call: { cancel(): Promise<Outcome> }): Promise<void> {
   const outcome = await call.cancel()
   if (outcome.kind === 'unsupported') throw new Unsupported('the driver has no cancel')
-  if (outcome.kind !== 'ok') throw new Unexpected(`cancel ended with ${told(outcome)}`)
+  if (outcome.kind !== 'ok') throw new Unexpected(`cancel ended with ${describeOutcome(outcome)}`)
 }
 
 function isCanceled(outcome: Outcome): boolean {

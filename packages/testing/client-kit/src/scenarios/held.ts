@@ -1,4 +1,4 @@
-import { type Outcome, told } from '../driver.ts'
+import { describeOutcome, type Outcome } from '../driver.ts'
 import { kitFeature } from '../license.ts'
 import { type AnyStage, soon, Unexpected, Unsupported, until } from '../stage.ts'
 
@@ -45,7 +45,8 @@ export class Held {
   }
 
   expectSilent(): void {
-    if (this.#loss !== undefined) throw new Unexpected(`${this.#what} told a loss, ${told(this.#loss)}`)
+    if (this.#loss !== undefined)
+      throw new Unexpected(`${this.#what} told a loss, ${describeOutcome(this.#loss)}`)
   }
 
   /** It tells its loss by itself with one of these reasons, and says from then on that it is not held. */
@@ -56,7 +57,7 @@ export class Held {
     if (outcome.kind === 'unsupported') throw new Unsupported('the driver has no whenLost')
     const allowed = this.#stage.knowsReasons ? reasons : [...reasons, 'unknown']
     if (outcome.kind !== 'ok' || !allowed.includes(String(outcome.value.reason))) {
-      throw new Unexpected(`${this.#what} is gone (${reasons[0]}), and told ${told(outcome)}`)
+      throw new Unexpected(`${this.#what} is gone (${reasons[0]}), and told ${describeOutcome(outcome)}`)
     }
     if (await this.isHeld()) throw new Unexpected(`${this.#what} told its loss, and says that it is held`)
   }
@@ -95,7 +96,7 @@ export async function hold(
   if (kind === 'license' && outcome.kind === 'refused' && keyless.includes(outcome.cause)) {
     throw new Unsupported(`the cluster has no license key with the feature ${kitFeature}`)
   }
-  throw new Unexpected(`the ${kind} ${name} was not granted: ${told(outcome)}`)
+  throw new Unexpected(`the ${kind} ${name} was not granted: ${describeOutcome(outcome)}`)
 }
 
 /** One of each kind that the client has; all have locks. */

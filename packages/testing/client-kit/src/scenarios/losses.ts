@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { told } from '../driver.ts'
+import { describeOutcome } from '../driver.ts'
 import { type AnyStage, latch, type Scenario, soon, Unexpected, until } from '../stage.ts'
 import { allKinds, type Held, hold, holdEach, kindsOf } from './held.ts'
 
@@ -25,7 +25,7 @@ export const losses: readonly Scenario<AnyStage>[] = [
         const newer = await hold(stage, held.kind)
         const outcome = await held.release()
         if (outcome.kind !== 'refused')
-          throw new Unexpected(`the release of a lost ${held.kind} ended with ${told(outcome)}`)
+          throw new Unexpected(`the release of a lost ${held.kind} ended with ${describeOutcome(outcome)}`)
         await newer.expectHeld()
         // It is refused if the release of the lost one has given it back.
         await stage.done('release', { held: newer.id })
@@ -189,7 +189,9 @@ export const losses: readonly Scenario<AnyStage>[] = [
       ] as const) {
         const outcome = await ask('hold', { ...alone, waitMs })
         if (outcome.kind === 'refused' && outcome.cause === cause) continue
-        throw new Unexpected(`a second task of the owner, with a wait of ${waitMs} ms, got ${told(outcome)}`)
+        throw new Unexpected(
+          `a second task of the owner, with a wait of ${waitMs} ms, got ${describeOutcome(outcome)}`,
+        )
       }
       const inside = new Set<Held>([first, again])
       const tokens = [Number(first.value.token)]
@@ -225,7 +227,9 @@ async function ordinaryCallsWait(stage: AnyStage): Promise<void> {
   const expectRefusal = async (waitMs: number, cause: string) => {
     const outcome = await stage.ask('hold', { ...ordinary, waitMs })
     if (outcome.kind === 'refused' && outcome.cause === cause) return
-    throw new Unexpected(`an ordinary call beside a lock that is not re-entrant got ${told(outcome)}`)
+    throw new Unexpected(
+      `an ordinary call beside a lock that is not re-entrant got ${describeOutcome(outcome)}`,
+    )
   }
   const other = await hold(stage, 'lock', { ...ordinary, owner: 'u2' })
   const inside = new Set<Held>()

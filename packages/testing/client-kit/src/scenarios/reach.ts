@@ -1,5 +1,5 @@
 import { createServer, type Socket } from 'node:net'
-import { told } from '../driver.ts'
+import { describeOutcome } from '../driver.ts'
 import { type AnyStage, type Scenario, soon, Unexpected, Unsupported } from '../stage.ts'
 
 // How a client reaches the cluster, says why it cannot, and leaves.
@@ -44,7 +44,7 @@ export const reach: readonly Scenario<AnyStage>[] = [
       const message = outcome.kind === 'ok' ? String(outcome.value.message) : ''
       const words = [word, ...place.addresses.map((address) => `:${portOf(address)}`)]
       const missing = words.find((one) => !message.includes(one))
-      if (missing !== undefined) throw new Unexpected(`${missing} is not in ${told(outcome)}`)
+      if (missing !== undefined) throw new Unexpected(`${missing} is not in ${describeOutcome(outcome)}`)
       return `${word}, and each address`
     },
   },
@@ -57,7 +57,7 @@ export const reach: readonly Scenario<AnyStage>[] = [
       const outcome = await soon('the process did not end', driver.ask('exit'))
       if (outcome.kind === 'unsupported') throw new Unsupported('the driver has no exit')
       if (outcome.kind === 'broken' && outcome.reason.includes('exit code 0')) return 'it ended'
-      throw new Unexpected(`exit ended with ${told(outcome)}`)
+      throw new Unexpected(`exit ended with ${describeOutcome(outcome)}`)
     },
   },
 ]

@@ -1,5 +1,5 @@
 import { RefusedError, type Session, TrancaError } from '@tranca/client'
-import { Driver, told } from '@tranca/client-kit'
+import { Driver, describeOutcome } from '@tranca/client-kit'
 import { limits } from '../limits.ts'
 import type { TlsFiles } from '../tls.ts'
 import { NAMESPACE } from './names.ts'
@@ -39,14 +39,17 @@ export class DrivenSession implements LoadSession {
     const session = opened.kind === 'ok' ? opened.value.session : undefined
     if (typeof session === 'number') return new DrivenSession(driver, session)
     await driver.end()
-    throw new TrancaError('driver', `open: the number of the session was expected, not ${told(opened)}`)
+    throw new TrancaError(
+      'driver',
+      `open: the number of the session was expected, not ${describeOutcome(opened)}`,
+    )
   }
 
   readonly request: Session['request'] = async ({ op, ...fields }) => {
     const outcome = await this.#driver.ask(op, fields)
     if (outcome.kind === 'ok') return outcome.value as never
     if (outcome.kind === 'refused') throw new RefusedError(op, outcome.cause, outcome.detail)
-    throw new TrancaError('driver', `${op}: ${told(outcome)}`)
+    throw new TrancaError('driver', `${op}: ${describeOutcome(outcome)}`)
   }
 
   readonly close: Session['close'] = async ({ deadlineMs } = {}) => {

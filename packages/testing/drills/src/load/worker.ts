@@ -16,11 +16,11 @@ import { type Kind, kindOf } from '../kinds.ts'
 import { limits } from '../limits.ts'
 import { readTls } from '../tls.ts'
 import { classify } from './classify.ts'
-import { desks } from './desks.ts'
 import { DrivenSession, type LoadSession } from './driven-session.ts'
 import { HttpSession } from './http-session.ts'
 import type { AnswerTimes, LoadPart, Seen, Task } from './messages.ts'
 import { NAMESPACE } from './names.ts'
+import { tasks } from './tasks.ts'
 
 interface Waiter {
   readonly afterMs: number
@@ -102,7 +102,7 @@ export class LoadWorker {
   async #work(number: number, kind: Kind, first: Life, random: Random): Promise<void> {
     let life = first
     const owner = `u${number}`
-    const desk = desks[kind]
+    const task = tasks[kind]
     const { everyMs } = this.#part
     // The clients begin one after the other, so that the load is even.
     let dueMs = nowMs() + (everyMs === undefined ? 0 : random.integer(0, everyMs))
@@ -111,7 +111,7 @@ export class LoadWorker {
       const { client, performer } = life
       let ok = true
       try {
-        await desk({
+        await task({
           owner,
           random,
           locks: this.#part.locks,

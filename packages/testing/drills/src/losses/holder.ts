@@ -1,4 +1,4 @@
-import { Driver, kitFeature, told } from '@tranca/client-kit'
+import { Driver, describeOutcome, kitFeature } from '@tranca/client-kit'
 import { DrillError } from '../errors.ts'
 
 export const namespace = 'losses'
@@ -45,7 +45,7 @@ export class Holder {
     const outcome = await answer
     if (outcome.kind === 'unsupported' && kind !== 'lock') return undefined
     if (outcome.kind !== 'ok')
-      throw new DrillError('LOAD_FAILED', `the ${kind} of ${owner}: ${told(outcome)}`)
+      throw new DrillError('LOAD_FAILED', `the ${kind} of ${owner}: ${describeOutcome(outcome)}`)
     const { grant, value } = outcome.value as Pick<Thing, 'grant' | 'value'>
     const thing: Thing = { kind, owner, id, grant, value, reason: undefined }
     void this.#driver.ask('whenLost', { held: id }).then((lost) => {
@@ -73,6 +73,9 @@ export class Holder {
   async #done(op: string, fields: object): Promise<Readonly<Record<string, unknown>>> {
     const outcome = await this.#driver.ask(op, fields)
     if (outcome.kind === 'ok') return outcome.value
-    throw new DrillError(outcome.kind === 'unsupported' ? 'CANNOT' : 'LOAD_FAILED', `${op}: ${told(outcome)}`)
+    throw new DrillError(
+      outcome.kind === 'unsupported' ? 'CANNOT' : 'LOAD_FAILED',
+      `${op}: ${describeOutcome(outcome)}`,
+    )
   }
 }

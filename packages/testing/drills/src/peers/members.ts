@@ -40,11 +40,11 @@ export async function openMembers(options: {
   try {
     await whenReady(signal)
     const members = { leader, whenReady, restart, server: (position: number) => servers[position]! }
-    const told = await about()
+    const description = await about()
     const fastAddresses = async (until: AbortSignal): Promise<string> =>
-      leaderAddress === undefined ? told.addresses : leaderAddress(await leader(until))
+      leaderAddress === undefined ? description.addresses : leaderAddress(await leader(until))
     const pids = (): number[] => servers.flatMap(({ pid }) => pid ?? [])
-    return { ...told, fastAddresses, pids, members, close }
+    return { ...description, fastAddresses, pids, members, close }
   } catch (error) {
     await close()
     throw error

@@ -48,12 +48,12 @@ export class Holdings implements Checker {
     const isLock = kind.startsWith('lock.')
     const got = ledger.query({ op: isLock ? 'lock.get' : 'semaphore.get', namespace, name })
     const { holders } = got.ok ? (got.value as ResultOf<'lock.get' | 'semaphore.get'>) : { holders: [] }
-    const told = this.#held.get(key)!
+    const reported = this.#held.get(key)!
     const real = new Set(holders.map(({ session, owner }) => `${session} ${owner}`))
     // Some of a holder's permits may have come back, and it has others still.
-    if (!isLock) for (const holder of real) told.add(holder)
-    if (told.size === real.size && [...real].every((holder) => told.has(holder))) return
+    if (!isLock) for (const holder of real) reported.add(holder)
+    if (reported.size === real.size && [...real].every((holder) => reported.has(holder))) return
     const list = (some: ReadonlySet<string>) => [...some].join(' and ') || 'nobody'
-    this.#complain(`entry ${index}: ${list(real)} has ${key}; by the events it is ${list(told)}`)
+    this.#complain(`entry ${index}: ${list(real)} has ${key}; by the events it is ${list(reported)}`)
   }
 }

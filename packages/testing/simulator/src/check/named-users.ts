@@ -52,10 +52,10 @@ export class NamedUsers implements Checker {
       this.#users.clear()
       for (const user of users) this.#users.add(user)
     }
-    const told = [...this.#users].sort().join(' ')
+    const reported = [...this.#users].sort().join(' ')
     const real = users.sort().join(' ')
-    if (told !== real)
-      this.#complain(`entry ${index}: ${this.#product} is for ${real}; by the events it is for ${told}`)
+    if (reported !== real)
+      this.#complain(`entry ${index}: ${this.#product} is for ${real}; by the events it is for ${reported}`)
     if (!isGiven) return
     const working = grantsAfter(step).filter(
       ({ product, status }) => product === this.#product && status !== 'query',

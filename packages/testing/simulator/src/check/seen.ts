@@ -29,7 +29,7 @@ export class Seen implements Checker {
   readonly #written = new Set<string>()
   /** Acquires that wait, by session and number. */
   readonly #waiting = new Map<string, RequestOf<'lock.acquire'>>()
-  readonly #told = new Set<string>()
+  readonly #reported = new Set<string>()
 
   constructor(complain: Complain) {
     this.#complain = complain
@@ -80,8 +80,8 @@ export class Seen implements Checker {
       this.#complain(`session ${session}, ${owner} saw ${kind} of ${name} (${what}), which nobody committed`)
     if (kind !== 'sequence.confirmed') return
     const number = `${name} ${what}`
-    if (this.#told.has(number)) this.#complain(`${number} was confirmed twice`)
-    this.#told.add(number)
+    if (this.#reported.has(number)) this.#complain(`${number} was confirmed twice`)
+    this.#reported.add(number)
   }
 }
 

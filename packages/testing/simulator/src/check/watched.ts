@@ -10,7 +10,7 @@ export interface Filter {
 }
 
 /** An event as a client received it. */
-export type Told = Pick<LedgerEvent, 'revision'>
+export type ReportedChange = Pick<LedgerEvent, 'revision'>
 
 /**
  * A watch misses nothing after its beginning, or reports that it does (O23). It delivers the events that the
@@ -78,7 +78,7 @@ export class Watching {
     return this.#at === undefined || first === undefined ? undefined : first.revision + this.#at
   }
 
-  told(change: Told): void {
+  reported(change: ReportedChange): void {
     const at = this.#positionOf(change.revision)
     const event = this.#events[at]
     if (event?.revision !== change.revision)
@@ -135,8 +135,8 @@ export class Watching {
 }
 
 /** Only the holder of a license learns the number of its grant. */
-function isSame({ grant: _, ...event }: LedgerEvent, told: Told): boolean {
-  return isDeepStrictEqual(plain(event), plain(told))
+function isSame({ grant: _, ...event }: LedgerEvent, reported: ReportedChange): boolean {
+  return isDeepStrictEqual(plain(event), plain(reported))
 }
 
 /** Without fields that are not there. */

@@ -12,9 +12,9 @@ import type { Seen } from '../check/seen.ts'
 import type { Calls } from '../history/calls.ts'
 import type { Host } from '../world/host.ts'
 import type { World } from '../world/world.ts'
+import type { Action } from './action.ts'
+import { actions } from './actions.ts'
 import { clientOptions } from './client-options.ts'
-import type { Deed } from './deed.ts'
-import { deeds } from './deeds.ts'
 import { refusals } from './licensing.ts'
 import { namespace } from './namespace.ts'
 import { RemoteSession } from './remote-session.ts'
@@ -139,21 +139,21 @@ export class Application {
     while (!this.#isResting) {
       await this.#pause(random.exponential(120))
       if (this.#isResting) return
-      await this.#do(user, random.pick(deeds), random)
+      await this.#do(user, random.pick(actions), random)
     }
   }
 
-  async #do(user: string, deed: Deed, random: Random): Promise<void> {
+  async #do(user: string, action: Action, random: Random): Promise<void> {
     const id = ++this.#count
     const note = (what: string) => {
       this.pending.set(id, `${this.host.name} ${user}: ${what}`)
       this.#world.trace.say(this.host.name, `${user}: ${what}`)
     }
-    note(deed.name)
+    note(action.name)
     try {
       const session = this.#currentSession()
       const caller = this.#calls.callerOf(session, user)
-      await deed.perform({
+      await action.perform({
         owner: new Owner(caller, user),
         caller,
         random,
@@ -167,16 +167,16 @@ export class Application {
         saw: (kind, name, what) =>
           this.#seen.saw({ kind, session: session.id, owner: user, name, what: String(what) }),
       })
-      note(`${deed.name} done`)
+      note(`${action.name} done`)
     } catch (error) {
       if (!(error instanceof TrancaError)) throw error
-      note(`${deed.name}: ${error.code}`)
+      note(`${action.name}: ${error.code}`)
       // The administrator took it away.
       const isTaken = error instanceof RefusedError && this.#calls.taken.has(String(error.detail.name))
       if (!(isTaken && error.code === 'notHolder') && !expected.has(error.code))
         this.#world.complain(
           'workload',
-          `${this.host.name} ${user}: ${deed.name}: ${error.code}: ${error.message}`,
+          `${this.host.name} ${user}: ${action.name}: ${error.code}: ${error.message}`,
         )
     }
     this.done++

@@ -1,95 +1,95 @@
-import type { Deed, Desk } from './deed.ts'
+import type { Action, ActionContext } from './action.ts'
 
 const names = ['SA1', 'SB1', 'SC5'] as const
 
-function waitMs({ random }: Desk): number {
+function waitMs({ random }: ActionContext): number {
   return random.pick([0, 50, 400, 2_000, 4_000])
 }
 
 /** Waits no longer than a caller would: an aborted request has to give back what it may have got. */
-function deadline({ random }: Desk): { deadlineMs?: number } {
+function deadline({ random }: ActionContext): { deadlineMs?: number } {
   return random.chance(0.2) ? { deadlineMs: random.pick([20, 200, 1_500]) } : {}
 }
 
-export const lock: Deed = {
+export const lock: Action = {
   name: 'lock',
-  async perform(desk) {
-    const { owner, random, note } = desk
+  async perform(context) {
+    const { owner, random, note } = context
     const name = random.pick(names)
     const mode = random.chance(0.7) ? 'exclusive' : 'shared'
     note(`lock ${name} ${mode}`)
-    const held = await owner.lock(name, { mode, waitMs: waitMs(desk), ...deadline(desk) })
-    desk.saw('lock.granted', name, held.token)
+    const held = await owner.lock(name, { mode, waitMs: waitMs(context), ...deadline(context) })
+    context.saw('lock.granted', name, held.token)
     note(`has ${name}, token ${held.token}`)
-    await desk.pause(random.exponential(60))
+    await context.pause(random.exponential(60))
     await held.release()
   },
 }
 
-export const downgrade: Deed = {
+export const downgrade: Action = {
   name: 'lock, then share',
-  async perform(desk) {
-    const { owner, random, note } = desk
+  async perform(context) {
+    const { owner, random, note } = context
     const name = random.pick(names)
-    const held = await owner.lock(name, { waitMs: waitMs(desk), ...deadline(desk) })
-    desk.saw('lock.granted', name, held.token)
-    await desk.pause(random.exponential(30))
+    const held = await owner.lock(name, { waitMs: waitMs(context), ...deadline(context) })
+    context.saw('lock.granted', name, held.token)
+    await context.pause(random.exponential(30))
     note(`shares ${name}, token ${held.token}`)
     await held.downgrade()
-    await desk.pause(random.exponential(60))
+    await context.pause(random.exponential(60))
     await held.release()
   },
 }
 
-export const tryLock: Deed = {
+export const tryLock: Action = {
   name: 'try',
-  async perform(desk) {
-    const name = desk.random.pick(names)
-    const held = await desk.owner.tryLock(name)
+  async perform(context) {
+    const name = context.random.pick(names)
+    const held = await context.owner.tryLock(name)
     if (held === undefined) return
-    desk.saw('lock.granted', name, held.token)
-    await desk.pause(desk.random.exponential(30))
+    context.saw('lock.granted', name, held.token)
+    await context.pause(context.random.exponential(30))
     await held.release()
   },
 }
 
-export const manyLocks: Deed = {
+export const manyLocks: Action = {
   name: 'locks in one step',
-  async perform(desk) {
-    const wanted = names.filter(() => desk.random.chance(0.7))
+  async perform(context) {
+    const wanted = names.filter(() => context.random.chance(0.7))
     if (wanted.length === 0) return
-    const held = await desk.owner.lock(wanted, { waitMs: waitMs(desk), ...deadline(desk) })
-    for (const name of wanted) desk.saw('lock.granted', name, held.token)
-    await desk.pause(desk.random.exponential(60))
+    const held = await context.owner.lock(wanted, { waitMs: waitMs(context), ...deadline(context) })
+    for (const name of wanted) context.saw('lock.granted', name, held.token)
+    await context.pause(context.random.exponential(60))
     await held.release()
   },
 }
 
-export const reenter: Deed = {
+export const reenter: Action = {
   name: 'lock twice',
-  async perform(desk) {
-    const first = await desk.owner.lock('SD1', { waitMs: waitMs(desk) })
-    const second = await desk.owner.lock('SD1', { waitMs: 0 })
-    await desk.pause(desk.random.exponential(20))
+  async perform(context) {
+    const first = await context.owner.lock('SD1', { waitMs: waitMs(context) })
+    const second = await context.owner.lock('SD1', { waitMs: 0 })
+    await context.pause(context.random.exponential(20))
     await second.release()
     await first.release()
   },
 }
 
-export const permits: Deed = {
+export const permits: Action = {
   name: 'permits',
-  async perform(desk) {
-    const count = desk.random.integer(1, 2)
-    const semaphore = desk.owner.semaphore('printers', { total: 3 })
-    const held = await semaphore.acquire(count, { waitMs: waitMs(desk), ...deadline(desk) })
-    desk.saw('semaphore.granted', 'printers', held.token)
-    await desk.pause(desk.random.exponential(60))
+  async perform(context) {
+    const count = context.random.integer(1, 2)
+    const semaphore = context.owner.semaphore('printers', { total: 3 })
+    const held = await semaphore.acquire(count, { waitMs: waitMs(context), ...deadline(context) })
+    context.saw('semaphore.granted', 'printers', held.token)
+    await context.pause(context.random.exponential(60))
     await held.release()
   },
 }
 
 /** In every third case the user keeps it, until it or its session ends. */
-export const codes: Deed = {
+export const codes: Action = {
   name: 'codes',
   async perform({ owner, random, pause, saw }) {
     const code = `C${random.below(4)}`

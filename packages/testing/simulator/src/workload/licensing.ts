@@ -1,5 +1,5 @@
 import type { Random } from '@tranca/tool'
-import type { Deed } from './deed.ts'
+import type { Action } from './action.ts'
 import { gapless } from './numbering.ts'
 import { product } from './vendor.ts'
 
@@ -11,10 +11,10 @@ function person(random: Random): { user: string; group: string } {
   return { user: random.chance(0.2) ? user.toUpperCase() : user, group: random.pick(groups) }
 }
 
-export const license: Deed = {
+export const license: Action = {
   name: 'license',
-  async perform(desk) {
-    const { owner, random, note, pause } = desk
+  async perform(context) {
+    const { owner, random, note, pause } = context
     const wanted = random.pick(['fiscal', 'full', product.slaves, product.named])
     note(`license ${wanted}`)
     const grant = await owner.license(wanted, {
@@ -25,7 +25,7 @@ export const license: Deed = {
       ...(random.chance(0.1) && { idleMs: 500 }),
       ...(random.chance(0.2) && { deadlineMs: random.pick([20, 200, 1_500]) }),
     })
-    desk.saw('license.granted', String(grant.product), grant.token)
+    context.saw('license.granted', String(grant.product), grant.token)
     note(`has ${grant.product}, ${grant.status}`)
     await pause(random.exponential(100))
     if (random.chance(0.2)) await grant.renew()
@@ -34,22 +34,22 @@ export const license: Deed = {
 }
 
 /** Several units in one check-out, which all users on a host share. */
-export const cores: Deed = {
+export const cores: Action = {
   name: 'cores',
-  async perform(desk) {
-    const { owner, random, pause } = desk
+  async perform(context) {
+    const { owner, random, pause } = context
     const grant = await owner.license(product.cores, {
       host: random.pick(['h1', 'h2', 'h3']),
       units: random.integer(1, 4),
       waitMs: random.pick([0, 1_000]),
     })
-    desk.saw('license.granted', String(product.cores), grant.token)
+    context.saw('license.granted', String(product.cores), grant.token)
     await pause(random.exponential(60))
     await grant.release()
   },
 }
 
-export const askOnly: Deed = {
+export const askOnly: Action = {
   name: 'ask for a license',
   async perform({ owner, random }) {
     const grant = await owner.license('fiscal', { ...person(random), mode: 'query' })
@@ -58,12 +58,12 @@ export const askOnly: Deed = {
 }
 
 /** A lease of which the owner gives units away. */
-export const lease: Deed = {
+export const lease: Action = {
   name: 'lease',
-  async perform(desk) {
-    const { owner, random, pause } = desk
+  async perform(context) {
+    const { owner, random, pause } = context
     const lease = await owner.lease(product.slaves, random.integer(0, 3))
-    desk.saw('license.granted', String(product.slaves), lease.token)
+    context.saw('license.granted', String(product.slaves), lease.token)
     for (let taken = 0; taken < Math.min(lease.units, 2); taken++) await lease.take(`slave ${taken}`)
     await pause(random.exponential(80))
     await lease.give('slave 0')
@@ -71,10 +71,10 @@ export const lease: Deed = {
   },
 }
 
-export const bundle: Deed = {
+export const bundle: Action = {
   name: 'bundle',
-  async perform(desk) {
-    const { owner, random, note, pause } = desk
+  async perform(context) {
+    const { owner, random, note, pause } = context
     const name = random.pick(['SA1', 'SF2'])
     const taken = await owner.bundle([
       { op: 'license.checkout', feature: 'full', ...person(random) },
@@ -83,14 +83,14 @@ export const bundle: Deed = {
     ])
     const [grant, , number] = taken.held
     note(`has ${grant.product}, ${name} and ${number.value}`)
-    desk.saw('license.granted', String(grant.product), taken.token)
-    desk.saw('lock.granted', name, taken.token)
-    desk.saw('sequence.issued', 'invoices', number.value)
+    context.saw('license.granted', String(grant.product), taken.token)
+    context.saw('lock.granted', name, taken.token)
+    context.saw('sequence.issued', 'invoices', number.value)
     await pause(random.exponential(60))
     if (random.chance(0.5)) await number.rollback()
     else {
       await number.confirm()
-      desk.saw('sequence.confirmed', 'invoices', number.value)
+      context.saw('sequence.confirmed', 'invoices', number.value)
     }
     await taken.release()
   },

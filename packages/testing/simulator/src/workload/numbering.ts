@@ -1,5 +1,5 @@
 import { RefusedError, type SequenceSpec } from '@tranca/client'
-import type { Deed } from './deed.ts'
+import type { Action } from './action.ts'
 
 const base = {
   digits: 'decimal',
@@ -13,7 +13,7 @@ const base = {
 const fast: SequenceSpec = { ...base, kind: 'fast', reservationTtlMs: 0 }
 export const gapless: SequenceSpec = { ...base, kind: 'gapless', reservationTtlMs: 5_000 }
 
-export const next: Deed = {
+export const next: Action = {
   name: 'next number',
   async perform({ owner, saw, note }) {
     const number = await owner.sequence('orders', { spec: fast }).next()
@@ -22,7 +22,7 @@ export const next: Deed = {
   },
 }
 
-export const block: Deed = {
+export const block: Action = {
   name: 'numbers in a block',
   async perform({ owner, random, saw }) {
     const { first, last, count } = await owner.sequence('orders', { spec: fast }).block(random.integer(2, 9))
@@ -30,7 +30,7 @@ export const block: Deed = {
   },
 }
 
-export const confirm: Deed = {
+export const confirm: Action = {
   name: 'reserve and settle',
   async perform({ owner, random, saw, note, pause }) {
     const ttlMs = random.pick([undefined, 0, 300])
@@ -49,7 +49,7 @@ export const confirm: Deed = {
 }
 
 /** A reservation carries the confirmation of the number before it. */
-export const carry: Deed = {
+export const carry: Action = {
   name: 'confirm with the next reservation',
   async perform({ owner, caller, random, saw, pause }) {
     const { name, scope } = owner.sequence('invoices')
@@ -70,7 +70,7 @@ export const carry: Deed = {
 }
 
 /** The document leaves the house. In every third case its user dies before it reports the result. */
-export const depart: Deed = {
+export const depart: Action = {
   name: 'reserve and send',
   async perform({ owner, random, saw, note, pause }) {
     const number = await owner.sequence('invoices', { spec: gapless }).reserve({ ttlMs: 300 })
@@ -85,7 +85,7 @@ export const depart: Deed = {
 }
 
 /** A successor asks what became of the documents, and settles their numbers. */
-export const settle: Deed = {
+export const settle: Action = {
   name: 'settle what is in doubt',
   async perform({ owner, random }) {
     const numbers = await owner.sequence('invoices', { spec: gapless }).inDoubt()
@@ -102,7 +102,7 @@ export const settle: Deed = {
 const hashOf = (value: number) => `hash of ${value}`
 
 /** Each document needs the hash of the one before. */
-export const chain: Deed = {
+export const chain: Action = {
   name: 'chained document',
   async perform({ owner, caller, random, pause, complain }) {
     await caller.call({ op: 'sequence.define', name: 'links', spec: gapless }, {})
@@ -119,7 +119,7 @@ export const chain: Deed = {
 }
 
 /** The user forgets what it reserved: the number comes back by itself. */
-export const reserve: Deed = {
+export const reserve: Action = {
   name: 'reserve and forget',
   async perform({ owner, random, saw }) {
     const number = await owner

@@ -1,4 +1,4 @@
-import type { Deed } from './deed.ts'
+import type { Action } from './action.ts'
 import { gapless } from './numbering.ts'
 
 // An authority authorizes numbers in ranges. The third one of three has expired, and some numbers lie between two ranges.
@@ -22,7 +22,7 @@ function rangeAt(at: number) {
 const isExpired = (at: number) => at % 3 === 2
 
 /** The administrator copies what is authorized, and the user gets the next number of it. */
-export const folio: Deed = {
+export const folio: Action = {
   name: 'number of an authorized range',
   async perform({ owner, caller, random, pause, saw, complain }) {
     // Others may do the same, with a longer list or a shorter one.

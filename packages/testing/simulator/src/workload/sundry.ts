@@ -1,6 +1,6 @@
-import type { Deed } from './deed.ts'
+import type { Action } from './action.ts'
 
-export const look: Deed = {
+export const look: Action = {
   name: 'look',
   async perform({ caller, random }) {
     const name = random.pick(['SA1', 'SB1', 'SC5'])
@@ -8,7 +8,7 @@ export const look: Deed = {
   },
 }
 
-export const releaseOwner: Deed = {
+export const releaseOwner: Action = {
   name: 'release all',
   async perform({ owner, random }) {
     await owner.lock('SE1', { waitMs: 500, mode: random.chance(0.5) ? 'shared' : 'exclusive' })
@@ -16,7 +16,7 @@ export const releaseOwner: Deed = {
   },
 }
 
-export const closeSession: Deed = {
+export const closeSession: Action = {
   name: 'close the session',
   async perform({ random, leave }) {
     if (random.chance(0.3)) await leave()

@@ -20,7 +20,7 @@ const lookMs = 5
 export class Watcher {
   readonly host: Host
   /** Changes that it was told of, watches that it began, and those that had to begin anew. */
-  readonly counts = { told: 0, begun: 0, compacted: 0 }
+  readonly counts = { reported: 0, begun: 0, compacted: 0 }
   readonly #world: World
   readonly #watched: Watched
   readonly #addresses: () => readonly string[]
@@ -102,8 +102,8 @@ export class Watcher {
       if (from === undefined) await this.#begun(watch, watching)
       let left = random.exponential(12)
       for await (const change of watch) {
-        watching.told(change)
-        this.counts.told++
+        watching.reported(change)
+        this.counts.reported++
         if (random.chance(0.02)) await this.#pause(random.exponential(200))
         if (--left < 0 && !this.#isResting) break
       }

@@ -17,8 +17,8 @@ const lies: readonly ((body: Buffer) => void)[] = [
 /** Changes one frame between members into a lie, if it is a message of Raft. */
 export function lie(bytes: Buffer, random: Random): Buffer {
   if (bytes.length <= frameHeadSize || bytes[frameHeadSize - 1] !== FrameKind.raft) return bytes
-  const told = Buffer.from(bytes)
-  const body = told.subarray(frameHeadSize)
+  const falsified = Buffer.from(bytes)
+  const body = falsified.subarray(frameHeadSize)
   const type = messageTypes[body[place.type]!]
   // It holds more than there is, or knows of more that is committed.
   if (type === 'appendResponse' && random.chance(0.7)) {
@@ -27,5 +27,5 @@ export function lie(bytes: Buffer, random: Random): Buffer {
   } else if (type === 'heartbeat' && random.chance(0.7)) {
     body.writeUIntBE(huge, place.commit, 6)
   } else random.pick(lies)(body)
-  return told
+  return falsified
 }

@@ -1,6 +1,6 @@
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, type EmergencyOptions, type ResultOf, type SteadySession } from '@tranca/client'
+import { connect, type EmergencyAwareSession, type EmergencyOptions, type ResultOf } from '@tranca/client'
 import { formatKeyFile, signKey } from '@tranca/license-key'
 import { featureLevel } from '@tranca/protocol'
 import { Panel } from '../../src/check/panel.ts'
@@ -90,7 +90,11 @@ export class Outage extends Play {
   }
 
   /** A process with emergency mode. */
-  program(host: Host, more: Partial<EmergencyOptions> = {}, namespace = NAMESPACE): Promise<SteadySession> {
+  program(
+    host: Host,
+    more: Partial<EmergencyOptions> = {},
+    namespace = NAMESPACE,
+  ): Promise<EmergencyAwareSession> {
     const emergency = { ...this.emergencyOf(host), ...more }
     return connect({ ...this.optionsOf(host), namespace, deadlineMs: 600_000, emergency })
   }

@@ -354,11 +354,11 @@ async function whenSetBack({ rig, erps, signal }: Scene, mayBeWhole: boolean) {
 
 /** The clients tell the cluster their last numbers. */
 async function recallNumbers({ rig, erps, signal }: Scene): Promise<void> {
-  const hasTold = async ({ name }: Erp) =>
+  const hasReported = async ({ name }: Erp) =>
     (await findingsOf(rig)).some(({ code, values }) => code === 'committedAhead' && values.namespace === name)
   const options = { signal, timeoutMs: PATIENCE_MS, pollMs: 500 }
   for (const erp of erps.filter(({ remembers }) => remembers))
-    await until(`doctor names the last number of ${erp.name}`, () => hasTold(erp), options)
+    await until(`doctor names the last number of ${erp.name}`, () => hasReported(erp), options)
 }
 
 /** @param isDatabaseBehind then the clerk looks up the last document of each client that does not remember it */

@@ -1,4 +1,4 @@
-import type { Deed } from './deed.ts'
+import type { Action } from './action.ts'
 import { codes, downgrade, lock, manyLocks, permits, reenter, tryLock } from './holding.ts'
 import { askOnly, bundle, cores, lease, license } from './licensing.ts'
 import { block, carry, chain, confirm, depart, next, reserve, settle } from './numbering.ts'
@@ -6,7 +6,7 @@ import { folio } from './ranges.ts'
 import { closeSession, look, releaseOwner } from './sundry.ts'
 
 /** The actions of users. If an action is in the list several times, it happens more often. */
-export const deeds: readonly Deed[] = [
+export const actions: readonly Action[] = [
   lock,
   lock,
   downgrade,

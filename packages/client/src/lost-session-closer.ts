@@ -22,7 +22,7 @@ interface Attempt {
  * session a full TTL again, so its locks and licenses would block other clients and this client's next session. The
  * session is closed only after `beginsMs`. Within that time, the application must stop using the session's resources.
  */
-export class Farewell {
+export class LostSessionCloser {
   /** True once the cluster has closed the lost session, or has reported that the session does not exist. */
   isDone = false
   readonly #settings: ConnectSettings
@@ -135,9 +135,12 @@ export async function endLostSession(
   session: Lost,
   lastsMs: number,
 ): Promise<boolean> {
-  const farewell = new Farewell(resolveConnectOptions(options), session, { beginsMs: 0, lastsMs })
-  await farewell.again()
-  return farewell.isDone
+  const lostSessionCloser = new LostSessionCloser(resolveConnectOptions(options), session, {
+    beginsMs: 0,
+    lastsMs,
+  })
+  await lostSessionCloser.again()
+  return lostSessionCloser.isDone
 }
 
 const moved: ReadonlySet<string> = new Set<Cause>(['notLeader', 'noLeader', 'uncertain', 'draining', 'busy'])

@@ -12,7 +12,7 @@ const HARDLOCK_MONTHS = 60
  * The vendor of the demonstration: a folder with key pair, order and register, as `tranca-vendor` uses them. The
  * register is kept as long as the data of the cluster, so that serial numbers continue to grow.
  */
-export class VendorDesk {
+export class DemoVendor {
   readonly #directory: string
   readonly #folder: string
 

@@ -7,7 +7,7 @@ import type { Session } from '../session.ts'
  * A license grant that stays held while the cluster is unreachable. After each outage, the license is checked out from
  * the cluster again.
  */
-export class SteadyGrant {
+export class EmergencyAwareGrant {
   readonly owner: string
   /**
    * @internal The `Grant` object that the application holds if it uses a `Connector`. Its fields are updated each time

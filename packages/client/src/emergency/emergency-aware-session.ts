@@ -2,20 +2,21 @@ import { EventEmitter } from 'node:events'
 import type { CallOptions } from '../caller.ts'
 import type { SessionOptions } from '../options.ts'
 import type { Session } from '../session.ts'
-import { Emergency, type EmergencyOptions, type SteadyEvents } from './emergency.ts'
-import type { SteadyGrant } from './steady-grant.ts'
-import { SteadyOwner } from './steady-owner.ts'
+import { Emergency, type EmergencyEvents, type EmergencyOptions } from './emergency.ts'
+import type { EmergencyAwareGrant } from './emergency-aware-grant.ts'
+import { EmergencyAwareOwner } from './emergency-aware-owner.ts'
 
 /**
  * The client that `connect` returns if the option `emergency` is set. Only a program with its own `fallback` for
  * numbers and locks needs this class. Other programs use a `Connector`.
  */
-export class SteadySession extends EventEmitter<SteadyEvents> {
+export class EmergencyAwareSession extends EventEmitter<EmergencyEvents> {
   readonly #emergency: Emergency
 
   constructor(options: SessionOptions, emergency: EmergencyOptions) {
     super()
-    const onNotRegranted = (grant: SteadyGrant, error: Error) => this.emit('notRegranted', grant, error)
+    const onNotRegranted = (grant: EmergencyAwareGrant, error: Error) =>
+      this.emit('notRegranted', grant, error)
     this.#emergency = new Emergency(options, emergency, { events: this, onNotRegranted })
   }
 
@@ -31,8 +32,8 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     return this.status === 'cluster' ? this.#emergency.sessions.latest : undefined
   }
 
-  owner(name: string): SteadyOwner {
-    return new SteadyOwner(name, this.#emergency)
+  owner(name: string): EmergencyAwareOwner {
+    return new EmergencyAwareOwner(name, this.#emergency)
   }
 
   unbind(name: string, options: CallOptions = {}): Promise<void> {

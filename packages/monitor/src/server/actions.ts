@@ -32,7 +32,7 @@ type PageCommand = (typeof commands)[number]
 const known: ReadonlySet<string> = new Set(commands)
 
 /** What pages change. The nodes decide who may do it. */
-export const deedRoutes: readonly ExtraRoute[] = [
+export const actionRoutes: readonly ExtraRoute[] = [
   {
     method: 'POST',
     path: '/v1/monitor/command',

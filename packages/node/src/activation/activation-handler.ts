@@ -40,7 +40,7 @@ const USAGE_TERMS_LEVEL = 4
 /** An administrator's request about the activation of the cluster at the vendor's license service. */
 export type ActivationAdminRequest = Extract<AdminRequest, { op: `activation.${string}` }>
 
-export interface ActivationDeskOptions {
+export interface ActivationHandlerOptions {
   readonly ledger: () => Ledger
   readonly configured: Configured
   readonly line: VendorLine
@@ -88,11 +88,11 @@ export type Outcome = Result & { readonly failure?: Pick<ServiceFailure, 'cause'
  * Each activation or refresh request is recorded in the Raft log before it is sent. So a retry by any leader is the
  * same request, and the service returns the same response.
  */
-export class ActivationDesk {
-  readonly #options: ActivationDeskOptions
+export class ActivationHandler {
+  readonly #options: ActivationHandlerOptions
   #last: Promise<unknown> = Promise.resolve()
 
-  constructor(options: ActivationDeskOptions) {
+  constructor(options: ActivationHandlerOptions) {
     this.#options = options
   }
 

@@ -13,7 +13,7 @@ export type Reply<N extends OperationName> =
 export type Surprise = (text: string) => void
 
 /** The tools of a user for one task. */
-export class Desk {
+export class TaskContext {
   readonly owner: string
   readonly server: ServerPlan
   readonly random: Random

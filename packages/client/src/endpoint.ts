@@ -5,7 +5,7 @@ import type { Random } from './random.ts'
  * The state of one node address (endpoint) in the search for the leader. It includes the time of the next connection
  * attempt and at most one connection. The active connection to the leader is stored elsewhere.
  */
-export interface Spot {
+export interface Endpoint {
   readonly address: string
   /**
    * True if a node reported this address, and false if the address was configured. A reported address may be evicted

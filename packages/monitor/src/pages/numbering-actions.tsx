@@ -45,9 +45,9 @@ export function AdvanceDialog({ counter, onClose }: { counter: Counter; onClose:
         { tone: 'info', text: words.advanceNever },
       ]}
       back={words.keep}
-      deed={isHeld ? words.release : words.advance}
+      action={isHeld ? words.release : words.advance}
       disabled={keepsLast && !isStated}
-      onDeed={act}
+      onAction={act}
       onClose={onClose}
     >
       <TextField
@@ -114,9 +114,9 @@ export function GapDialog({
       sub={words.freeNow(format.number(free))}
       will={[{ tone: 'warn', text: words.gapWill }]}
       back={words.keep}
-      deed={words.declare}
+      action={words.declare}
       danger
-      onDeed={act}
+      onAction={act}
       onClose={onClose}
     >
       <div class="cols-2">
@@ -183,8 +183,8 @@ export function SettleDialog({ doubt, onClose }: { doubt: Doubt; onClose: () => 
             ]
       }
       back={words.later}
-      deed={end === 'rollback' ? words.giveBack : end === 'confirm' ? words.confirm : words.settle}
-      onDeed={act}
+      action={end === 'rollback' ? words.giveBack : end === 'confirm' ? words.confirm : words.settle}
+      onAction={act}
       onClose={onClose}
     >
       <SelectField
@@ -261,8 +261,8 @@ export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) 
       title={words.fileTitle(prefix + (from === to ? from : words.range(from, to)))}
       sub={words.fileSub}
       back={words.keep}
-      deed={words.file}
-      onDeed={act}
+      action={words.file}
+      onAction={act}
       onClose={onClose}
     >
       <SelectField

@@ -27,7 +27,7 @@ interface Reading {
  * Handles the download of backups by administrators, piece by piece. The latest piece can be requested again if its
  * response was lost.
  */
-export class BackupDesk {
+export class BackupHandler {
   readonly #open: () => Promise<OpenBackup>
   readonly #clock: Clock
   readonly #newId: () => string

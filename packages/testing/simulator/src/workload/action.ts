@@ -3,7 +3,7 @@ import type { Random } from '@tranca/tool'
 import type { Given } from '../check/seen.ts'
 
 /** The tools of a user. */
-export interface Desk {
+export interface ActionContext {
   readonly owner: Owner
   /** For requests that are nobody's. */
   readonly caller: Caller
@@ -20,7 +20,7 @@ export interface Desk {
 }
 
 /** One piece of work of a user, from its first request to its last. */
-export interface Deed {
+export interface Action {
   readonly name: string
-  perform(desk: Desk): Promise<void>
+  perform(context: ActionContext): Promise<void>
 }

@@ -4,7 +4,7 @@ import type { AdminRequest } from '@tranca/protocol'
  * Returns the fields to log for an administrative request that changes the cluster: the operation, and the affected
  * member. Returns undefined for a request that is not logged, such as a preview or a dry run.
  */
-export function deedOf(
+export function adminActionOf(
   request: AdminRequest,
 ): { readonly op: string; readonly member?: number | undefined } | undefined {
   const { op } = request

@@ -14,7 +14,7 @@ import { file, nothing, sentence } from '../checks.ts'
 import { catalogOf, readCatalog } from '../contracts/catalog.ts'
 import { currentEula } from '../contracts/eula.ts'
 import { invalid, unknown } from '../refusals.ts'
-import type { DeedRoutes, ReadRoutes } from '../routes.ts'
+import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { json } from '../store/store.ts'
 import { lockWriters, mustBeAsSeen } from '../versions.ts'
 import { customerRows } from './customers.ts'
@@ -25,7 +25,7 @@ const EULA_SIZE_MAX = 200_000
 const catalogsShown = 50
 
 /** The vendor's own things: catalog, terms of use, keys, people, audit. */
-export const houseReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' | 'desk' | 'auditCheck'> = {
+export const vendorSettingReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' | 'desk' | 'auditCheck'> = {
   catalog: {
     for: 'desk.reader',
     check: nothing,
@@ -93,7 +93,7 @@ export const houseReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' | 'desk' 
 
 type EulaTexts = Question<'publishEula'>['texts']
 
-export const houseDeeds: Pick<DeedRoutes, 'publishCatalog' | 'publishEula' | 'retryMail'> = {
+export const vendorSettingActions: Pick<ActionRoutes, 'publishCatalog' | 'publishEula' | 'retryMail'> = {
   publishCatalog: {
     for: 'desk.supervisor',
     check: shape<Question<'publishCatalog'>>({

@@ -6,7 +6,7 @@ import { limits } from '../limits.ts'
 import { FAST, GAPLESS, lockName, NAMESPACE, SCOPE } from './names.ts'
 
 /** The tools of a client. */
-export interface DeskClient {
+export interface LoadClient {
   readonly owner: string
   readonly random: Random
   /** Locks that the clients of a drill compete for. */
@@ -15,7 +15,7 @@ export interface DeskClient {
 }
 
 /** One task for each kind of operation. It rejects with the error of the client library. */
-export const desks: Readonly<Record<Kind, (client: DeskClient) => Promise<void>>> = {
+export const tasks: Readonly<Record<Kind, (client: LoadClient) => Promise<void>>> = {
   async lock({ owner, random, locks, perform }) {
     const name = lockName(random.integer(0, locks - 1))
     const wanted = [{ name, mode: 'exclusive' as const }]

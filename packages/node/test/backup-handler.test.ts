@@ -1,12 +1,12 @@
 import t from 'tap'
 import type { OpenBackup } from '../src/recovery/backup.ts'
-import { BackupDesk } from '../src/recovery/backup-desk.ts'
+import { BackupHandler } from '../src/recovery/backup-handler.ts'
 import { VirtualClock } from './virtual-clock.ts'
 
 await t.test('whoever asks for a new backup, but not for its first piece, holds up nobody', async (t) => {
   let open = 0
   let ids = 0
-  const desk = new BackupDesk({
+  const handler = new BackupHandler({
     open: async () => {
       open++
       async function* bytes() {
@@ -18,17 +18,20 @@ await t.test('whoever asks for a new backup, but not for its first piece, holds 
     newId: () => String(++ids),
   })
   for (let piece = 1; piece < 5; piece++) {
-    t.match(await desk.read({ op: 'backup.read', backup: '', piece }), { cause: 'unknownBackup' })
+    t.match(await handler.read({ op: 'backup.read', backup: '', piece }), { cause: 'unknownBackup' })
   }
   t.equal(open, 0)
-  t.match(await desk.read({ op: 'backup.read', backup: '', piece: 0 }), { ok: true, value: { isLast: true } })
-  await desk.close()
+  t.match(await handler.read({ op: 'backup.read', backup: '', piece: 0 }), {
+    ok: true,
+    value: { isLast: true },
+  })
+  await handler.close()
   t.equal(open, 0)
 })
 
 await t.test('a backup that was read to its end makes room for the next one', async (t) => {
   let [ids, size] = [0, 3]
-  const desk = new BackupDesk({
+  const handler = new BackupHandler({
     open: async () => {
       async function* bytes() {
         yield Buffer.alloc(size)
@@ -39,11 +42,11 @@ await t.test('a backup that was read to its end makes room for the next one', as
     newId: () => String(++ids),
   })
   const begin = async () => {
-    const result = await desk.read({ op: 'backup.read', backup: '', piece: 0 })
+    const result = await handler.read({ op: 'backup.read', backup: '', piece: 0 })
     return result.ok ? result.value.isLast : result.cause
   }
   t.strictSame([await begin(), await begin(), await begin()], [true, true, true])
   size = 2 ** 21
   t.strictSame([await begin(), await begin(), await begin()], [false, false, 'busy'])
-  await desk.close()
+  await handler.close()
 })

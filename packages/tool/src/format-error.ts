@@ -6,7 +6,7 @@ import { UsageError } from './usage-error.ts'
  *
  * @param command as it is typed, such as `npm run bench`
  */
-export function told(error: unknown, command: string): string {
+export function formatError(error: unknown, command: string): string {
   if (error instanceof UsageError) return `${error.message}\n${command} -- --help shows the options`
   if (!(error instanceof Error)) return String(error)
   const { code } = error as NodeJS.ErrnoException

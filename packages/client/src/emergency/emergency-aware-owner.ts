@@ -11,12 +11,12 @@ import { whileHeld } from '../while-held.ts'
 import { drawAlone } from './database-numbers.ts'
 import { takeLock } from './database-tables.ts'
 import type { Emergency } from './emergency.ts'
-import type { SteadyNumber } from './fallback-numbers.ts'
+import type { EmergencyAwareGrant } from './emergency-aware-grant.ts'
+import type { EmergencyAwareNumber } from './fallback-numbers.ts'
 import type { Given } from './journal.ts'
-import type { SteadyGrant } from './steady-grant.ts'
 
-/** Draws the next number of a gapless sequence in the transaction of {@link SteadyOwner.transaction}. */
-export type SteadyDraw = (
+/** Draws the next number of a gapless sequence in the transaction of {@link EmergencyAwareOwner.transaction}. */
+export type EmergencyAwareDraw = (
   name: string,
   options?: SequenceOptions & CallOptions,
 ) => Promise<SequenceNumber & { readonly isEmergency: boolean }>
@@ -26,10 +26,10 @@ export type SteadyDraw = (
  * and holds it until the current transaction ends. Only the database enforces the lock, with or without the cluster. So
  * the lock does not exclude a cluster lock with the same name.
  */
-export type SteadyLock = (name: string, scope?: NameScope) => Promise<void>
+export type EmergencyAwareLock = (name: string, scope?: NameScope) => Promise<void>
 
 /** An owner (a user or thread) that can keep working in emergency mode, while the cluster is unreachable. */
-export class SteadyOwner {
+export class EmergencyAwareOwner {
   readonly name: string
   readonly #emergency: Emergency
 
@@ -42,7 +42,7 @@ export class SteadyOwner {
    * Checks out a license. In an emergency, the license is granted locally and at once, regardless of the contract's
    * limits.
    */
-  license(wanted: Wanted, options: LicenseOptions = {}): Promise<SteadyGrant> {
+  license(wanted: Wanted, options: LicenseOptions = {}): Promise<EmergencyAwareGrant> {
     return this.#emergency.license(this.name, wanted, options)
   }
 
@@ -86,7 +86,10 @@ export class SteadyOwner {
    * Runs `work` in a database transaction whose numbers and locks are safe with and without the cluster. This overload
    * works with any driver: `query` must run each statement on the same connection, which nothing else uses meanwhile.
    */
-  transaction<T>(query: Query, work: (draw: SteadyDraw, lock: SteadyLock) => Promise<T>): Promise<T>
+  transaction<T>(
+    query: Query,
+    work: (draw: EmergencyAwareDraw, lock: EmergencyAwareLock) => Promise<T>,
+  ): Promise<T>
   /**
    * Takes a connection from the pool of `emergency.database`, and runs `work` between BEGIN and COMMIT, or ROLLBACK if
    * `work` throws. The numbers and locks of the transaction are safe with and without the cluster.
@@ -94,18 +97,18 @@ export class SteadyOwner {
    * @param options the transaction options for Knex or Sequelize
    */
   transaction<T, Handle = unknown>(
-    work: (connection: Handle, draw: SteadyDraw, lock: SteadyLock) => Promise<T>,
+    work: (connection: Handle, draw: EmergencyAwareDraw, lock: EmergencyAwareLock) => Promise<T>,
     options?: object,
   ): Promise<T>
   async transaction<T>(
-    first: Query | ((connection: never, draw: SteadyDraw, lock: SteadyLock) => Promise<T>),
+    first: Query | ((connection: never, draw: EmergencyAwareDraw, lock: EmergencyAwareLock) => Promise<T>),
     second: object = {},
   ): Promise<T> {
     const database = this.#emergency.mustHaveDatabase()
     return inTransaction(first, second, {
       source: database.source,
       tableOf: (connection) => database.open(connection),
-      toolsOf: (transaction): [SteadyDraw, SteadyLock] => [
+      toolsOf: (transaction): [EmergencyAwareDraw, EmergencyAwareLock] => [
         (name, options = {}) =>
           toAwait(transaction.step('draw', () => this.#draw(transaction, name, options))),
         (name, scope = {}) =>
@@ -120,11 +123,11 @@ export class SteadyOwner {
    * Reserves the next number of a sequence. Confirm the number after the document is stored. In an emergency, the call
    * is refused unless the option `fallback` is set.
    */
-  number(name: string, options: SequenceOptions & CallOptions = {}): Promise<SteadyNumber> {
+  number(name: string, options: SequenceOptions & CallOptions = {}): Promise<EmergencyAwareNumber> {
     const { numbers } = this.#emergency
     const { deadlineMs: _, company = '', branch = '', ...asked } = options
     const counter = { name, company, branch }
-    return this.#emergency.run<SteadyNumber>('sequence.reserve', options, {
+    return this.#emergency.run<EmergencyAwareNumber>('sequence.reserve', options, {
       cluster: async (session, signal) => {
         numbers.mustBeSettled(counter)
         const sequence = session.owner(this.name).sequence(name, { ...asked, company, branch })
@@ -150,10 +153,10 @@ export class SteadyOwner {
     transaction: Transaction,
     name: string,
     options: SequenceOptions & CallOptions,
-  ): ReturnType<SteadyDraw> {
+  ): ReturnType<EmergencyAwareDraw> {
     const { namespace, wallMs } = this.#emergency
     const database = this.#emergency.mustHaveDatabase()
-    return this.#emergency.draw<Awaited<ReturnType<SteadyDraw>>>(options, {
+    return this.#emergency.draw<Awaited<ReturnType<EmergencyAwareDraw>>>(options, {
       cluster: async (session, signal) => {
         const sequence = session.owner(this.name).sequence(name, options)
         const numbers = database.numbersOf(session, transaction.table)
