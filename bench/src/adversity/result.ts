@@ -2,7 +2,7 @@ import { Histogram, type Quantiles } from '@tranca/drills/histogram'
 import type { AnswerTimes, Task } from '@tranca/drills/load/messages'
 import type { Machine } from '@tranca/drills/machine'
 import { silencesOf, type Window } from '@tranca/drills/silence'
-import type { Verdict } from '@tranca/drills/verdict'
+import type { ScenarioVerdict } from '@tranca/drills/verdict'
 
 /** What the clients saw in one phase. */
 export interface PhaseResult extends Window {
@@ -38,7 +38,7 @@ export interface AdversityResult {
   /** Phases that could not be done here. */
   readonly skipped: readonly { readonly name: string; readonly reason: string }[]
   readonly missed: readonly string[]
-  readonly verdict: Verdict
+  readonly verdict: ScenarioVerdict
   readonly ok: boolean
 }
 

@@ -34,7 +34,7 @@ export interface LongWork {
   readonly longestMs: number
 }
 
-type Answer = ResultOf<'sequence.checkTable'>
+type TableCheckResult = ResultOf<'sequence.checkTable'>
 type Send = (operation: object) => Promise<Record<string, unknown>>
 
 /**
@@ -155,7 +155,7 @@ async function checkTable(send: Send): Promise<void> {
   const request = { op: 'sequence.checkTable', database: 2 }
   const marks: string[] = []
   for (const timeline of ['first', 'second']) {
-    let answer: Answer = await send(request)
+    let answer: TableCheckResult = await send(request)
     for (let { task } = answer; task !== undefined; { task } = answer) {
       marks.push(task.mark)
       const counts = task.spans.map(({ counter, from, to }) =>

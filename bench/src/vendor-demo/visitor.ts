@@ -1,5 +1,5 @@
 import { codeAt, stepAt } from '@tranca/portal'
-import type { Actions, Answer, Question, Reads } from '@tranca/portal/api'
+import type { Actions, Question, Reads, RouteAnswer } from '@tranca/portal/api'
 
 export const password = 'demonstracao-123'
 
@@ -31,15 +31,15 @@ export class Visitor {
     await this.do('confirmSecondFactor', { code: this.code })
   }
 
-  async ask<Name extends keyof Reads>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+  async ask<Name extends keyof Reads>(name: Name, question: Question<Name>): Promise<RouteAnswer<Name>> {
     const query = new URLSearchParams(question as Record<string, string>)
-    return (await this.#fetch(`${name}?${query}`)) as Answer<Name>
+    return (await this.#fetch(`${name}?${query}`)) as RouteAnswer<Name>
   }
 
-  async do<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+  async do<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<RouteAnswer<Name>> {
     const answer = await this.#fetch(name, { method: 'POST', body: JSON.stringify(question) })
     if (typeof answer === 'object' && answer !== null && 'page' in answer) this.#page = String(answer.page)
-    return answer as Answer<Name>
+    return answer as RouteAnswer<Name>
   }
 
   async #fetch(path: string, init: RequestInit = {}): Promise<unknown> {

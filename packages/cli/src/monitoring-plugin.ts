@@ -13,7 +13,7 @@ import type { Texts } from './texts/index.ts'
 export const pluginStates = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const
 export type PluginState = (typeof pluginStates)[number]
 
-interface Verdict {
+interface PluginVerdict {
   readonly state: PluginState
   readonly text: string
   readonly tookMs?: number
@@ -25,7 +25,7 @@ interface Verdict {
 
 export function endAsPlugin(
   { out }: Pick<Context, 'out'>,
-  { data, more = [], state, text, tookMs }: Verdict,
+  { data, more = [], state, text, tookMs }: PluginVerdict,
 ): never {
   const plain = (line: string) => printable(line.replace(/\s*\n\s*/g, ' ')).replaceAll('|', '/')
   out.data({ state, text, tookMs, ...data }, () => {

@@ -14,7 +14,7 @@ import {
 } from './errors.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { delayMaxMs } from './limits.ts'
-import { type Answer, hintOf, type LeaderHint, type Link } from './link.ts'
+import { hintOf, type LeaderHint, type Link, type NodeAnswer } from './link.ts'
 import {
   type AnyOperation,
   type AnyRequest,
@@ -429,7 +429,7 @@ export class Admin {
     }
   }
 
-  #onAnswer(link: Link, answer: Answer): void {
+  #onAnswer(link: Link, answer: NodeAnswer): void {
     const pending = this.#outstanding.get(answer.id)
     if (pending === undefined) return
     if (answer.kind === 'refused') {

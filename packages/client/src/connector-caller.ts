@@ -15,7 +15,7 @@ import {
 import type { Holdings } from './holding/holdings.ts'
 import type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
 import type { Session } from './session.ts'
-import type { Sessions } from './sessions.ts'
+import type { SessionSeries } from './sessions.ts'
 
 type Finish = (result: never) => unknown
 
@@ -37,12 +37,12 @@ export class ConnectorCaller implements Caller {
     add: (number: Committed): boolean => this.#sessions.current().confirmations.add(number),
     flush: (): void => this.#sessions.current().confirmations.flush(),
   }
-  readonly #sessions: Sessions
+  readonly #sessions: SessionSeries
   readonly #settings: Settings
   readonly #closed = new AbortController()
   readonly #waiting = new Set<AbortController>()
 
-  constructor(sessions: Sessions, settings: Settings) {
+  constructor(sessions: SessionSeries, settings: Settings) {
     setMaxListeners(Number.POSITIVE_INFINITY, this.#closed.signal)
     this.#sessions = sessions
     this.#settings = settings

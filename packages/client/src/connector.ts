@@ -24,7 +24,7 @@ import { Owner } from './owner.ts'
 import type { Random } from './random.ts'
 import type { Session } from './session.ts'
 import type { SessionEvents } from './session-events.ts'
-import { Sessions } from './sessions.ts'
+import { SessionSeries } from './sessions.ts'
 import { unrefClock } from './unref.ts'
 
 export interface ConnectorOptions extends SessionOptions {
@@ -104,7 +104,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
           await session.within(over, what, { deadlineMs: defaultMs })
         },
       })
-    const { sessions = new Sessions(options, onSession), mode } = this.#emergency ?? {}
+    const { sessions = new SessionSeries(options, onSession), mode } = this.#emergency ?? {}
     this.namespace = namespace
     this.#clock = options.unref ? unrefClock(clock) : clock
     this.#random = random

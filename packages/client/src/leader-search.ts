@@ -8,7 +8,7 @@ import { type AddressReports, ConnectionError, RefusedError } from './errors.ts'
 import type { LastMark } from './last-mark.ts'
 import { LeaderSilence } from './leader-silence.ts'
 import type { Limits } from './limits.ts'
-import type { Answer, LeaderHint, Link, LinkOwner } from './link.ts'
+import type { LeaderHint, Link, LinkOwner, NodeAnswer } from './link.ts'
 import type { AnyOperation } from './operations.ts'
 import { Standbys } from './standbys.ts'
 import { compareTerms, isReplaced } from './terms.ts'
@@ -30,7 +30,7 @@ export interface SearchOwner {
    * leader has already started.
    */
   onLeaderGone(error: Error): void
-  onAnswer(link: Link, answer: Answer): void
+  onAnswer(link: Link, answer: NodeAnswer): void
   onEvent(event: ServerEvent): void
   /**
    * Called when a node rejects the client's credentials while no leader is connected. If `detail.isFinal` is true, no
@@ -250,7 +250,7 @@ export class LeaderSearch implements LinkOwner {
     this.#pump()
   }
 
-  onAnswer(link: Link, answer: Answer): void {
+  onAnswer(link: Link, answer: NodeAnswer): void {
     if (link === this.#leader) this.#owner.onAnswer(link, answer)
   }
 

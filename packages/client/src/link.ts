@@ -33,7 +33,7 @@ export interface LeaderHint {
 }
 
 /** A node's response to one request: a result, a refusal, or content that cannot be decoded. */
-export type Answer =
+export type NodeAnswer =
   | { readonly kind: 'ok'; readonly id: number; readonly value: unknown }
   | { readonly kind: 'refused'; readonly id: number; readonly cause: string; readonly detail: Detail }
   | { readonly kind: 'unreadable'; readonly id: number; readonly detail: Detail }
@@ -49,7 +49,7 @@ export interface LinkOwner {
   onNews(link: Link): void
   /** Called whenever any bytes arrive on the connection, before they are decoded. */
   onHeard(link: Link): void
-  onAnswer(link: Link, answer: Answer): void
+  onAnswer(link: Link, answer: NodeAnswer): void
   onEvent(link: Link, event: ServerEvent): void
   /** Returns the operation of the pending request with this id, which is needed to decode the response. */
   operationOf(link: Link, id: number): AnyOperation | undefined

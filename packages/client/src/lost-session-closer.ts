@@ -1,7 +1,7 @@
 import type { Cause } from '@tranca/protocol'
 import type { Timer } from './clock.ts'
 import { LeaderSearch } from './leader-search.ts'
-import { type Answer, hintOf, type Link } from './link.ts'
+import { hintOf, type Link, type NodeAnswer } from './link.ts'
 import { type AnyRequest, operationNamed } from './operations.ts'
 import { type ConnectOptions, type ConnectSettings, resolveConnectOptions } from './options.ts'
 
@@ -101,7 +101,7 @@ export class LostSessionCloser {
     return Math.max(0, Math.ceil(this.#closeAtMs - this.#settings.clock.now()))
   }
 
-  #onAnswer(search: LeaderSearch, link: Link, answer: Answer): void {
+  #onAnswer(search: LeaderSearch, link: Link, answer: NodeAnswer): void {
     if (answer.id !== this.#askedId) return
     if (answer.kind === 'refused' && moved.has(answer.cause)) {
       search.depose(link, hintOf(answer.detail.leader))

@@ -4,7 +4,7 @@ import { BadAnswerError, ClosedError, type LossReason, RefusedError, SessionLost
 import type { Holdings } from './holding/holdings.ts'
 import { IdleResume } from './idle-resume.ts'
 import { LeaderSearch } from './leader-search.ts'
-import { type Answer, hintOf, type Link } from './link.ts'
+import { hintOf, type Link, type NodeAnswer } from './link.ts'
 import { LostSessionCloser } from './lost-session-closer.ts'
 import { type AnyOperation, type AnyRequest, operationNamed, type ResultOf } from './operations.ts'
 import type { SessionSettings } from './options.ts'
@@ -148,7 +148,7 @@ export class SessionBinding {
     this.#listener.tell('uncertain', error)
   }
 
-  #onAnswer(link: Link, answer: Answer): void {
+  #onAnswer(link: Link, answer: NodeAnswer): void {
     // If the response arrives after the session's deadline, the session is lost. The response is ignored, even if it
     // grants a resource.
     if (this.deadline?.isOverAt(link.heardMs)) {
@@ -237,7 +237,7 @@ export class SessionBinding {
     } else this.search.renew(link, 'another connection took the session over')
   }
 
-  #onBindAnswer(link: Link, answer: Answer, sentMs: number): void {
+  #onBindAnswer(link: Link, answer: NodeAnswer, sentMs: number): void {
     if (answer.kind === 'refused') {
       this.#onBindRefusal(link, answer)
       return
@@ -370,4 +370,4 @@ export class SessionBinding {
   }
 }
 
-type Refusal = Extract<Answer, { kind: 'refused' }>
+type Refusal = Extract<NodeAnswer, { kind: 'refused' }>

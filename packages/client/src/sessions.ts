@@ -17,7 +17,7 @@ const PAUSE_MAX_MS = 5_000
  * lost session is replaced immediately, and a refused session after a delay. The new session opens only after the
  * cluster has ended the lost one.
  */
-export class Sessions {
+export class SessionSeries {
   readonly #options: SessionOptions
   readonly #clock: Clock
   readonly #onSession: (session: Session) => void

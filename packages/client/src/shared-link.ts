@@ -1,4 +1,4 @@
-import { type Answer, Link } from './link.ts'
+import { Link, type NodeAnswer } from './link.ts'
 import type { AnyOperation } from './operations.ts'
 import type { ConnectSettings } from './options.ts'
 
@@ -10,7 +10,7 @@ interface Call {
    * the call needs no request.
    */
   begin(link: Link): number | undefined
-  onAnswer(answer: Answer): void
+  onAnswer(answer: NodeAnswer): void
   fail(error: Error): void
 }
 

@@ -2,7 +2,7 @@ import { callTrouble, withoutPastWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import { RefusedError } from './errors.ts'
 import { type Holdings, holdingsOf } from './holding/holdings.ts'
-import type { LockForm, Place } from './holding/lock-queue.ts'
+import type { LockForm, LockQueueEntry } from './holding/lock-queue.ts'
 import { Lock } from './lock.ts'
 import { checkEncodable, type RequestOf } from './operations.ts'
 
@@ -50,7 +50,7 @@ function send<T>(
   caller: Caller,
   request: Request,
   options: CallOptions,
-  place: Place | undefined,
+  place: LockQueueEntry | undefined,
   onShared: (name: string) => T,
 ): Promise<Lock | T> {
   const { owner, locks } = request
@@ -124,7 +124,7 @@ async function lockInTurn(
 async function waitForTurn(
   caller: Caller,
   { clock, lockQueue }: Holdings,
-  place: Place,
+  place: LockQueueEntry,
   { waitMs, ...options }: CallOptions & { readonly waitMs: number },
 ): Promise<void> {
   const obstacle = lockQueue.obstacle(place)!

@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { Random } from '@tranca/tool'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'
-import { type Line, readLines } from '../src/emergency/journal.ts'
+import { type JournalLine, readLines } from '../src/emergency/journal.ts'
 
 const file = join(t.testdir(), 'erp.emergency')
 const common = { at: '2026-03-01T12:00:00.000Z', owner: 'joão' }
 const number = { name: 'nf', company: '01', branch: '0101', value: '900001' }
-const lines: readonly Line[] = [
+const lines: readonly JournalLine[] = [
   { ...common, what: 'license', wanted: '4000', units: 2 },
   { ...common, what: 'number', number, namespace: 'production' },
   { ...common, what: 'rolledBack', number: { ...number, period: '2026' } },
@@ -17,13 +17,13 @@ const lines: readonly Line[] = [
 const texts = lines.map((line) => JSON.stringify(line))
 const good = Buffer.from(`${texts.join('\n')}\n`)
 
-function read(content: string | Buffer): Line[] {
+function read(content: string | Buffer): JournalLine[] {
   writeFileSync(file, content)
   return [...readLines(file)]
 }
 
 /** The settlement uses these fields without a check. One line that lacks them would stop it for all journals. */
-function isUsable(line: Line): boolean {
+function isUsable(line: JournalLine): boolean {
   if (line.what === 'number' || line.what === 'rolledBack') {
     return [line.number?.name, line.number?.company, line.number?.branch].every(
       (part) => typeof part === 'string',

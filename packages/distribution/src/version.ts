@@ -8,7 +8,7 @@ import { sourceFiles } from './source-files.ts'
 
 const VERSION = /\d+\.\d+\.\d+/.source
 
-interface Place {
+interface VersionLocation {
   /** Patterns as in .gitignore. */
   readonly files: readonly string[]
   /** The text in front of the version. */
@@ -16,7 +16,7 @@ interface Place {
 }
 
 /** These must have the version of lerna.json. */
-const declarations: readonly Place[] = [
+const declarations: readonly VersionLocation[] = [
   { files: ['package.json'], after: /^ {2}"version": "/ },
   { files: ['pyproject.toml'], after: /^version = "|"tranca[=>]=/ },
   { files: ['__manifest__.py'], after: /^ {4}"version": "/ },
@@ -30,7 +30,7 @@ const declarations: readonly Place[] = [
 ]
 
 /** Names of the release's files in the docs. A page may also name another version on purpose. */
-const mentions: Place = {
+const mentions: VersionLocation = {
   files: ['*.md', '!/CHANGELOG.md'],
   after: /\b(?:trytond_)?[Tt]ranca[\w-]*[-_.:]|Tranca --version |tranca --version\n/,
 }

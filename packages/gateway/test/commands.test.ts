@@ -1,16 +1,16 @@
 // Needs: time
 import { createHash, randomUUID } from 'node:crypto'
 import t from 'tap'
-import { type Answer, type Place, startPlace } from './kit.ts'
+import { type GatewayAnswer, startPlace, type TestGateway } from './kit.ts'
 
 t.setTimeout(800_000)
 
 /** An ERP process as it speaks HTTP. */
 class Erp {
-  readonly #place: Place
+  readonly #place: TestGateway
   session = ''
 
-  constructor(place: Place) {
+  constructor(place: TestGateway) {
     this.#place = place
   }
 
@@ -20,7 +20,12 @@ class Erp {
     return this
   }
 
-  ask(method: string, path: string, body?: object, headers: Record<string, string> = {}): Promise<Answer> {
+  ask(
+    method: string,
+    path: string,
+    body?: object,
+    headers: Record<string, string> = {},
+  ): Promise<GatewayAnswer> {
     return this.#place.ask(path, {
       method,
       headers: {

@@ -5,7 +5,7 @@ import type { Test } from 'tap'
 import { type Gateway, type GatewayOptions, openGateway } from '../src/index.ts'
 
 /** A cluster of one member in this process, with a gateway before it. */
-export interface Place {
+export interface TestGateway {
   readonly node: Node
   readonly gateway: Gateway
   readonly address: string
@@ -13,10 +13,10 @@ export interface Place {
   stop(): Promise<void>
   start(): Promise<void>
   /** Asks the gateway, and reads the JSON of the answer. */
-  ask(path: string, init?: RequestInit): Promise<Answer>
+  ask(path: string, init?: RequestInit): Promise<GatewayAnswer>
 }
 
-export interface Answer {
+export interface GatewayAnswer {
   readonly status: number
   readonly headers: Headers
   // biome-ignore lint/suspicious/noExplicitAny: each test knows what it asked for
@@ -30,7 +30,7 @@ export async function startPlace(
     featureLevel,
     ...options
   }: Partial<GatewayOptions> & { readonly config?: object; readonly featureLevel?: number | undefined } = {},
-): Promise<Place> {
+): Promise<TestGateway> {
   const [peer, client] = await freePorts(2)
   const address = `127.0.0.1:${client}`
   const members = [{ id: 1, name: 'n1', peer: `127.0.0.1:${peer}`, client: address }]
@@ -58,7 +58,7 @@ export async function startPlace(
   return { node, gateway, address, stop, start, ask: (path, init) => ask(gateway.url + path, init) }
 }
 
-async function ask(url: string, init?: RequestInit): Promise<Answer> {
+async function ask(url: string, init?: RequestInit): Promise<GatewayAnswer> {
   const answer = await fetch(url, init)
   const text = await answer.text()
   return { status: answer.status, headers: answer.headers, body: text === '' ? undefined : JSON.parse(text) }

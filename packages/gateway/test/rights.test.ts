@@ -8,7 +8,7 @@ import { Callers } from '../src/callers/callers.ts'
 import type { SignIns } from '../src/callers/sign-ins.ts'
 import type { ExtraRoute, People } from '../src/index.ts'
 import { limits } from '../src/limits.ts'
-import { type Place, startPlace } from './kit.ts'
+import { startPlace, type TestGateway } from './kit.ts'
 
 t.setTimeout(300_000)
 
@@ -16,7 +16,7 @@ let laterMs = 0
 const { now } = performance
 t.intercept(performance, 'now', { value: () => now.call(performance) + laterMs })
 
-const post = ({ ask }: Place, path: string, body: object, headers: object = {}) =>
+const post = ({ ask }: TestGateway, path: string, body: object, headers: object = {}) =>
   ask(path, {
     method: 'POST',
     body: JSON.stringify(body),

@@ -13,5 +13,13 @@ export { NOBODY_THERE, silenceOf } from './silence.ts'
 export { type Votes, votesOf } from './survival.ts'
 export { assess } from './verdict/assess.ts'
 export { collectVerdict } from './verdict/quick.ts'
-export type { Assessment, Reason, Service, ServiceVerdict, Verdict, WorstFinding } from './verdict/types.ts'
+/** @deprecated Kept for programs of earlier releases. Inside this project, use `ClusterVerdict`. */
+export type {
+  Assessment,
+  ClusterVerdict as Verdict,
+  Reason,
+  Service,
+  ServiceVerdict,
+  WorstFinding,
+} from './verdict/types.ts'
 export { isStopped, sessionsMayLive, stoppedServices, verdictOf } from './verdict/verdict.ts'

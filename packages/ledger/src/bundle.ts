@@ -8,7 +8,7 @@ import { PARTS_PER_BUNDLE_MAX } from './limits.ts'
 import { lockAcquire } from './lock/acquire.ts'
 import { checkLineCount } from './lock/lines.ts'
 import { isOwner, OWNER_EXPECTED, withoutBlankEnds } from './names.ts'
-import type { Answer, AnyCommand, SessionCommand } from './operation.ts'
+import type { AnyCommand, OperationResult, SessionCommand } from './operation.ts'
 import { invalid, READY, type Refusal, refuse } from './result.ts'
 import { semaphoreAcquire } from './semaphore/acquire.ts'
 import { sequenceNext } from './sequence/next.ts'
@@ -32,7 +32,7 @@ const operations: { readonly [N in BundlePart['op']]: SessionCommand<N> } = {
   'sequence.next': sequenceNext,
 }
 
-type Results = (Answer<'bundle'> & { readonly ok: true })['value']['results'][number][]
+type Results = (OperationResult<'bundle'> & { readonly ok: true })['value']['results'][number][]
 
 export const bundle: SessionCommand<'bundle'> = {
   look(state, session, { owner, parts, waitMs }) {
@@ -57,7 +57,7 @@ export const bundle: SessionCommand<'bundle'> = {
   },
 
   take(state, session, { owner, parts }) {
-    const takeAll = (token: number): Answer<'bundle'> => {
+    const takeAll = (token: number): OperationResult<'bundle'> => {
       const results: Results = []
       const undos: (() => void)[] = []
       const before = state.core.order

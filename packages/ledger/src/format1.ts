@@ -7,7 +7,7 @@
 
 import type { Result } from './result.ts'
 import { isRecord } from './row-shape.ts'
-import { Answer } from './session/answer.ts'
+import { StoredAnswer } from './session/answer.ts'
 import type { State } from './state.ts'
 
 /**
@@ -70,7 +70,7 @@ export function leaveFormat1({ core, members, sequences, sessions }: State): voi
     }
     for (const { id, result } of [...session.answers.values()]) {
       sessions.forget(session, id)
-      const answer = new Answer(session.id, id, { body: UNKNOWN_BODY, result: commonResult(result) })
+      const answer = new StoredAnswer(session.id, id, { body: UNKNOWN_BODY, result: commonResult(result) })
       session.answers.add(answer)
       core.rows.mark(answer)
     }

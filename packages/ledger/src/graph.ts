@@ -6,7 +6,7 @@ import { BLOCK_SIZE, IdMap } from './id-map.ts'
 import { FEW_LOCKS_MAX } from './limits.ts'
 import { type Refusal, type Result, refuse } from './result.ts'
 import type { Row, RowKey } from './rows.ts'
-import type { Answer } from './session/answer.ts'
+import type { StoredAnswer } from './session/answer.ts'
 import type { OwnerLease } from './session/owner-lease.ts'
 import type { Timed } from './timers.ts'
 import type { ClaimsRow } from './wait/claims.ts'
@@ -70,13 +70,15 @@ export class Session implements Row {
   /** True if the session has ended, and a background job is still releasing what it holds. */
   isEnding = false
   readonly owners = new HashTable<Owner>()
-  readonly answers = new IdMap<Answer>((sign) => this.#chargeAnswers(sign * BLOCK_SIZE * rowBytes.answer))
+  readonly answers = new IdMap<StoredAnswer>((sign) =>
+    this.#chargeAnswers(sign * BLOCK_SIZE * rowBytes.answer),
+  )
   /**
    * The head of the list of stored answers that no client acknowledges, oldest first. Only a session without a
    * connection has such answers: see `kept-answers.ts`.
    */
-  firstKept: Answer | undefined = undefined
-  lastKept: Answer | undefined = undefined
+  firstKept: StoredAnswer | undefined = undefined
+  lastKept: StoredAnswer | undefined = undefined
   keptCount = 0
   /** Maps the idempotency key of each waiting or answered request to the id of that request. */
   readonly requests = new Map<string, number>()
@@ -125,7 +127,7 @@ export class Session implements Row {
   }
 
   /** Updates the namespace's memory count when a stored answer is added (`sign` 1) or deleted (`sign` -1). */
-  countAnswer({ bytes, extraBytes }: Answer, sign: 1 | -1): void {
+  countAnswer({ bytes, extraBytes }: StoredAnswer, sign: 1 | -1): void {
     this.account?.report(sign * bytes)
     if (extraBytes > 0) this.#chargeAnswers(sign * extraBytes)
   }
@@ -511,7 +513,7 @@ export abstract class Claim {
  * A queue with its own ordering rule, such as the queue for license units. The queue itself chooses which of its
  * waiting requests is tried next.
  */
-export interface Line {
+export interface WaitQueue {
   /** True while this queue is in the list of queues that must be checked for a request that can be granted. */
   touched: boolean
   /** True if no request waits in this queue. */
@@ -618,7 +620,7 @@ export abstract class Waiter implements Row, Timed {
   }
 
   /**
-   * True if any of several license units can satisfy this request. Such a request waits in license queues (`Line`), not
+   * True if any of several license units can satisfy this request. Such a request waits in license queues (`WaitQueue`), not
    * in the queues of locks or semaphores.
    */
   get hasChoice(): boolean {

@@ -18,7 +18,7 @@ import type { State } from './state.ts'
 // unless they list all handlers.
 
 /** The answer of the operation `N`: its result, or a refusal with the cause. */
-export type Answer<N extends CommandName | ReadName | DutyName> =
+export type OperationResult<N extends CommandName | ReadName | DutyName> =
   | { readonly ok: true; readonly value: ResultOf<N> }
   | Refusal
 
@@ -55,11 +55,14 @@ export interface SessionCommand<N extends SessionCommandName, F extends Found = 
     request: RequestOf<N>,
     found: F,
     id: number,
-  ): Answer<N> | (N extends WaitingName ? undefined : never)
+  ): OperationResult<N> | (N extends WaitingName ? undefined : never)
 }
 
 /** The handler of a command that opens or resumes a session, and so is sent without one. */
-export type OpeningCommand<N extends SessionMaker> = (state: State, request: RequestOf<N>) => Answer<N>
+export type OpeningCommand<N extends SessionMaker> = (
+  state: State,
+  request: RequestOf<N>,
+) => OperationResult<N>
 
 /** The type of the table that has a handler for each command of clients. */
 export type Commands = {
@@ -81,14 +84,14 @@ export type Read<N extends ReadName> = (
   namespace: string,
   wallMs: number,
   mayUse: MayUse,
-) => Answer<N>
+) => OperationResult<N>
 export type Reads = { readonly [N in ReadName]: Read<N> }
 
 /** The handler of a duty: a command that the leader itself proposes, such as the expiry of a session. */
-export type Duty<N extends DutyName> = (state: State, request: RequestOf<N>) => Answer<N>
+export type Duty<N extends DutyName> = (state: State, request: RequestOf<N>) => OperationResult<N>
 export type Duties = { readonly [N in DutyName]: Duty<N> }
 
-export type AnswerTo<R extends ReadRequest | DutyRequest> = Answer<R['op']>
+export type AnswerTo<R extends ReadRequest | DutyRequest> = OperationResult<R['op']>
 
 /**
  * The handler of any session command, for callers that select the handler by name at run time. The request is untyped,

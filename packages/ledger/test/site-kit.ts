@@ -11,7 +11,7 @@ export const MARGIN_MS = 5 * MINUTE_MS
 
 const publicKey = 'MCowBQYDK2VwAyEA'.padEnd(59, 'A').concat('=')
 
-export class Place extends LicenseWorld {
+export class SiteWorld extends LicenseWorld {
   admin: Client = this.open('admin')
 
   check(own = false): ResultOf<'site.check'> {
@@ -37,8 +37,8 @@ export class Place extends LicenseWorld {
   }
 }
 
-export function centerWith(product: Omit<Product, 'id'>, level?: number): Place {
-  const center = new Place({}, level)
+export function centerWith(product: Omit<Product, 'id'>, level?: number): SiteWorld {
+  const center = new SiteWorld({}, level)
   center.install(keyBody([{ id: 1, ...product }]))
   return center
 }
@@ -47,12 +47,12 @@ export function siteKey(name: string, product: Omit<Product, 'id'>, more: object
   return keyBody([{ id: 1, ...product }], {}, { delegation: { site: name, publicKey }, ...more })
 }
 
-export class SitePlace extends Place {
-  readonly center: Place
+export class SitePlace extends SiteWorld {
+  readonly center: SiteWorld
   readonly name: string
   cluster = '1-aa'
 
-  constructor(center: Place, product: Omit<Product, 'id'> = {}, name = 'curitiba', level?: number) {
+  constructor(center: SiteWorld, product: Omit<Product, 'id'> = {}, name = 'curitiba', level?: number) {
     super({}, level)
     this.center = center
     this.name = name

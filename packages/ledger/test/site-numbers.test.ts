@@ -2,13 +2,13 @@
 import fc from 'fast-check'
 import t from 'tap'
 import { GAPLESS, granted, outcome, seeded } from './kit.ts'
-import { centerWith, HOUR_MS, type Place, SitePlace } from './site-kit.ts'
+import { centerWith, HOUR_MS, SitePlace, type SiteWorld } from './site-kit.ts'
 import { tenant } from './tenant-kit.ts'
 
 const BRANCH = '0101'
 const scopeOf = (branch: string) => ({ company: '01', branch })
 
-function draw(place: Place, branch = BRANCH, more: object = {}): string {
+function draw(place: SiteWorld, branch = BRANCH, more: object = {}): string {
   const scope = scopeOf(branch)
   const { value, period } = granted(place.admin.reserve('a', 'nf', { scope, spec: GAPLESS, ...more }))
   granted(place.admin.confirm('a', 'nf', value as string, { ...scope, period: period as string }))
@@ -33,7 +33,7 @@ function give({ center, name: site }: SitePlace, branch = BRANCH, from = '500001
   )
 }
 
-function dismiss(center: Place): void {
+function dismiss(center: SiteWorld): void {
   granted(center.admin.do({ op: 'sequence.configure', name: 'nf', dismissWarnings: true }))
 }
 

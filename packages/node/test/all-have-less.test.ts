@@ -1,6 +1,6 @@
 import t from 'tap'
 import { PeerMemory } from '../src/members/memory.ts'
-import type { Verdict } from '../src/members/roll-call.ts'
+import type { RollCallVerdict } from '../src/members/roll-call.ts'
 import { OwnStanding } from '../src/members/standing.ts'
 import type { Hello } from '../src/peers/greeting.ts'
 import { helloOf } from './hello-kit.ts'
@@ -24,7 +24,7 @@ const voters = [1, 2, 3]
 class Greetings {
   readonly nodes = new Map<number, { standing: OwnStanding; memory: PeerMemory; hello: () => Hello }>()
   readonly clock = new VirtualClock()
-  readonly verdicts = new Map<number, Verdict>()
+  readonly verdicts = new Map<number, RollCallVerdict>()
 
   start({ id, starts, lastTerm, lastIndex, remembers = [], joined, standing }: Directory): void {
     const own = {

@@ -5,7 +5,7 @@ import t from 'tap'
 import { MemberDuties } from '../src/members/member-duties.ts'
 import { PeerMemory } from '../src/members/memory.ts'
 import { Moves } from '../src/members/moves.ts'
-import type { Answer } from '../src/peers/ask.ts'
+import type { PeerAnswer } from '../src/peers/ask.ts'
 import type { Hello } from '../src/peers/greeting.ts'
 import { demoteChange, promotedStart } from '../src/replica/changes.ts'
 import type { Replica } from '../src/replica/replica.ts'
@@ -22,7 +22,7 @@ const undrained = { drained: false, drainedMs: 0, drainForMs: 0, drainEndsMs: 0,
 function leading({ voters = [1, 2, 3], learners = [] as number[] } = {}) {
   const changes: ConfChange[] = []
   const commands: DutyRequest[] = []
-  const asked: [string, (answer: Answer) => void][] = []
+  const asked: [string, (answer: PeerAnswer) => void][] = []
   const logger = pino({ level: 'silent' })
   const leader = {
     begun: [] as number[],

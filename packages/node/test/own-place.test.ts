@@ -1,7 +1,7 @@
 import { pino } from 'pino'
 import t from 'tap'
 import { OwnPlace } from '../src/members/own-place.ts'
-import type { Answer } from '../src/peers/ask.ts'
+import type { PeerAnswer } from '../src/peers/ask.ts'
 import { helloOf, memoryOf } from './hello-kit.ts'
 import { VirtualClock } from './virtual-clock.ts'
 
@@ -51,7 +51,7 @@ t.test('what a member said against this one goes with it', async (t) => {
 })
 
 t.test('before it takes part it asks where the ledger has it', async (t) => {
-  const asks = (recorded: string | undefined, answer?: Answer) => {
+  const asks = (recorded: string | undefined, answer?: PeerAnswer) => {
     const { place: one, stops } = place(recorded)
     let isFree = false
     one.look(

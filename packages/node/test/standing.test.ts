@@ -1,7 +1,7 @@
 import t from 'tap'
 import { limits } from '../src/limits.ts'
 import type { Electorate } from '../src/members/electorate.ts'
-import type { OwnState, Verdict } from '../src/members/roll-call.ts'
+import type { OwnState, RollCallVerdict } from '../src/members/roll-call.ts'
 import { OwnStanding } from '../src/members/standing.ts'
 import type { Welcome } from '../src/peers/greeting.ts'
 import { helloOf, memoryOf } from './hello-kit.ts'
@@ -10,7 +10,7 @@ import { VirtualClock } from './virtual-clock.ts'
 function standing(own: Partial<OwnState>) {
   /** Members that have taken a call, and not answered. */
   const there = new Set<number>()
-  const verdicts: Verdict['kind'][] = []
+  const verdicts: RollCallVerdict['kind'][] = []
   const calls: string[] = []
   const clock = new VirtualClock()
   const each = new OwnStanding({

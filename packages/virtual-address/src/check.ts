@@ -3,7 +3,7 @@ import { Announcer } from './linux/announcer.ts'
 import { execute } from './linux/command.ts'
 import { canonical, type InterfaceView, interfacesOf } from './linux/interface.ts'
 import { Ip } from './linux/ip.ts'
-import { LinuxMachine, type Place } from './linux/linux-machine.ts'
+import { type InterfaceAddress, LinuxMachine } from './linux/linux-machine.ts'
 
 /** The results of a check of the address on this machine, by subject. `ok: false`: the address will not work. */
 export type Finding =
@@ -36,7 +36,7 @@ export type Finding =
  * @param members hosts by name: the machine that answers at the address may be one of them
  */
 export async function checkAddress(
-  place: Place,
+  place: InterfaceAddress,
   members: readonly { readonly name: string; readonly host: string }[],
 ): Promise<Finding[]> {
   const ip = new Ip()
@@ -67,14 +67,14 @@ export async function checkAddress(
 }
 
 /** The program that this machine lacks for the address, with the package that has it. It needs no rights. */
-export async function missingProgram(place: Place): Promise<string | undefined> {
+export async function missingProgram(place: InterfaceAddress): Promise<string | undefined> {
   if ((await execute('ip', ['-V'])).error !== null)
     return "ip is not installed: it is in Debian's package iproute2"
   return new Announcer(place.address, place.interface).missingProgram()
 }
 
 /** Other machines find the address only if it belongs to the network of the interface. */
-function networkOf(place: Place, { addresses }: InterfaceView): Finding {
+function networkOf(place: InterfaceAddress, { addresses }: InterfaceView): Finding {
   const own = addresses.filter((one) => {
     // The leader has the address itself, wherever its machine is.
     if (canonical(one.address) === canonical(place.address)) return false

@@ -1,6 +1,6 @@
 import { Followed } from './followed.ts'
 import { limits } from './limits.ts'
-import type { AddressMessage, Answer, Claim } from './messages.ts'
+import type { AddressMessage, Claim, LeaseAnswer } from './messages.ts'
 import type { AddressState, Obstacle } from './state.ts'
 
 /**
@@ -329,7 +329,7 @@ export class AddressKeeper {
       if (atMs + this.#waitMs <= nowMs) this.#followed.delete(member)
     }
     const earlier = [...this.#followed].filter(([member]) => member !== from)
-    const message: Answer = {
+    const message: LeaseAnswer = {
       kind: 'answer',
       term: claim.term,
       round: claim.round,
@@ -345,7 +345,7 @@ export class AddressKeeper {
     this.#effects.push({ kind: 'send', to: from, message })
   }
 
-  #answered(from: number, answer: Answer, nowMs: number): void {
+  #answered(from: number, answer: LeaseAnswer, nowMs: number): void {
     const asked = this.#asked.get(answer.round)
     if (!this.#leads || answer.term !== this.#led || asked === undefined) return
     if (!answer.follows) {

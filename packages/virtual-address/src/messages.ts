@@ -12,7 +12,7 @@ export interface Claim {
   readonly hardware?: string | undefined
 }
 
-export interface Answer {
+export interface LeaseAnswer {
   readonly kind: 'answer'
   readonly term: number
   readonly round: number
@@ -34,4 +34,4 @@ export interface Answer {
 }
 
 /** The messages between members about the address. */
-export type AddressMessage = Claim | Answer
+export type AddressMessage = Claim | LeaseAnswer

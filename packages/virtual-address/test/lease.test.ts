@@ -1,6 +1,6 @@
 import t from 'tap'
 import { AddressKeeper, type Effect } from '../src/keeper.ts'
-import type { Answer } from '../src/messages.ts'
+import type { LeaseAnswer } from '../src/messages.ts'
 
 const START_MS = 10_000
 
@@ -19,7 +19,7 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
   const world = {
     nowMs: START_MS,
     /** What member 2 adds to its answers; undefined: it is cut off. */
-    tells: (): Partial<Answer> | undefined => ({}),
+    tells: (): Partial<LeaseAnswer> | undefined => ({}),
     isOccupied: (): boolean => false,
     helperBackMs: 0,
   }

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Server } from './ask.ts'
 
-export interface Answer<T> {
+export interface ServerAnswer<T> {
   /** Undefined until the first answer. */
   readonly value: T | undefined
   readonly trouble: string
@@ -13,7 +13,7 @@ export interface Answer<T> {
 const patienceMs = 20_000
 
 /** What the server answers at a path. It is asked again every ten seconds; a failure keeps the last answer. */
-export function useAnswer<T>(server: Server, path: string): Answer<T> {
+export function useAnswer<T>(server: Server, path: string): ServerAnswer<T> {
   const [wish, setWish] = useState(0)
   const [state, setState] = useState<{ path: string; value?: T; trouble: string }>({ path, trouble: '' })
   useEffect(() => {

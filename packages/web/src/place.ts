@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 
 /** Where the user is: everything that a link must bring back is in the address. */
-export interface Place {
+export interface PageLocation {
   /** Without the base: `connections`. */
   readonly path: string
   readonly query: URLSearchParams
@@ -9,7 +9,7 @@ export interface Place {
 
 const changed = 'tranca:place'
 
-export function placeOf(base: string): Place {
+export function placeOf(base: string): PageLocation {
   const { pathname, search } = location
   return { path: pathname.slice(base.length).replace(/^\/+|\/+$/g, ''), query: new URLSearchParams(search) }
 }
@@ -33,7 +33,7 @@ export function changeQuery(changes: Readonly<Record<string, string>>, replace =
 }
 
 /** The place, kept up to date. Links of the page then need no load: see {@link followLinks}. */
-export function usePlace(base: string): Place {
+export function usePlace(base: string): PageLocation {
   const [place, setPlace] = useState(() => placeOf(base))
   useEffect(() => {
     const look = () => setPlace(placeOf(base))

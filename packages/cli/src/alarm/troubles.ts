@@ -7,10 +7,10 @@ import {
   type FindingCode,
   stoppedServices,
   type TopicFinding,
-  type Verdict,
 } from '@tranca/health'
 import {
   BLOCKED,
+  type ClusterVerdict,
   isServing,
   keyOf,
   MEMORY_FULL,
@@ -103,7 +103,7 @@ export function lookOf(facts: Facts, texts: Texts): Look {
 }
 
 /** All members hear of numbers from the leader. So the end of their stop need not wait for the member that has reported it. */
-export function needsWitness({ stopped, topic }: Trouble, verdict: Verdict): boolean {
+export function needsWitness({ stopped, topic }: Trouble, verdict: ClusterVerdict): boolean {
   return !(topic === 'numbers' && stopped?.includes(topic) && verdict.numbers.state === 'works')
 }
 

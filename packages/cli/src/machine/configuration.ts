@@ -16,7 +16,7 @@ export function declaredOf({ place, witness }: Declared): { place?: string; witn
   return { ...(place !== undefined && { place }), ...(witness !== undefined && { witness }) }
 }
 
-export interface Place {
+export interface MemberLocation {
   readonly id: number
   readonly name: string
   /** Host name or IP address, without a port. */
@@ -65,7 +65,7 @@ export function newConfiguration(cluster: string, isSecure: boolean): Document {
 export function withMember(
   text: string,
   { id: self, members }: { readonly id: number; readonly members: readonly { id: number; peer: string }[] },
-  { host, id, name }: Place,
+  { host, id, name }: MemberLocation,
 ): string {
   const [peer, client] = [addressOf(host, PORTS.peer), addressOf(host, PORTS.client)]
   const document = parseDocument(text)
@@ -90,7 +90,7 @@ export interface Member extends Declared {
   readonly client: string
 }
 
-export function memberAt({ host, id, name, ...rest }: Place & Declared): Member {
+export function memberAt({ host, id, name, ...rest }: MemberLocation & Declared): Member {
   return {
     id,
     name,

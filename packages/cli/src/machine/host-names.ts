@@ -4,7 +4,7 @@ import { hostname, networkInterfaces } from 'node:os'
 import { isLoopback } from '@tranca/client'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
-import { addressOf, type Place, PORTS } from './configuration.ts'
+import { addressOf, type MemberLocation, PORTS } from './configuration.ts'
 import { type Interfaces, isOwn } from './network.ts'
 
 // Debian's installer writes the machine's name into /etc/hosts as 127.0.1.1. A member that listened at that name would be
@@ -16,7 +16,10 @@ export function isName(host: string): boolean {
 }
 
 /** The member that this machine is, by its addresses and by what the names mean here. */
-export async function findOwn(context: Context, places: readonly Place[]): Promise<Place | undefined> {
+export async function findOwn(
+  context: Context,
+  places: readonly MemberLocation[],
+): Promise<MemberLocation | undefined> {
   const interfaces = networkInterfaces()
   const plain = places.find(({ host }) => isOwn(interfaces, host))
   if (plain !== undefined) return plain
@@ -37,7 +40,7 @@ export async function findOwn(context: Context, places: readonly Place[]): Promi
  *
  * @throws CliError `USAGE` with what each of them says
  */
-export async function onlyOwn<T extends Place>(
+export async function onlyOwn<T extends MemberLocation>(
   { texts }: Pick<Context, 'texts'>,
   places: readonly T[],
   machine: { name: string; interfaces: Interfaces } = { name: hostname(), interfaces: networkInterfaces() },
@@ -53,7 +56,7 @@ export async function onlyOwn<T extends Place>(
   const signs = [byAddress, byName].filter((found) => found.length > 0)
   const [own, second] = signs[0]?.filter((place) => signs.at(-1)!.includes(place)) ?? []
   if (own !== undefined && second === undefined) return own
-  const names = (found: readonly Place[]) => found.map(({ name }) => name).join(', ') || '-'
+  const names = (found: readonly MemberLocation[]) => found.map(({ name }) => name).join(', ') || '-'
   const members = all
     .map(({ addresses, place }) => `${place.name} (${addresses.join(', ') || `${place.host}: ENOTFOUND`})`)
     .join(', ')
@@ -73,8 +76,8 @@ export async function onlyOwn<T extends Place>(
  */
 export async function anyHostHere(
   { out, texts }: Context,
-  self: Place,
-  places: readonly Place[],
+  self: MemberLocation,
+  places: readonly MemberLocation[],
 ): Promise<string | undefined> {
   const all = await resolved(places)
   const own = all.find(({ place }) => place.id === self.id)!
@@ -92,17 +95,17 @@ export async function anyHostHere(
 }
 
 /** The same for another machine, whose /etc/hosts nobody here knows. */
-export async function anyHostThere(place: Place): Promise<string | undefined> {
+export async function anyHostThere(place: MemberLocation): Promise<string | undefined> {
   return isName(place.host) ? anyHostFor(await addressesOf(place.host)) : undefined
 }
 
 interface Resolved {
-  readonly place: Place
+  readonly place: MemberLocation
   /** Empty: the name is not known. */
   readonly addresses: readonly string[]
 }
 
-function resolved(places: readonly Place[]): Promise<Resolved[]> {
+function resolved(places: readonly MemberLocation[]): Promise<Resolved[]> {
   return Promise.all(places.map(async (place) => ({ place, addresses: await addressesOf(place.host) })))
 }
 

@@ -1,9 +1,9 @@
 import { complaint } from '../errors.ts'
-import type { NumberingLine, NumberingTable, Place } from './table.ts'
+import type { CounterScope, NumberingLine, NumberingTable } from './table.ts'
 
 // A spreadsheet turns branch 0101 into 101. Such a line would make a new counter, and the real one would stay behind.
 
-type Named = Place & { readonly name: string }
+type Named = CounterScope & { readonly name: string }
 
 /** A text without what spreadsheets and people change: zeros before it, `.0` after it, its case, wide and invisible characters. */
 export function loose(text: string): string {

@@ -3,11 +3,17 @@ import { complaint } from '../errors.ts'
 import { say } from '../texts/complaints.ts'
 import { groupBy, loose } from './lookalikes.ts'
 import { checkPeriod } from './period.ts'
-import { checkDistinct, counterKey, type NumberingLine, type NumberingTable, type Place } from './table.ts'
+import {
+  type CounterScope,
+  checkDistinct,
+  counterKey,
+  type NumberingLine,
+  type NumberingTable,
+} from './table.ts'
 
 // What each line of a table would do to the counters of a cluster. Nothing here asks the cluster.
 
-export interface Counter extends Place {
+export interface Counter extends CounterScope {
   readonly name: string
   readonly period: string
   readonly last: string | undefined

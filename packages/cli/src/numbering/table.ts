@@ -5,13 +5,13 @@ import { complaint } from '../errors.ts'
 import { say } from '../texts/complaints.ts'
 import { type Column, type Columns, readColumns } from './columns.ts'
 
-export interface Place {
+export interface CounterScope {
   readonly company: string
   readonly branch: string
 }
 
 /** One counter, as a table says it. */
-export interface NumberingLine extends Place {
+export interface NumberingLine extends CounterScope {
   readonly line: number
   readonly name: string
   readonly period: string
@@ -53,7 +53,7 @@ export function counterKey({
   company,
   branch,
   period,
-}: Place & { name: string; period: string }): string {
+}: CounterScope & { name: string; period: string }): string {
   return `${name}\0${company}\0${branch}\0${period}`
 }
 
@@ -110,7 +110,7 @@ function lineOf({ line, cells }: TableRow<Column>, { isNext, isErp }: Columns): 
  * The ERP's key of a counter is the branch and the file of the table: `0101\DATA\SC5010` is branch 0101 of company 01.
  * Any other key stays as it is. `TrPlaceOfKey` of the AdvPL library reads keys in the same way.
  */
-function placeOfKey(alias: string, { company, branch: key }: Place): Place {
+function placeOfKey(alias: string, { company, branch: key }: CounterScope): CounterScope {
   const file = key.slice(-6)
   if (file.length < 6 || file.slice(0, 3) !== alias || !file.endsWith('0')) return { company, branch: key }
   return { company: file.slice(3, 5), branch: key.slice(0, -6).split(/[\\/]/)[0]!.trim() }

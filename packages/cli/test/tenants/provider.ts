@@ -11,7 +11,7 @@ import { monitorOptions, monitorSites, people } from '@tranca/monitor'
 import { type Clock, openNode, parseConfig, planRestore, readSource, restoreNode } from '@tranca/node'
 import { gatewayCredentials, logFor } from '@tranca/node/for-gateway'
 import { freePorts } from '@tranca/tool/free-ports'
-import { type Answer, type Fields, Wire } from './wire.ts'
+import { type Fields, Wire, type WireAnswer } from './wire.ts'
 
 /** Each name of a tenant begins with its marker. B sorts first, because some reports name only the first. */
 export const [A, B] = ['bakery', 'autoshop']
@@ -169,7 +169,7 @@ function askHttp(
   agent: Agent,
   who: string | undefined,
   { method = 'GET', path, body, headers }: HttpRequest,
-): Promise<Answer & { readonly status: number }> {
+): Promise<WireAnswer & { readonly status: number }> {
   const sent = body && JSON.stringify(body)
   const all = {
     ...(who && { authorization: `Bearer ${who}` }),

@@ -4,7 +4,7 @@ import { operations } from '@tranca/protocol'
 import { A, B, type Provider } from './provider.ts'
 import { httpRequestsOf, requestsOf, sessionText } from './requests.ts'
 import { ADDRESS_OF_B } from './scene.ts'
-import { type Answer, commandOf, type Fields } from './wire.ts'
+import { commandOf, type Fields, type WireAnswer } from './wire.ts'
 
 const MARKED = new RegExp(`${B}[\\w-]*|${ADDRESS_OF_B ?? B}`, 'gi')
 /** Such an answer says nothing about the rights. */
@@ -121,7 +121,7 @@ export class Search {
     who: string | undefined,
     what: string,
     request: object,
-    { code, text }: Answer,
+    { code, text }: WireAnswer,
     changes: boolean,
   ): void {
     this.search(what, text, request)

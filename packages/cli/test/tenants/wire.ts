@@ -14,7 +14,7 @@ import {
 // biome-ignore lint/suspicious/noExplicitAny: the fields of any operation
 export type Fields = Record<string, any>
 
-export interface Answer {
+export interface WireAnswer {
   /** `ok`, or the cause of the refusal. */
   readonly code: string
   /** All that came, for the search. */
@@ -36,7 +36,7 @@ export class Wire {
   /** All frames that answer no request. */
   readonly events: string[] = []
   readonly #socket: TLSSocket
-  readonly #waiting = new Map<number, { op: OperationName; resolve: (answer: Answer) => void }>()
+  readonly #waiting = new Map<number, { op: OperationName; resolve: (answer: WireAnswer) => void }>()
   #lastId = 0
 
   constructor(options: ConnectionOptions & { readonly localAddress?: string }) {
@@ -50,7 +50,7 @@ export class Wire {
   }
 
   /** @param answersAs the command inside a `session.call` */
-  ask(op: OperationName, fields: Fields = {}, answersAs: OperationName = op): Promise<Answer> {
+  ask(op: OperationName, fields: Fields = {}, answersAs: OperationName = op): Promise<WireAnswer> {
     const id = ++this.#lastId
     return new Promise((resolve) => {
       this.#waiting.set(id, { op: answersAs, resolve })
@@ -65,7 +65,7 @@ export class Wire {
     return value
   }
 
-  hello(client: string, auth?: string): Promise<Answer> {
+  hello(client: string, auth?: string): Promise<WireAnswer> {
     return this.ask('hello', { hi: { ...operations.hello.example.hi, client, auth } })
   }
 

@@ -3,7 +3,7 @@ import { systemClock } from '../clock.ts'
 import { systemRandom } from '../random.ts'
 import { Source } from './source.ts'
 import { type Connection, messageOf } from './sql.ts'
-import { type NumberRow, NumberTable, type Outcome, randomId } from './table.ts'
+import { type NumberRow, NumberTable, type RowOutcome, randomId } from './table.ts'
 import { inTransaction, type Transaction } from './transaction.ts'
 
 const CASE_MS = 10_000
@@ -69,7 +69,7 @@ class Bench {
     })
   }
 
-  decide(row: NumberRow): Promise<Outcome> {
+  decide(row: NumberRow): Promise<RowOutcome> {
     return this.source.background(async (lease) => {
       await this.table.guard(lease)
       return this.table.decide(lease, row)

@@ -14,7 +14,7 @@ import { mustBeWritable } from './server.ts'
 import { type Result, report, rowOf, type Settlement } from './settle.ts'
 import type { Source } from './source.ts'
 import type { Connection } from './sql.ts'
-import type { NumberRow, NumberTable, Outcome } from './table.ts'
+import type { NumberRow, NumberTable, RowOutcome } from './table.ts'
 import type { TableCheck } from './table-check.ts'
 
 /**
@@ -458,7 +458,7 @@ export class SettleQueue {
     await this.#step(lease, () => table.guard(lease))
     this.#hasLease = true
     let writable: Promise<unknown> | undefined
-    const decide = async ({ number, isUncommitted }: Job): Promise<Outcome> => {
+    const decide = async ({ number, isUncommitted }: Job): Promise<RowOutcome> => {
       // Check that the database server is writable, because deciding about a number may insert a row. Skip the check
       // for a number that this process has rolled back, because the process has just written on this server.
       if (!isUncommitted) {
@@ -531,7 +531,7 @@ export class SettleQueue {
    * not known to have failed, the job is added to `missing` and waits for a table check, because a failover may have
    * lost the row. Returns false if the query took so long that the connection was discarded.
    */
-  async #decide(job: Job, ask: () => Promise<Outcome>, missing: Job[]): Promise<boolean> {
+  async #decide(job: Job, ask: () => Promise<RowOutcome>, missing: Job[]): Promise<boolean> {
     const { clock } = this.#parts
     const sinceMs = clock.now()
     try {

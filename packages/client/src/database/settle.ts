@@ -4,7 +4,7 @@ import type { RequestOf } from '../operations.ts'
 import type { Reservation } from '../sequence.ts'
 import { committedNumbers } from './committed-numbers.ts'
 import type { RollbackCause } from './rollback-cause.ts'
-import type { NumberRow, Outcome } from './table.ts'
+import type { NumberRow, RowOutcome } from './table.ts'
 
 /**
  * The time that a caller waits for the cluster's response to the confirmation or rollback of a number. The request
@@ -48,7 +48,7 @@ export function rowOf({ row, value, id }: Reservation): NumberRow {
  * successful COMMIT. `writeRefused` means that the database accepts no writes.
  */
 export type Evidence = 'notCommitted' | 'writeRefused'
-export type Result = Outcome | Evidence
+export type Result = RowOutcome | Evidence
 
 /**
  * Confirms or rolls back a number in the cluster, according to `result`. The number's `companions` (the other numbers

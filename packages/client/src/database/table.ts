@@ -40,7 +40,7 @@ export type NumberRow = {
  * `taken` means that a different reservation has committed the same number. `aborted` means that the number was not
  * committed.
  */
-export type Outcome = 'used' | 'taken' | 'aborted'
+export type RowOutcome = 'used' | 'taken' | 'aborted'
 
 /** The result of inserting the row that records a number as used. */
 export interface Use {
@@ -449,7 +449,7 @@ export class NumberTable {
    * @param hasEnded true if the caller is the reservation's holder, and will never commit the row
    * @throws the database's error if the holder's transaction is still open, or if the database is unreachable
    */
-  async decide(connection: Connection, row: NumberRow, hasEnded = false): Promise<Outcome> {
+  async decide(connection: Connection, row: NumberRow, hasEnded = false): Promise<RowOutcome> {
     let aborted = await this.#read(connection, row)
     if (aborted === undefined && !(hasEnded && isFile(this.dialect))) {
       // Insert the tombstone (the row that records the reservation as not committed), and then read the reservation's

@@ -16,7 +16,7 @@ import { delayMaxMs } from '../limits.ts'
 import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
 import { systemRandom } from '../random.ts'
 import type { Session } from '../session.ts'
-import { Sessions } from '../sessions.ts'
+import { SessionSeries } from '../sessions.ts'
 import { EmergencyAwareGrant } from './emergency-aware-grant.ts'
 import { EmergencyDatabase, type EmergencyDatabaseOptions } from './emergency-database.ts'
 import type { Fallback } from './fallback.ts'
@@ -140,7 +140,7 @@ export class Emergency {
   readonly database: EmergencyDatabase | undefined
   readonly grants = new Set<EmergencyAwareGrant>()
   readonly #closed = new AbortController()
-  readonly sessions: Sessions
+  readonly sessions: SessionSeries
   #closing: Promise<void> | undefined
 
   constructor(options: SessionOptions, emergency: EmergencyOptions, front: Front) {
@@ -195,7 +195,7 @@ export class Emergency {
         onError,
       },
     )
-    this.sessions = new Sessions(options, (session) => this.#follow(session))
+    this.sessions = new SessionSeries(options, (session) => this.#follow(session))
   }
 
   get #session(): Session {

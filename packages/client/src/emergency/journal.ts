@@ -52,7 +52,7 @@ export type Given =
       readonly units?: number
     }
 
-export type Line = { readonly at: string; readonly owner: string } & Given
+export type JournalLine = { readonly at: string; readonly owner: string } & Given
 
 /**
  * An append-only file that records the numbers, licenses and locks that a process granted without the cluster, as one
@@ -72,7 +72,7 @@ export class Journal {
     this.path = join(folder, `${name.replace(/[^A-Za-z0-9._-]/g, '_')}${SUFFIX}`)
   }
 
-  write(line: Line): void {
+  write(line: JournalLine): void {
     mkdirSync(this.#folder, { recursive: true })
     // Open the journal file for each line, and do not keep it open. A process that reports the journal to the cluster
     // renames the file, and lines appended to the renamed file would never be read.
@@ -122,7 +122,7 @@ export function markSettled(file: string, wallMs: number): void {
  *
  * @throws any other error of the file system
  */
-export function* readLines(path: string): Generator<Line> {
+export function* readLines(path: string): Generator<JournalLine> {
   let file: number
   try {
     file = openSync(path, 'r')
@@ -145,9 +145,9 @@ export function* readLines(path: string): Generator<Line> {
   }
 }
 
-function parse(text: string): Line[] {
+function parse(text: string): JournalLine[] {
   try {
-    const line = JSON.parse(text) as Line | null
+    const line = JSON.parse(text) as JournalLine | null
     return line !== null && isWhole(line) ? [line] : []
   } catch {
     // Skip a journal line that is not valid JSON. A power failure has cut it off during the write, so the application
@@ -160,7 +160,7 @@ function parse(text: string): Line[] {
  * Returns true if a parsed journal line has the fields that its kind needs. A corrupted byte can leave valid JSON, and
  * such a line must not prevent the other lines from being reported to the cluster.
  */
-function isWhole(line: Line): boolean {
+function isWhole(line: JournalLine): boolean {
   if (line.what === 'number' || line.what === 'rolledBack') {
     const { name, company, branch } = line.number ?? {}
     return [name, company, branch].every((part) => typeof part === 'string')

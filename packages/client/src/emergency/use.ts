@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { limits } from '@tranca/protocol'
 import type { RequestOf } from '../operations.ts'
 import type { Session } from '../session.ts'
-import { type Line, readLines } from './journal.ts'
+import { type JournalLine, readLines } from './journal.ts'
 
 type Hour = RequestOf<'license.emergencyUse'>['hours'][number]
 type Wanted = Pick<Hour, 'feature' | 'product' | 'module'>
@@ -44,7 +44,7 @@ export async function settleUse(
   }
 }
 
-function spansOf(lines: Iterable<Line>, endMs: number | undefined) {
+function spansOf(lines: Iterable<JournalLine>, endMs: number | undefined) {
   const spans: Span[] = []
   const open = new Map<string, Span[]>()
   let firstAt: string | undefined

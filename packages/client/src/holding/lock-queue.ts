@@ -17,7 +17,7 @@ type GrantOf = (owner: string, name: string) => Granted | undefined
  * The entry of one lock call in the client's local queue, where it may have to wait for other tasks of its owner. The
  * entry stays in the queue until the call has the lock, or has given up.
  */
-export interface Place {
+export interface LockQueueEntry {
   readonly owner: string
   readonly names: readonly string[]
   readonly form: LockForm
@@ -40,8 +40,8 @@ export class LockQueue {
   readonly #sizeMax: number
   readonly #grantOf: GrantOf
   /** The queued lock calls for each owner and lock name, in the order of the calls. */
-  readonly #queues = new Map<string, Set<Place>>()
-  readonly #places = new Set<Place>()
+  readonly #queues = new Map<string, Set<LockQueueEntry>>()
+  readonly #places = new Set<LockQueueEntry>()
   /**
    * The number of queued lock calls that ask for several names. Only such a call can be first in the queue of a free
    * name and still wait.
@@ -60,15 +60,15 @@ export class LockQueue {
    *
    * @throws QueueFullError, or the error with which the session has ended
    */
-  enter(owner: string, names: readonly string[], form: LockForm, within: readonly number[]): Place {
+  enter(owner: string, names: readonly string[], form: LockForm, within: readonly number[]): LockQueueEntry {
     if (this.#end !== undefined) throw this.#end.error
     if (this.#places.size >= this.#sizeMax) throw new QueueFullError('lock.acquire', this.#sizeMax)
-    const place: Place = { owner, names, form, within, at: 0 }
+    const place: LockQueueEntry = { owner, names, form, within, at: 0 }
     if (names.length > 1) this.#lists++
     this.#places.add(place)
     for (const name of names) {
       const key = keyOf(owner, name)
-      this.#queues.set(key, (this.#queues.get(key) ?? new Set<Place>()).add(place))
+      this.#queues.set(key, (this.#queues.get(key) ?? new Set<LockQueueEntry>()).add(place))
     }
     return place
   }
@@ -77,7 +77,7 @@ export class LockQueue {
    * Returns a lock name for which the queued call must wait, and how many other local calls want that name. Returns
    * undefined if the call can proceed.
    */
-  obstacle(place: Place): { readonly name: string; readonly queued: number } | undefined {
+  obstacle(place: LockQueueEntry): { readonly name: string; readonly queued: number } | undefined {
     const { names } = place
     for (let tried = 0; tried < names.length; tried++, place.at = (place.at + 1) % names.length) {
       const name = names[place.at]!
@@ -100,7 +100,7 @@ export class LockQueue {
    * is ahead in the queue. If the current holder is re-entrant, the call overtakes the waiting calls, because it may
    * come from that holder's own task.
    */
-  barsReentry(owner: string, name: string, place?: Place): boolean {
+  barsReentry(owner: string, name: string, place?: LockQueueEntry): boolean {
     const grant = this.#grantOf(owner, name)
     if (grant !== undefined || this.#places.size === 0) return grant?.isAlone === true
     for (const earlier of this.#queues.get(keyOf(owner, name)) ?? []) {
@@ -114,7 +114,7 @@ export class LockQueue {
    * Resolves when no other task of the same owner blocks the queued lock call, or when the call may overtake the calls
    * ahead of it.
    */
-  wait(place: Place): Promise<void> {
+  wait(place: LockQueueEntry): Promise<void> {
     return new Promise((resolve, reject) => {
       place.waiting = { resolve, reject }
       this.#changed(place.owner)
@@ -125,12 +125,12 @@ export class LockQueue {
    * Marks a queued lock call as having waited so long that a deadlock is suspected. The call's task is then assumed to
    * be a possible holder of the owner's non-reentrant locks from `lock()`, whose task the client cannot determine.
    */
-  markOverdue(place: Place): void {
+  markOverdue(place: LockQueueEntry): void {
     place.isOverdue = true
     this.#changed(place.owner)
   }
 
-  leave(place: Place): void {
+  leave(place: LockQueueEntry): void {
     this.#places.delete(place)
     if (place.names.length > 1) this.#lists--
     for (const name of place.names) {
@@ -191,7 +191,7 @@ export class LockQueue {
     const own = [...this.#places].filter((place) => place.owner === owner)
     const waiting = own.filter((place) => place.waiting !== undefined)
     const sent = new Set(own.flatMap((place) => (place.waiting === undefined ? place.names : [])))
-    const isFree = (place: Place) =>
+    const isFree = (place: LockQueueEntry) =>
       place.names.every((name) => !sent.has(name) && this.#holder(place, name) === undefined)
     let awaited: Granted[] | undefined
     for (const place of waiting) {
@@ -205,7 +205,7 @@ export class LockQueue {
     }
   }
 
-  #holder({ owner, form }: Place, name: string): Granted | undefined {
+  #holder({ owner, form }: LockQueueEntry, name: string): Granted | undefined {
     const grant = this.#grantOf(owner, name)
     return form !== 'reentrant' || grant?.isAlone ? grant : undefined
   }
@@ -216,11 +216,14 @@ export class LockQueue {
  * by all tasks of its owner. A lock whose task is unknown (`isPlain`) counts only after the call has waited for a long
  * time.
  */
-function mayHold({ within, isOverdue = false }: Place, { isAlone, isPlain, lockToken }: Granted): boolean {
+function mayHold(
+  { within, isOverdue = false }: LockQueueEntry,
+  { isAlone, isPlain, lockToken }: Granted,
+): boolean {
   return isPlain ? isOverdue : !isAlone || within.some((one) => one === lockToken)
 }
 
-function wake(place: Place): void {
+function wake(place: LockQueueEntry): void {
   place.waiting?.resolve()
   place.waiting = undefined
 }
@@ -233,6 +236,6 @@ function keyOf(owner: string, name: string): string {
   return `${owner}\0${name}`
 }
 
-function firstOf(queue: Set<Place> | undefined): Place | undefined {
+function firstOf(queue: Set<LockQueueEntry> | undefined): LockQueueEntry | undefined {
   return queue?.values().next().value
 }

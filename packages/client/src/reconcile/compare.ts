@@ -73,7 +73,7 @@ export function compare(values: readonly string[], state: CounterState, rules: R
 }
 
 /** A range of consecutive numbers in which either every number is on a document, or no number is. */
-export interface Part extends Range {
+export interface ComparedRange extends Range {
   readonly count: number
   readonly isOnDocument: boolean
 }
@@ -82,7 +82,10 @@ export interface Part extends Range {
  * Returns a function that splits a range of issued numbers into the parts that are on documents and the parts that are
  * not.
  */
-export function divider(values: readonly string[], rules: Rules): (part: Range, within: Range) => Part[] {
+export function divider(
+  values: readonly string[],
+  rules: Rules,
+): (part: Range, within: Range) => ComparedRange[] {
   const comparison = new Comparison(values, { runs: [], gaps: [], elsewhere: [] }, rules)
   return (part, within) => comparison.divide(part, within)
 }
@@ -155,8 +158,8 @@ class Comparison {
     }
   }
 
-  divide(part: Range, within: Range): Part[] {
-    const parts: { -readonly [F in keyof Part]: Part[F] }[] = []
+  divide(part: Range, within: Range): ComparedRange[] {
+    const parts: { -readonly [F in keyof ComparedRange]: ComparedRange[F] }[] = []
     this.#walk(part, within, {
       onHole: (from, to, count) => parts.push({ from, to, count, isOnDocument: false }),
       onDocument(value) {

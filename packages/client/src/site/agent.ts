@@ -9,7 +9,7 @@ import {
 } from '../index.ts'
 import { divideDemand } from './demand.ts'
 import { type SiteCluster, type TakenNumbers, takeNumbers } from './numbers.ts'
-import { type Issued, StoredTerms, type Terms } from './terms.ts'
+import { type Issued, type SiteTerms, StoredTerms } from './terms.ts'
 
 const HOUR_MS = 3_600_000
 /**
@@ -138,7 +138,7 @@ export class SiteAgent {
   async #compare(
     center: Session,
     numbers: Reported['numbers'],
-    terms: Pick<Terms, 'leaseMs' | 'products' | 'sequences'>,
+    terms: Pick<SiteTerms, 'leaseMs' | 'products' | 'sequences'>,
   ): Promise<void> {
     const stored = await this.#storedTerms()
     if (stored === undefined) return

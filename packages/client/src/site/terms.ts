@@ -7,7 +7,7 @@ import {
   wireLimits,
 } from '../index.ts'
 
-export type Terms = Omit<RequestOf<'site.terms'>, 'op'>
+export type SiteTerms = Omit<RequestOf<'site.terms'>, 'op'>
 export type Issued = NonNullable<RequestOf<'site.report'>['issued']>
 type Numbers = ResultOf<'site.report'>['numbers']
 
@@ -18,7 +18,7 @@ type Numbers = ResultOf<'site.report'>['numbers']
 export class StoredTerms {
   readonly #site: Pick<Admin, 'request'>
   readonly #local: () => Promise<Session>
-  #terms: Terms | undefined
+  #terms: SiteTerms | undefined
   /**
    * The numbers that the site has issued, by counter, for the sequences in which the center has assigned it a range.
    */
@@ -52,7 +52,7 @@ export class StoredTerms {
    * Returns the site's stored number ranges, merged with the ranges that the center has just reported. The stored
    * ranges are kept because a center that was restored from a backup may have lost some of them.
    */
-  rangesWith(numbers: Numbers): Terms['ranges'] {
+  rangesWith(numbers: Numbers): SiteTerms['ranges'] {
     const given = numbers.map(({ namespace, name, scope: { company, branch }, from, to }) => {
       return { namespace, name, company, branch, from, to }
     })
@@ -66,7 +66,7 @@ export class StoredTerms {
    * Updates the lease terms and number ranges that the site's cluster stores from its last contact with the center.
    * Sends no write if nothing has changed, so that an idle cluster stays idle.
    */
-  async change(changes: Partial<Terms>): Promise<void> {
+  async change(changes: Partial<SiteTerms>): Promise<void> {
     const before = this.#terms
     const terms = {
       leaseMs: 0,

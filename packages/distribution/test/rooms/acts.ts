@@ -1,6 +1,6 @@
 import type { Finding } from '../production/site.ts'
 import { members } from '../production/site.ts'
-import type { Line, Place } from './network.ts'
+import type { Line, NetworkPlace } from './network.ts'
 import { erpsIn, memberIn, PAGE, type Rooms } from './rooms.ts'
 import { expectDiagnosis, expectServed, type Trial, tryFault, untilFound } from './verdicts.ts'
 
@@ -10,7 +10,7 @@ interface Act {
   run(rooms: Rooms): Promise<string>
 }
 
-const BOTH: readonly Place[] = ['room-a', 'room-b']
+const BOTH: readonly NetworkPlace[] = ['room-a', 'room-b']
 
 export async function install(rooms: Rooms): Promise<string> {
   await rooms.create()
@@ -27,7 +27,7 @@ export async function settle({ site }: Rooms): Promise<void> {
   await site.untilServed()
 }
 
-function lossOf(rooms: Rooms, place: Place): Trial {
+function lossOf(rooms: Rooms, place: NetworkPlace): Trial {
   return {
     predicted: 'places',
     rooms: BOTH.filter((room) => room !== place),
@@ -36,7 +36,7 @@ function lossOf(rooms: Rooms, place: Place): Trial {
   }
 }
 
-function losePlace(rooms: Rooms, place: Place): Promise<string> {
+function losePlace(rooms: Rooms, place: NetworkPlace): Promise<string> {
   const meanwhile = () => expectDiagnosis(rooms.site, place === 'room-a' ? 'n2' : 'n1', 'votesNone')
   return tryFault(rooms.site, { ...lossOf(rooms, place), meanwhile })
 }
@@ -110,7 +110,7 @@ function cutOffLeader({ network, site }: Rooms): Promise<string> {
 }
 
 /** The cluster survives the disk. Doctor must then predict that the loss of another place stops it. */
-async function hangDisk(rooms: Rooms, member: string, alsoLost?: Place): Promise<string> {
+async function hangDisk(rooms: Rooms, member: string, alsoLost?: NetworkPlace): Promise<string> {
   const { site } = rooms
   const question = { options: `--before-stop ${memberIn[alsoLost ?? 'room-a']}` }
   // n1 leads. A follower may write in its main thread, and then freezes with its disk.

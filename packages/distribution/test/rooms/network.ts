@@ -9,7 +9,7 @@ export const WITNESS_SWITCH = 'witness'
 export const gateways = { rooms: '10.0.0.254', witness: '10.0.3.254' } as const
 
 const places = ['room-a', 'room-b', 'cloud'] as const
-export type Place = (typeof places)[number]
+export type NetworkPlace = (typeof places)[number]
 
 const lines = {
   'a-b': { ends: ['room-a', 'room-b'], roundTripMs: 1 },
@@ -52,7 +52,7 @@ export class Network {
   }
 
   /** Moves the cable of a machine that has just started from the common network to a switch. */
-  async plug(machine: string, to: Place | typeof WITNESS_SWITCH): Promise<void> {
+  async plug(machine: string, to: NetworkPlace | typeof WITNESS_SWITCH): Promise<void> {
     const index = Number(await this.#machines.succeed(machine, 'cat /sys/class/net/host0/iflink'))
     const links = JSON.parse(output('ip', ['-json', 'link'])) as { ifindex: number; ifname: string }[]
     const { ifname } = links.find(({ ifindex }) => ifindex === index)!

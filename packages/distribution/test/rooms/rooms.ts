@@ -6,12 +6,12 @@ import { Administrator, CLIENT } from '../production/administrator.ts'
 import type { Erp } from '../production/erps.ts'
 import { OUTSIDE } from '../production/outside.ts'
 import { members, membersWithTpm, type Site } from '../production/site.ts'
-import { gateways, Network, type Place, WITNESS_SWITCH } from './network.ts'
+import { gateways, Network, type NetworkPlace, WITNESS_SWITCH } from './network.ts'
 
 export const PAGE = 'two-rooms.md'
 export const memberIn = { 'room-a': 'n1', 'room-b': 'n2', cloud: 'n3' } as const
 
-export const erps: readonly (Erp & { readonly place: Place })[] = [
+export const erps: readonly (Erp & { readonly place: NetworkPlace })[] = [
   { name: 'a-typescript', program: 'typescript', machine: 'erp101', place: 'room-a' },
   { name: 'a-curl', program: 'curl', machine: 'erp101', place: 'room-a' },
   { name: 'b-typescript', program: 'typescript', machine: 'erp102', place: 'room-b' },
@@ -24,11 +24,11 @@ const faultyDisk = `[Service]
 Environment=LD_PRELOAD=/opt/faulty-sync.so TRANCA_HANG_SYNC=${HANG_FILE} TRANCA_FAIL_SYNC=/run/disk-fails
 `
 
-export function erpsIn(...places: readonly Place[]): string[] {
+export function erpsIn(...places: readonly NetworkPlace[]): string[] {
   return erps.filter(({ place }) => places.includes(place)).map(({ name }) => name)
 }
 
-function machinesIn(place: Place): string[] {
+function machinesIn(place: NetworkPlace): string[] {
   return [
     memberIn[place],
     ...new Set(erps.filter((erp) => erp.place === place).map(({ machine }) => machine)),
@@ -60,7 +60,7 @@ export class Rooms {
       this.site.erps.install(this.administrator.deb),
       outside.install(),
     ])
-    for (const place of Object.keys(memberIn) as Place[])
+    for (const place of Object.keys(memberIn) as NetworkPlace[])
       for (const machine of machinesIn(place)) await this.#plug(machine, place)
     await this.network.plug(OUTSIDE, 'cloud')
     await machines.succeed(OUTSIDE, `ip route add default via ${gateways.rooms}`)
@@ -86,12 +86,12 @@ export class Rooms {
     await site.erps.start('n1', CLIENT)
   }
 
-  async powerOff(...places: readonly Place[]): Promise<void> {
+  async powerOff(...places: readonly NetworkPlace[]): Promise<void> {
     await Promise.all(places.flatMap(machinesIn).map((name) => this.site.machines.powerOff(name)))
   }
 
-  async powerOn(...places: readonly Place[]): Promise<void> {
-    const start = async (machine: string, place: Place): Promise<void> => {
+  async powerOn(...places: readonly NetworkPlace[]): Promise<void> {
+    const start = async (machine: string, place: NetworkPlace): Promise<void> => {
       await this.site.machines.powerOn(machine)
       if (machine !== memberIn[place]) await this.site.machines.succeed(machine, 'nft -f firewall.nft')
       await this.#plug(machine, place)
@@ -107,7 +107,7 @@ export class Rooms {
     await this.site.machines.succeed(member, `rm ${HANG_FILE}`)
   }
 
-  #plug(machine: string, place: Place): Promise<void> {
+  #plug(machine: string, place: NetworkPlace): Promise<void> {
     return this.network.plug(machine, place === 'cloud' ? WITNESS_SWITCH : place)
   }
 }

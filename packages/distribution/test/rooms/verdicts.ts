@@ -1,7 +1,7 @@
 /** What `tranca doctor` predicts, and whether the ERPs' own records agree. */
 import { longestSilenceMs } from '../production/records.ts'
 import type { Finding, Site } from '../production/site.ts'
-import type { Place } from './network.ts'
+import type { NetworkPlace } from './network.ts'
 import { erps, erpsIn } from './rooms.ts'
 
 /** The records must agree for so long. That is more than a failover and the lifetime of the address. */
@@ -40,7 +40,7 @@ export interface Trial {
   readonly predicted: keyof typeof survives
   readonly question?: Parameters<typeof untilFound>[2]
   /** The rooms whose ERPs have power and a line to the leader, if the cluster survives. */
-  readonly rooms: readonly Place[]
+  readonly rooms: readonly NetworkPlace[]
   fault(): Promise<unknown>
   /** Further checks while the fault lasts. */
   meanwhile?(): Promise<unknown>

@@ -25,7 +25,7 @@ export interface Seats {
 }
 
 /** A license unit that one request shares with its retries, and the number of requests that use the unit. */
-interface Place {
+interface SharedUnit {
   readonly unit: Promise<Unit>
   users: number
   /**
@@ -37,7 +37,7 @@ interface Place {
 
 /** The running requests that have the same id, method, URL and headers, and so may be retries of each other. */
 interface Alike {
-  readonly byBody: Map<string, Place>
+  readonly byBody: Map<string, SharedUnit>
   /**
    * Resolves when the digest of the first request's body is known. That digest is computed while the body streams to
    * the service, so the first request is not delayed.
@@ -85,11 +85,11 @@ export class RequestSeats implements Seats {
     })
   }
 
-  #newPlace(): Place {
+  #newPlace(): SharedUnit {
     return { unit: this.#units.take(this.#wanted), users: 0 }
   }
 
-  async #sit(place: Place, onLeft: () => void): Promise<Seat> {
+  async #sit(place: SharedUnit, onLeft: () => void): Promise<Seat> {
     place.users += 1
     let unit: Unit | undefined
     const leave = () => {

@@ -14,7 +14,7 @@ import { limits } from '../limits.ts'
 import type { GateUri } from './config.ts'
 import { declaresBody, requestHeaders } from './headers.ts'
 
-export interface Answer {
+export interface TargetResponse {
   readonly message: IncomingMessage
   /** The socket to the service, if the service has accepted a WebSocket handshake. */
   readonly tunnel?: Socket
@@ -23,7 +23,7 @@ export interface Answer {
 /** A request that is being forwarded to its target service. */
 export interface Forwarded {
   /** Resolves when the headers of the service's response arrive. Rejects with an `HttpError`. */
-  readonly answer: Promise<Answer>
+  readonly answer: Promise<TargetResponse>
   /** Aborts the forwarded request and its response. */
   cancel(): void
 }
@@ -69,8 +69,8 @@ export class Target {
       clearTimeout(timer)
       sent.destroy()
     }
-    const answer = new Promise<Answer>((resolve, reject) => {
-      const begin = (begun: Answer) => {
+    const answer = new Promise<TargetResponse>((resolve, reject) => {
+      const begin = (begun: TargetResponse) => {
         mayRepeat = false
         clearTimeout(timer)
         resolve(begun)

@@ -45,7 +45,7 @@ const NAMESPACE = 'production'
 const MOMENT_MS = 10_000
 
 /** The route of a command, with the gateway's emergency mode if that is configured. */
-interface Place {
+interface RouteContext {
   readonly route: CommandRoute
   readonly emergency?: Emergency | undefined
 }
@@ -69,7 +69,7 @@ export async function runCommand(
   exchange: Exchange,
   parameters: Parameters,
   caller: Caller,
-  { route, emergency }: Place,
+  { route, emergency }: RouteContext,
 ): Promise<void> {
   const isAdmins = operations[route.op].role === 'admin'
   const request = requestKeyOf(exchange, isAdmins)

@@ -14,7 +14,7 @@ import {
 
 const ANSWER_SIZE_MAX = 1024 * 1024
 
-type Answer = Readonly<Record<string, unknown>>
+type JsonAnswer = Readonly<Record<string, unknown>>
 
 /** Probes one HTTP gateway, once. All requests use one connection, unless the server closes it. */
 export function probeHttpPort(options: ProbeOptions): Promise<ProbeResult> {
@@ -22,7 +22,7 @@ export function probeHttpPort(options: ProbeOptions): Promise<ProbeResult> {
   const steps = new Steps(options)
   return steps.run(async () => {
     const agent = agentFor(await openSocket(steps, options), steps.signal, options)
-    const ask = (method: string, path: string, body?: object): Promise<Answer> =>
+    const ask = (method: string, path: string, body?: object): Promise<JsonAnswer> =>
       exchange(agent, options, { method, path, body })
     if (as.kind === 'member' && !as.canLogIn) return askForNothing(ask)
     await steps.step('login', async () => {
@@ -62,7 +62,7 @@ function agentFor(first: Socket, signal: AbortSignal, options: ProbeOptions): Ag
   })
 }
 
-function judgeAnswer(answer: Answer, field: string): string {
+function judgeAnswer(answer: JsonAnswer, field: string): string {
   const value = answer[field]
   if (typeof value !== 'string') throw new StepError('otherProgram')
   return value
@@ -72,7 +72,7 @@ function judgeAnswer(answer: Answer, field: string): string {
  * Checks that a Tranca gateway answers, by requesting a path that does not exist. A gateway replies `notFound` without
  * needing a login or the cluster.
  */
-async function askForNothing(ask: (method: string, path: string) => Promise<Answer>): Promise<void> {
+async function askForNothing(ask: (method: string, path: string) => Promise<JsonAnswer>): Promise<void> {
   try {
     await ask('GET', '/v1/probe')
   } catch (error) {
@@ -86,7 +86,7 @@ function exchange(
   agent: Agent,
   { address, token }: ProbeOptions,
   { method, path, body }: { method: string; path: string; body: object | undefined },
-): Promise<Answer> {
+): Promise<JsonAnswer> {
   const headers = {
     host: address,
     ...(token !== undefined && { authorization: `Bearer ${token}` }),
@@ -113,9 +113,9 @@ function exchange(
   })
 }
 
-function answerOf(status: number, text: string): Answer | StepError {
+function answerOf(status: number, text: string): JsonAnswer | StepError {
   if (status === 204) return {}
-  let answer: Answer | undefined
+  let answer: JsonAnswer | undefined
   try {
     answer = JSON.parse(text)
   } catch {

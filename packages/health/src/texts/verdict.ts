@@ -1,6 +1,6 @@
 import { fill } from '@tranca/tool/sentences'
 import { counterNames, listOf } from '../verdict/names.ts'
-import type { Assessment, Reason, Service, ServiceVerdict, Verdict } from '../verdict/types.ts'
+import type { Assessment, ClusterVerdict, Reason, Service, ServiceVerdict } from '../verdict/types.ts'
 
 const en = {
   services: { numbers: 'numbers', locks: 'locks', licenses: 'licenses' },
@@ -143,7 +143,7 @@ export interface VerdictDescription {
  * Returns the texts that say whether numbers, locks and licenses work, with the worst state first. Services with the
  * same verdict share one entry.
  */
-export function describeVerdict(verdict: Verdict, style: VerdictStyle): VerdictDescription[] {
+export function describeVerdict(verdict: ClusterVerdict, style: VerdictStyle): VerdictDescription[] {
   const words = texts[style.language]
   const alike = new Map<string, Service[]>()
   for (const service of Object.keys(en.services) as Service[]) {
@@ -162,7 +162,7 @@ export function describeVerdict(verdict: Verdict, style: VerdictStyle): VerdictD
     .sort((one, other) => rank(one) - rank(other))
 }
 
-export function verdictLine(verdict: Verdict, style: VerdictStyle): string {
+export function verdictLine(verdict: ClusterVerdict, style: VerdictStyle): string {
   return describeVerdict(verdict, style)
     .map(({ title, detail }) => (detail === '' ? `${title}.` : `${title}: ${detail}.`))
     .join(' ')

@@ -5,7 +5,7 @@ import { type Facts, factsOf } from '../facts.ts'
 import type { FindingCode } from '../finding.ts'
 import { type Details, joinFacts } from '../sources.ts'
 import { assess, reportedFinding } from './assess.ts'
-import type { Assessment, Verdict, WorstFinding } from './types.ts'
+import type { Assessment, ClusterVerdict, WorstFinding } from './types.ts'
 
 const REQUEST_MS = 2_000
 const LIST_MS = 200
@@ -94,6 +94,6 @@ export async function collectVerdict(
   admin: Admin,
   reports: readonly NodeReport[],
   nowMs: number,
-): Promise<Verdict> {
+): Promise<ClusterVerdict> {
   return (await new QuickAssessor(admin).assess(reports, nowMs)).verdict
 }

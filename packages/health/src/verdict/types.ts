@@ -33,7 +33,7 @@ export interface ServiceVerdict {
   readonly reasons: readonly Reason[]
 }
 
-export type Verdict = Readonly<Record<Service, ServiceVerdict>>
+export type ClusterVerdict = Readonly<Record<Service, ServiceVerdict>>
 
 /**
  * The most urgent finding of a health check. It has no `values` if the caller may not see them, or if a newer leader
@@ -54,7 +54,7 @@ export interface WorstFinding extends Partial<Pick<Finding, 'values' | 'problem'
  * `verdict`, because programs iterate over the services in `verdict`.
  */
 export interface Assessment {
-  readonly verdict: Verdict
+  readonly verdict: ClusterVerdict
   /** The most urgent finding. Undefined if no finding needs action. */
   readonly worstFinding?: WorstFinding | undefined
 }

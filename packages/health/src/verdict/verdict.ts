@@ -9,7 +9,7 @@ import { isUnreached } from '../rules/service.ts'
 import { isSurelyDown } from '../silence.ts'
 import { votersOf, votesOf } from '../survival.ts'
 import { stopsIn } from './stops.ts'
-import type { Reason, Service, ServiceVerdict, Verdict } from './types.ts'
+import type { ClusterVerdict, Reason, Service, ServiceVerdict } from './types.ts'
 
 /**
  * One piece of evidence that a service is stopped, or may be. If `service` is undefined, the evidence applies to
@@ -46,14 +46,14 @@ const SESSIONS_LIVE_MS = 15_000
  *
  * @param facts undefined if no member has answered
  */
-export function verdictOf(facts: Facts | undefined): Verdict {
+export function verdictOf(facts: Facts | undefined): ClusterVerdict {
   return verdictWith(facts, facts?.isLed ? diagnose(facts) : [])
 }
 
 /**
  * Returns the verdict on whether numbers, locks and licenses work, using findings that the caller has already computed.
  */
-export function verdictWith(facts: Facts | undefined, findings: readonly Finding[]): Verdict {
+export function verdictWith(facts: Facts | undefined, findings: readonly Finding[]): ClusterVerdict {
   if (facts === undefined) return judge([{ code: 'nobodyAnswers' }])
   if (!facts.isLed) return judge([withoutLeader(facts)])
   const { best, license, patients } = facts
@@ -82,7 +82,7 @@ function withCaveat(verdict: ServiceVerdict, code: string): ServiceVerdict {
  * Returns the verdict on whether numbers, locks and licenses work for the machine and the credentials with which one
  * probe ran.
  */
-export function verdictOfProbe({ failure, health, license }: ProbeResult): Verdict {
+export function verdictOfProbe({ failure, health, license }: ProbeResult): ClusterVerdict {
   if (failure !== undefined && failure.step !== 'license')
     return judge([{ code: 'probeFailed', isTotal: true }])
   const evidence = ofLeader(health?.service, health, license)
@@ -92,11 +92,11 @@ export function verdictOfProbe({ failure, health, license }: ProbeResult): Verdi
 }
 
 /** Returns true if numbers, locks or licenses are stopped, for all users or for some. */
-export function isStopped(verdict: Verdict): boolean {
+export function isStopped(verdict: ClusterVerdict): boolean {
   return stoppedServices(verdict).length > 0
 }
 
-export function stoppedServices(verdict: Verdict): Service[] {
+export function stoppedServices(verdict: ClusterVerdict): Service[] {
   return (Object.keys(verdict) as Service[]).filter((one) =>
     ['stopped', 'partly'].includes(verdict[one].state),
   )
@@ -109,7 +109,7 @@ export function sessionsMayLive(withoutLeaderMs: number): boolean {
   return withoutLeaderMs < SESSIONS_LIVE_MS
 }
 
-function judge(all: readonly Evidence[], hasKey = true): Verdict {
+function judge(all: readonly Evidence[], hasKey = true): ClusterVerdict {
   const about = (wanted: Service): ServiceVerdict => {
     const isUnused = wanted === 'licenses' && !hasKey
     const own = all.filter(({ service }) => service === wanted || (service === undefined && !isUnused))

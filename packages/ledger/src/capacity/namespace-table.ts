@@ -4,7 +4,7 @@ import { CHARACTER_BYTES, type Kind } from './namespace.ts'
 import type { Namespaces } from './namespaces.ts'
 
 /** The rows that one namespace has in a table, by their full keys, which include the namespace. */
-export interface Part<V> {
+export interface NamespaceIndex<V> {
   readonly size: number
   get(key: string): V | undefined
   set(key: string, value: V): unknown
@@ -20,7 +20,7 @@ interface Cost {
   readonly bytes: number
 }
 
-const NO_ROWS: Part<never> = new Map<string, never>()
+const NO_ROWS: NamespaceIndex<never> = new Map<string, never>()
 
 /**
  * A table whose keys begin with a namespace and `\0`. The rows of each namespace are stored separately, so a read of
@@ -44,7 +44,7 @@ export class NamespaceTable<V> {
 
   get(key: string): V | undefined {
     const namespace = this.#namespaces.byName.get(key.slice(0, key.indexOf('\0')))
-    return (namespace?.parts[this.#number] as Part<V> | undefined)?.get(key)
+    return (namespace?.parts[this.#number] as NamespaceIndex<V> | undefined)?.get(key)
   }
 
   has(key: string): boolean {
@@ -55,7 +55,7 @@ export class NamespaceTable<V> {
     const name = key.slice(0, key.indexOf('\0'))
     const namespace = this.#namespaces.byName.get(name) ?? this.#namespaces.open(name)
     namespace.parts[this.#number] ??= this.newPart()
-    const part = namespace.parts[this.#number] as Part<V>
+    const part = namespace.parts[this.#number] as NamespaceIndex<V>
     const { size } = part
     part.set(key, value)
     if (part.size === size) return
@@ -65,13 +65,16 @@ export class NamespaceTable<V> {
 
   delete(key: string): void {
     const namespace = this.#namespaces.byName.get(key.slice(0, key.indexOf('\0')))
-    if (!(namespace?.parts[this.#number] as Part<V> | undefined)?.delete(key)) return
+    if (!(namespace?.parts[this.#number] as NamespaceIndex<V> | undefined)?.delete(key)) return
     this.size -= 1
     if (this.#cost) namespace!.charge(this.#cost.kind, -this.#cost.bytes - CHARACTER_BYTES * key.length)
   }
 
-  in(namespace: string): Part<V> {
-    return (this.#namespaces.byName.get(namespace)?.parts[this.#number] as Part<V> | undefined) ?? NO_ROWS
+  in(namespace: string): NamespaceIndex<V> {
+    return (
+      (this.#namespaces.byName.get(namespace)?.parts[this.#number] as NamespaceIndex<V> | undefined) ??
+      NO_ROWS
+    )
   }
 
   /**
@@ -91,7 +94,7 @@ export class NamespaceTable<V> {
     for (const name of this.namespaces()) yield* this.in(name).values()
   }
 
-  protected newPart(): Part<V> {
+  protected newPart(): NamespaceIndex<V> {
     return new Map()
   }
 }
@@ -160,7 +163,7 @@ export class SortedTable<V> extends NamespaceTable<V> {
     return part.size === 0 ? 0 : (part as Tree<V>).forRange(`${parent}\0`, `${parent}\x01`, false)
   }
 
-  protected override newPart(): Part<V> {
+  protected override newPart(): NamespaceIndex<V> {
     return new sortedBtree.default<string, V>(undefined, sortedBtree.simpleComparator)
   }
 }

@@ -3,7 +3,7 @@ import { byCodeUnits, nameOf, namespaceOf } from '../names.ts'
 import { labelOf } from '../removal/closures.ts'
 import type { State } from '../state.ts'
 import { type Kind, kinds, type Namespace } from './namespace.ts'
-import type { Part } from './namespace-table.ts'
+import type { NamespaceIndex } from './namespace-table.ts'
 import type { Budget } from './namespaces.ts'
 
 /** The memory that one kind of data, such as locks or counters, takes in one namespace. */
@@ -119,7 +119,7 @@ function largestOf(state: State, growing: Observed['growing']): Consumer[] {
 }
 
 function namesOf({ codes, locks, semaphores, sequences }: State, kind: Kind) {
-  const tables: Partial<Record<Kind, { in(namespace: string): Part<unknown> }>> = {
+  const tables: Partial<Record<Kind, { in(namespace: string): NamespaceIndex<unknown> }>> = {
     locks: locks.table,
     codes: codes.table,
     semaphores: semaphores.table,
@@ -133,7 +133,7 @@ function namesOf({ codes, locks, semaphores, sequences }: State, kind: Kind) {
  * Returns a pattern such as `order-*`: the longest prefix that half of the sampled names share, without its trailing
  * digits. The parts of a counter's name are joined with `/`.
  */
-function patternOf(names: Part<unknown>): string {
+function patternOf(names: NamespaceIndex<unknown>): string {
   const stride = Math.ceil(names.size / SAMPLE_SIZE)
   const sample: string[] = []
   let at = 0

@@ -1,12 +1,15 @@
 import { checkNames } from '../capacity/room.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, OWNER_EXPECTED } from '../names.ts'
-import type { Answer, SessionCommand } from '../operation.ts'
+import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 
 // `code.reserve` reserves a record code exclusively, and never waits. An owner that already has the code gets the same
 // successful answer again.
 
-const RESERVED: Answer<'code.reserve'> = Object.freeze({ ok: true, value: Object.freeze({ reserved: true }) })
+const RESERVED: OperationResult<'code.reserve'> = Object.freeze({
+  ok: true,
+  value: Object.freeze({ reserved: true }),
+})
 
 interface Looked extends Found {
   readonly key: string

@@ -15,12 +15,12 @@ import { renamingsOf } from './renamings.ts'
 import { isComplete, isEmptied, nextTask, ownMarkCounter, type Report, reportOf } from './report.ts'
 import { beginSurvey, continueSurvey, isSurveyTask } from './survey.ts'
 import {
-  type Answer,
   CHECKED,
   markOf,
   markText,
-  type Request,
   STEPS_MAX,
+  type TableCheckRequest,
+  type TableCheckResult,
   type Task,
   waitForMark,
 } from './task.ts'
@@ -88,7 +88,12 @@ export function isCheckDue(database: Database | undefined, wallMs: number): bool
   return Math.abs(wallMs - lastMs) >= (isBusy ? BUSY_MS : IDLE_MS)
 }
 
-function answer(state: State, session: Session, database: Database, request: Request): Answer {
+function answer(
+  state: State,
+  session: Session,
+  database: Database,
+  request: TableCheckRequest,
+): TableCheckResult {
   const { task, counts = [], start, timeline = '-', address = '-', catalog = '-' } = request
   const { core, sequences } = state
   const { mark, issued } = database.value
@@ -100,7 +105,7 @@ function answer(state: State, session: Session, database: Database, request: Req
   // the feature level or the table's id changes during the check.
   if (task?.counter !== ownMarkCounter(database)) return nextTask(state, database, task)
   const stepsMax = start === undefined ? STEPS_MAX : START_STEPS_MAX
-  const survey = (checked: Answer) => beginSurvey(state, database, task, checked, stepsMax)
+  const survey = (checked: TableCheckResult) => beginSurvey(state, database, task, checked, stepsMax)
   if (isSurveyTask(task)) {
     return counts.length < task.spans.length
       ? nextTask(state, database, { ...task, beganMs: markOf(task) })
@@ -151,7 +156,13 @@ function answer(state: State, session: Session, database: Database, request: Req
  * Applies a client's row counts, after the counted table was found to be the real database and not a copy. Returns the
  * next task, or the end of the check.
  */
-function accept(state: State, database: Database, task: Task, report: Report, isStart: boolean): Answer {
+function accept(
+  state: State,
+  database: Database,
+  task: Task,
+  report: Report,
+  isStart: boolean,
+): TableCheckResult {
   const { databases } = state.sequences
   const { mark, hasOwnMark, olderMarks } = database.value
   const change = { ...changeOfTables(state, database, report), ...changeOfPlace(state, database, report) }
@@ -183,7 +194,7 @@ function accept(state: State, database: Database, task: Task, report: Report, is
  * Applies the row counts of a client that inserts no mark (marker row), as on SQLite. This client checks before it
  * writes its first document, so a missing row of the latest confirmed number shows that the table has lost commits.
  */
-function acceptUnmarked(state: State, database: Database, task: Task, report: Report): Answer {
+function acceptUnmarked(state: State, database: Database, task: Task, report: Report): TableCheckResult {
   const lacksLast = task.step === 0 && report.latest?.isFound === false
   const parts = applyReport(state, database, { ...report, last: undefined, lacksLast })
   return parts !== undefined && task.step + 1 < STEPS_MAX

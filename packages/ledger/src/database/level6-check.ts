@@ -3,7 +3,6 @@ import { noteAhead, noteCount, noteTimeline, uncheckAll } from './counts.ts'
 import type { Database } from './database.ts'
 import { isHeld } from './held-doubts.ts'
 import {
-  type Answer,
   CHECKED,
   type Counted,
   countedOf,
@@ -13,10 +12,11 @@ import {
   markSpan,
   markText,
   numberSpans,
-  type Request,
-  type Span,
   STEPS_MAX,
+  type TableCheckRequest,
+  type TableCheckResult,
   type Task,
+  type TaskSpan,
   WAIT_MS,
   WAITS_MAX,
   type Wanted,
@@ -43,7 +43,11 @@ interface Report {
   readonly numbers: readonly Counted[]
 }
 
-export function checkAtLevel6(state: State, database: Database, request: Request): Answer {
+export function checkAtLevel6(
+  state: State,
+  database: Database,
+  request: TableCheckRequest,
+): TableCheckResult {
   const { task, counts = [], start } = request
   const { mark, issued } = database.value
   if (task === undefined) return nextTask(state, database, undefined)
@@ -77,10 +81,10 @@ export function checkAtLevel6(state: State, database: Database, request: Request
 function examineStart(
   state: State,
   database: Database,
-  start: NonNullable<Request['start']>,
+  start: NonNullable<TableCheckRequest['start']>,
   task: Task,
   report: Report,
-): Answer | undefined {
+): TableCheckResult | undefined {
   const { mark } = database.value
   if (mark === undefined) return undefined
   // A table with the abandoned mark (a marker row that a later check missed) was the real database before another table
@@ -102,7 +106,7 @@ function accept(
   state: State,
   database: Database,
   { reported, task, report, isStart }: { reported: number; task: Task; report: Report; isStart: boolean },
-): Answer {
+): TableCheckResult {
   const { core, sequences } = state
   const { mark, namespace } = database.value
   const isBehind = mark !== undefined && !report.hasLast
@@ -148,11 +152,11 @@ function nextTask(
   database: Database,
   before: Task | undefined,
   { waitMs = 0, parts = [] }: { readonly waitMs?: number; readonly parts?: readonly Wanted[] } = {},
-): Answer {
+): TableCheckResult {
   const { namespace, mark, abandoned, issued } = database.value
   const counter = markCounter(namespace)
   const knownSinceMs = state.core.loss?.wallMs ?? 0
-  const marks = (tag: number, from: number, to = from): Span => markSpan(counter, tag, from, to)
+  const marks = (tag: number, from: number, to = from): TaskSpan => markSpan(counter, tag, from, to)
   return issueTask(state, database, { before, counter, waitMs }, (next) => [
     ...(mark === undefined
       ? []

@@ -4,7 +4,6 @@ import { isExpired } from './databases.ts'
 import type { Range } from './ranges.ts'
 import { type Renaming, renamingsOf } from './renamings.ts'
 import {
-  type Answer,
   type Counted,
   countedOf,
   issueTask,
@@ -12,8 +11,9 @@ import {
   markOf,
   markSpan,
   numberSpans,
-  type Span,
+  type TableCheckResult,
   type Task,
+  type TaskSpan,
   type Wanted,
 } from './task.ts'
 
@@ -111,7 +111,7 @@ export function nextTask(
   database: Database,
   before: Task | undefined,
   { waitMs = 0, parts = [] }: { readonly waitMs?: number; readonly parts?: readonly Wanted[] } = {},
-): Answer {
+): TableCheckResult {
   return issueTask(state, database, { before, counter: ownMarkCounter(database), waitMs }, (next) => [
     ...markSpans(state, database, next),
     ...numberSpans(database, parts, TAG.numbers, NUMBER_SPANS_MAX),
@@ -129,7 +129,7 @@ export function reportOf(
   counts: readonly number[],
 ): Report {
   const { spans } = task
-  const spanOf = (wanted: number): Span | undefined => spans.find(({ tag }) => tag === wanted)
+  const spanOf = (wanted: number): TaskSpan | undefined => spans.find(({ tag }) => tag === wanted)
   const countOf = (wanted: number): number => counts[spans.findIndex(({ tag }) => tag === wanted)] ?? 0
   const has = (wanted: number): boolean => countOf(wanted) > 0
   const latest = spanOf(TAG.latest) ?? spanOf(TAG.newLatest)
@@ -199,7 +199,7 @@ function isExpected({ confirmed, found, ...range }: Counted): boolean {
   )
 }
 
-function markSpans(state: State, database: Database, next: number): Span[] {
+function markSpans(state: State, database: Database, next: number): TaskSpan[] {
   const { namespace, mark, sharedMark, abandoned, issued, other, emptied } = database.value
   const [own, last] = [ownMarkCounter(database), lastMarkCounter(database)]
   // A restore of the cluster loses the record of the latest marks (marker rows). So all marks from before the restore
@@ -223,9 +223,13 @@ function markSpans(state: State, database: Database, next: number): Span[] {
   ].filter((span) => span !== false)
 }
 
-function sampleSpans({ core }: State, { latest, value, lacking: withLost }: Database, next: number): Span[] {
+function sampleSpans(
+  { core }: State,
+  { latest, value, lacking: withLost }: Database,
+  next: number,
+): TaskSpan[] {
   const { oldest, missingSinceMs } = value
-  const single = (tag: number, counter: string, from: string): Span => ({ counter, from, to: from, tag })
+  const single = (tag: number, counter: string, from: string): TaskSpan => ({ counter, from, to: from, tag })
   const lacking =
     missingSinceMs === undefined
       ? []

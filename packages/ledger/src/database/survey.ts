@@ -10,7 +10,7 @@ import type { State } from '../state.ts'
 import type { Database, DatabaseRow } from './database.ts'
 import { divide, type Range, Ranges } from './ranges.ts'
 import { NUMBER_SPANS_MAX } from './report.ts'
-import { type Answer, CHECKED, markText, type Task } from './task.ts'
+import { CHECKED, markText, type TableCheckResult, type Task } from './task.ts'
 
 // A survey finds which numbers of the held counters (stopped after a restore of the cluster) have rows in a table
 // `tranca_numbers`. It follows a normal check of the table. Clients only count ranges of rows, so clients of every
@@ -71,9 +71,9 @@ export function beginSurvey(
   state: State,
   database: Database,
   task: Task,
-  checked: Answer,
+  checked: TableCheckResult,
   stepsMax: number,
-): Answer {
+): TableCheckResult {
   if (checked.verdict !== 'checked') return checked
   const { core, sequences } = state
   const { namespace, survey } = database.value
@@ -96,7 +96,7 @@ export function continueSurvey(
   task: Task,
   counts: readonly number[],
   stepsMax: number,
-): Answer {
+): TableCheckResult {
   const counters = new Map(database.value.survey?.counters.map((one) => [one.counter, one]))
   for (const [at, span] of task.spans.entries()) {
     const before = counters.get(span.counter)
@@ -140,7 +140,7 @@ function goOn(
   counters: Surveyed[],
   task: Task,
   stepsMax: number,
-): Answer {
+): TableCheckResult {
   const hasRoom = counters.reduce((sum, one) => sum + sizeOf(one), 0) <= ALL_RANGES_MAX
   const spans = counters
     .filter((one) => hasRoom && sizeOf(one) <= RANGES_MAX)

@@ -7,10 +7,10 @@ import type { Range } from './ranges.ts'
 // A task is one step of a table check: the client inserts a mark (marker row) and counts spans (ranges of rows). The
 // client sends the task back with the counts, so the ledger stores no tasks.
 
-export type Request = RequestOf<'sequence.checkTable'>
-export type Answer = ResultOf<'sequence.checkTable'>
-export type Task = NonNullable<Request['task']>
-export type Span = Task['spans'][number]
+export type TableCheckRequest = RequestOf<'sequence.checkTable'>
+export type TableCheckResult = ResultOf<'sequence.checkTable'>
+export type Task = NonNullable<TableCheckRequest['task']>
+export type TaskSpan = Task['spans'][number]
 
 export const WAIT_MS = 500
 /**
@@ -19,7 +19,7 @@ export const WAIT_MS = 500
  */
 export const WAITS_MAX = 10
 export const STEPS_MAX = 100
-export const CHECKED: Answer = { verdict: 'checked' }
+export const CHECKED: TableCheckResult = { verdict: 'checked' }
 
 /** A range of confirmed numbers whose rows a client must count. */
 export interface Wanted extends Range {
@@ -55,7 +55,7 @@ export function markOf({ mark }: Task): number {
   return /^\d{15}$/.test(mark) ? Number(mark) : 0
 }
 
-export function markSpan(counter: string, tag: number, from: number, to = from): Span {
+export function markSpan(counter: string, tag: number, from: number, to = from): TaskSpan {
   return { counter, from: markText(from), to: markText(to), tag }
 }
 
@@ -71,8 +71,8 @@ export function issueTask(
     counter,
     waitMs,
   }: { readonly before: Task | undefined; readonly counter: string; readonly waitMs: number },
-  spansOf: (mark: number) => Span[],
-): Answer {
+  spansOf: (mark: number) => TaskSpan[],
+): TableCheckResult {
   const step = before === undefined ? 0 : before.step + 1
   if (step >= STEPS_MAX) return { verdict: 'unread' }
   const next = Math.max(database.value.issued + 1, Math.floor(core.wallMs))
@@ -85,7 +85,7 @@ export function issueTask(
  * Asks the client to wait and repeat the task, because its queries do not show the mark (marker row) that it inserted
  * yet. After `WAITS_MAX` steps, the check ends as `unread`.
  */
-export function waitForMark(task: Task): Answer {
+export function waitForMark(task: Task): TableCheckResult {
   return task.step >= WAITS_MAX
     ? { verdict: 'unread' }
     : { task: { ...task, waitMs: WAIT_MS, step: task.step + 1 } }
@@ -100,7 +100,7 @@ export function numberSpans(
   parts: readonly Wanted[],
   firstTag: number,
   max: number,
-): Span[] {
+): TaskSpan[] {
   const numbers = parts.length > 0 ? parts.slice(0, max) : uncheckedOf(database, max)
   return numbers.map(({ confirmed, from, to }) => ({
     counter: confirmed.counter.tableKey,
@@ -116,7 +116,7 @@ export function numberSpans(
  */
 export function countedOf(
   database: Database,
-  spans: readonly Span[],
+  spans: readonly TaskSpan[],
   counts: readonly number[],
   firstTag: number,
 ): Counted[] {

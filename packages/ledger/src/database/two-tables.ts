@@ -3,7 +3,15 @@ import { type Database, type DatabaseChange, type DatabaseRow, differ, type Obse
 import { isHeld, isOf } from './held-doubts.ts'
 import { changeOfOtherPlace } from './moves.ts'
 import { isBehind, isComplete, nextTask, ownMarkCounter, type Report } from './report.ts'
-import { type Answer, CHECKED, markText, type Request, type Task, WAIT_MS, WAITS_MAX } from './task.ts'
+import {
+  CHECKED,
+  markText,
+  type TableCheckRequest,
+  type TableCheckResult,
+  type Task,
+  WAIT_MS,
+  WAITS_MAX,
+} from './task.ts'
 
 // Decides which of several tables with the same database id is the real database. The others may be a copy, the old
 // server of a moved database, or a lagging server. The real database is the table that gets the new documents. Rows
@@ -91,7 +99,7 @@ export function noteOtherTable(
   state: State,
   database: Database,
   { observer, mark, hasOtherMark }: Report,
-): Answer {
+): TableCheckResult {
   const { core, sequences } = state
   const { namespace, id } = database.value
   const known = otherTable(state, database, core.wallMs)
@@ -147,10 +155,10 @@ export function changeOfTables({ core }: State, { value }: Database, report: Rep
 export function examineStart(
   state: State,
   database: Database,
-  start: NonNullable<Request['start']>,
+  start: NonNullable<TableCheckRequest['start']>,
   task: Task,
   report: Report,
-): Answer | undefined {
+): TableCheckResult | undefined {
   const { mark } = database.value
   if (mark === undefined || (start === 'samePlace' && isNoCopy(database, report))) return undefined
   if (mark > task.beganMs) return report.lacksLast ? { verdict: 'copy' } : undefined

@@ -6,7 +6,7 @@ import { keyInNamespace } from './cool-down.ts'
 import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
-import type { Verdict } from './verdict.ts'
+import type { PoolVerdict } from './verdict.ts'
 
 /** A license check-out request, resolved against the license key into the form that the pools evaluate. */
 export class Asked implements Found {
@@ -57,7 +57,7 @@ export class Asked implements Found {
   readonly about: About | undefined
   /** The pool that the latest decision chose for this request. Undefined if no pool can grant the request. */
   chosen: Pool | undefined = undefined
-  verdict: Verdict = 'notInContract'
+  verdict: PoolVerdict = 'notInContract'
   #userGroup: string | undefined = undefined
 
   constructor(session: Session, owner: string, pools: readonly Pool[], fields: AskedFields) {

@@ -1,9 +1,9 @@
-import type { Answer, SessionCommand } from '../operation.ts'
+import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type OwnGrant, ownGrant } from './own-grant.ts'
 
 // `license.checkin` ends a license grant. An owner can end only its own grants.
 
-type Status = (Answer<'license.checkin'> & { readonly ok: true })['value']['status']
+type Status = (OperationResult<'license.checkin'> & { readonly ok: true })['value']['status']
 
 /**
  * The prebuilt responses of a check-in, by status. All check-ins share these objects, so they must never be modified.
@@ -15,7 +15,7 @@ const ANSWERS = {
   lingering: answer('lingering'),
 } as const
 
-function answer(status: Status): Answer<'license.checkin'> {
+function answer(status: Status): OperationResult<'license.checkin'> {
   return Object.freeze({ ok: true, value: Object.freeze({ status }) })
 }
 

@@ -11,7 +11,7 @@ import {
   WAIT_MS_MAX,
 } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
-import type { Answer, SessionCommand } from '../operation.ts'
+import type { OperationResult, SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { ClaimsRow, LicenseClaim } from '../wait/claims.ts'
 import { Asked } from './asked.ts'
@@ -20,7 +20,7 @@ import { deny, explain, isWaitable } from './explain.ts'
 import type { Grant } from './grant.ts'
 import { isOutOfReach, isTooSmall, lackOf } from './lack.ts'
 import type { Licenses } from './licenses.ts'
-import { Place } from './place.ts'
+import { PoolQueueEntry } from './place.ts'
 import type { LicenseCaller, Pool } from './pool.ts'
 import { requestFieldsOf, subjectIn } from './rules.ts'
 import { noteShortage } from './site-demand.ts'
@@ -86,7 +86,7 @@ function give(licenses: Licenses, asked: Asked, pool: Pool, request: Checkout): 
     : licenses.grants.give(asked, owner, pool, asked.verdict, terms)
 }
 
-function granted({ order, pool, seat, status, token }: Grant): Answer<'license.checkout'> {
+function granted({ order, pool, seat, status, token }: Grant): OperationResult<'license.checkout'> {
   const isCounted = seat !== undefined && pool.isCounted
   return {
     ok: true,
@@ -131,7 +131,7 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
   readonly #licenses: Licenses
   readonly operation: Checkout
   asked: Asked
-  readonly #places: Place[] = []
+  readonly #places: PoolQueueEntry[] = []
 
   constructor(licenses: Licenses, owner: Owner, asked: Asked, operation: Checkout, fields: WaiterFields) {
     super(owner, fields)
@@ -161,7 +161,7 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
 
   override join(): void {
     for (const pool of this.asked.pools) {
-      const place = new Place(this, pool)
+      const place = new PoolQueueEntry(this, pool)
       this.#places.push(place)
       pool.queue.add(place)
     }
@@ -200,7 +200,7 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
    * Grants the units to the waiting request. Call it directly after `isFree`: it uses the pool that `isFree` chose, and
    * that choice stays valid although the request has left the queues.
    */
-  take(): Answer<'license.checkout'> {
+  take(): OperationResult<'license.checkout'> {
     return granted(give(this.#licenses, this.asked, this.asked.chosen!, this.operation))
   }
 

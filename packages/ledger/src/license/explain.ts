@@ -16,7 +16,7 @@ import { noteShortage } from './site-demand.ts'
 import { hasLeaseEnded } from './site-leases.ts'
 import { namespaceField } from './tenants.ts'
 import { noteUnmet } from './unmet-demand.ts'
-import type { Verdict } from './verdict.ts'
+import type { PoolVerdict } from './verdict.ts'
 
 // This file explains why a license check-out is refused: which products were tried, who holds their units, which rule
 // decided, and when a unit may become free. The cost depends on the number of products tried, and not on the number of
@@ -135,7 +135,7 @@ export function explain(
   const cause = licenses.validity.refusal() ?? (decider?.outcome as LedgerCause | undefined) ?? 'exhausted'
   const product = decider?.product ?? products[0] ?? 0
   const pool = licenses.catalog.pool(product, installation)
-  const rule = pool === undefined ? undefined : decidingRule(pool, asked, cause as Verdict)
+  const rule = pool === undefined ? undefined : decidingRule(pool, asked, cause as PoolVerdict)
   const queuing = looked[0]?.pool
   const earliest = earliestFreeMs(licenses, asked, cause, pool, looked)
   const isLeaseEnded =
@@ -272,7 +272,7 @@ function circumstancesOf(
   }
 }
 
-function triedOf(pool: Pool, outcome: Verdict): LicenseTried {
+function triedOf(pool: Pool, outcome: PoolVerdict): LicenseTried {
   return {
     product: pool.product,
     name: pool.spec.name,

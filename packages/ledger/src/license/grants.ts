@@ -16,7 +16,7 @@ import type { Kept, Seats } from './seats.ts'
 import type { Sharers } from './sharers.ts'
 import type { Tally } from './tally.ts'
 import type { UsageLog } from './usage.ts'
-import type { Verdict } from './verdict.ts'
+import type { PoolVerdict } from './verdict.ts'
 
 export type EndReason =
   | 'checkin'
@@ -28,7 +28,7 @@ export type EndReason =
   | 'forced'
   | 'excluded'
 
-export interface Terms {
+export interface GrantTerms {
   readonly lingerMs: number
   readonly idleMs: number
 }
@@ -67,7 +67,7 @@ export class Grants {
   }
 
   /** Creates the grant for a check-out that the pool has accepted, and takes or shares the units for it. */
-  give(asked: Asked, owner: Owner, pool: Pool, verdict: Verdict, terms: Terms): Grant {
+  give(asked: Asked, owner: Owner, pool: Pool, verdict: PoolVerdict, terms: GrantTerms): Grant {
     const usedBefore = pool.used
     const borrower = this.#loans.separate(pool, asked)
     const seat = this.#seats.seatFor(asked, pool, verdict)
@@ -83,7 +83,7 @@ export class Grants {
   }
 
   /** Creates a grant with the status `query`, which takes no license unit. */
-  note(asked: Asked, owner: Owner, pool: Pool, terms: Terms): Grant {
+  note(asked: Asked, owner: Owner, pool: Pool, terms: GrantTerms): Grant {
     const grant = this.#newGrant(asked, owner, pool, undefined, 'query', terms)
     this.#granted(grant, 0)
     return grant
@@ -103,7 +103,7 @@ export class Grants {
     pool: Pool,
     seat: Seat | undefined,
     status: GrantStatus,
-    { lingerMs, idleMs }: Terms,
+    { lingerMs, idleMs }: GrantTerms,
   ): Grant {
     const core = this.#core
     const { subject, feature, module, about } = asked

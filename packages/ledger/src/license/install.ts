@@ -9,7 +9,7 @@ import {
 import { keyDuring } from '@tranca/license-key/internal'
 import type { RequestOf } from '@tranca/protocol'
 import { NO_CALLER_GROUP } from '../frozen-texts.ts'
-import type { Answer, Duty } from '../operation.ts'
+import type { Duty, OperationResult } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { admitKey } from './admit-key.ts'
 import { followCalendar } from './lend.ts'
@@ -27,7 +27,7 @@ import { joinQueues, leaveQueues } from './waiting.ts'
 // until the use fits.
 
 type KeyFile = RequestOf<'key.installed'>
-type Installed = Answer<'key.installed'>
+type Installed = OperationResult<'key.installed'>
 
 export const keyInstalled: Duty<'key.installed'> = (state, file) => {
   const { activation, licenses, history } = state

@@ -4,13 +4,13 @@ import { isLentToOther, ownSeat } from './own-seat.ts'
 import type { Hold } from './place.ts'
 import type { Pool } from './pool.ts'
 import { type Bound, overMax, unfilledOf } from './rules.ts'
-import type { Verdict } from './verdict.ts'
+import type { PoolVerdict } from './verdict.ts'
 
 /**
  * Decides whether one pool can grant a check-out now, and returns how it can or why it cannot. The function changes
  * nothing, and its cost does not depend on the number of units in use.
  */
-export function judge(pool: Pool, asked: Asked): Verdict {
+export function judge(pool: Pool, asked: Asked): PoolVerdict {
   if (!pool.listed) return 'notInContract'
   if (!pool.distributed) return 'notDistributed'
   if (asked.missingIn(pool) !== undefined) return 'invalid'
@@ -61,7 +61,7 @@ function isOverHost(pool: Pool, asked: Asked, need: number): boolean {
  * returned. Thousands of requests may wait because of one rule, and with this result later scans of the queue can skip
  * them cheaply. Returns undefined if no such simple reason exists.
  */
-export function holdOf(pool: Pool, asked: Asked, verdict: Verdict): Hold | undefined {
+export function holdOf(pool: Pool, asked: Asked, verdict: PoolVerdict): Hold | undefined {
   const { rules } = pool
   if (rules === undefined || (verdict !== 'overMax' && verdict !== 'reservedForOthers')) return undefined
   // Do not cache the reason for blocking if a borrowed unit is involved, because the decision then depends on more than
@@ -119,7 +119,7 @@ export function roomFor(pool: Pool, asked: Pick<Asked, 'subject'>): number {
 }
 
 /** Returns the administrator's rule that caused this refusal, or undefined if no rule caused it. */
-export function decidingRule(pool: Pool, asked: Asked, verdict: Verdict): LicenseRule | undefined {
+export function decidingRule(pool: Pool, asked: Asked, verdict: PoolVerdict): LicenseRule | undefined {
   const { rules } = pool
   if (rules === undefined) return undefined
   const bounds = [...rules.match(asked.subject)]

@@ -44,16 +44,16 @@ export const licenseNamed: Read<'license.named'> = ({ licenses }, request, _name
  * The parsed pagination cursor: the product, installation type and seat id at which the previous page ended. Its text
  * form is `4016/production#812`.
  */
-interface Place {
+interface PageCursor {
   readonly product: number
   /** The installation type, as an index into `INSTALLATIONS`. */
   readonly type: number
   readonly seat: number
 }
 
-const START: Place = { product: 0, type: 0, seat: 0 }
+const START: PageCursor = { product: 0, type: 0, seat: 0 }
 
-function placeOf(text: string): Place | undefined {
+function placeOf(text: string): PageCursor | undefined {
   const [, product, installation, seat] = /^(\d+)\/(\w+)#(\d+)$/.exec(text) ?? []
   const type = INSTALLATIONS.indexOf(installation as Installation)
   return type < 0 ? undefined : { product: Number(product), type, seat: Number(seat) }

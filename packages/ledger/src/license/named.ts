@@ -1,7 +1,7 @@
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
 import { isName, NAME_EXPECTED } from '../names.ts'
-import type { Answer } from '../operation.ts'
+import type { OperationResult } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { isText } from './checkout.ts'
 import type { Licenses } from './licenses.ts'
@@ -29,6 +29,6 @@ export function namedPool(
     : refuse('wrongNature', { product, nature, expected: 'named' })
 }
 
-export function countsOf({ assigned, total }: Pool): Answer<Naming> {
+export function countsOf({ assigned, total }: Pool): OperationResult<Naming> {
   return { ok: true, value: { assigned, total } }
 }

@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
 import { isName, NAME_EXPECTED } from '../names.ts'
-import type { Answer } from '../operation.ts'
+import type { OperationResult } from '../operation.ts'
 import { invalid, type Refusal } from '../result.ts'
 import type { Grant } from './grant.ts'
 import type { Licenses } from './licenses.ts'
@@ -24,6 +24,6 @@ export function ownLease(
   return invalid('grant', found.grant.order, expect('lease'))
 }
 
-export function countsOf({ order, taken, units }: Grant): Answer<Handing> {
+export function countsOf({ order, taken, units }: Grant): OperationResult<Handing> {
   return { ok: true, value: { grant: order, taken: taken!.size, units } }
 }

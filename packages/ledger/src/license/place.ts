@@ -17,7 +17,7 @@ export interface Hold {
 }
 
 /** The entry of a waiting check-out in the queue of one pool. */
-export class Place {
+export class PoolQueueEntry {
   readonly caller: LicenseCaller
   readonly pool: Pool
   readonly key: string | undefined
@@ -26,8 +26,8 @@ export class Place {
    * when the units of the request's consumer change.
    */
   hold: Hold | undefined = undefined
-  previous: Place | undefined = undefined
-  next: Place | undefined = undefined
+  previous: PoolQueueEntry | undefined = undefined
+  next: PoolQueueEntry | undefined = undefined
 
   constructor(caller: LicenseCaller, pool: Pool) {
     this.caller = caller

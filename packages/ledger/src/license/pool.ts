@@ -1,12 +1,12 @@
 import type { Installation } from '../contract.ts'
-import type { Line, Waiter } from '../graph.ts'
+import type { Waiter, WaitQueue } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Timers } from '../timers.ts'
 import type { Asked } from './asked.ts'
 import type { CoolDown } from './cool-down.ts'
 import type { PeakMeter } from './peak-meter.ts'
-import type { Place } from './place.ts'
+import type { PoolQueueEntry } from './place.ts'
 import { isDistributed, type ProductSpec, unitsOf } from './product-spec.ts'
 import type { PoolRow } from './row-shapes.ts'
 import type { PoolRules } from './rules.ts'
@@ -36,15 +36,15 @@ export interface LicenseCaller extends Waiter {
 /** The queue of the check-outs that wait for a pool. `WaitQueue` in `queue.ts` implements it. */
 export interface PoolQueue {
   readonly size: number
-  add(place: Place): void
-  remove(place: Place): void
+  add(place: PoolQueueEntry): void
+  remove(place: PoolQueueEntry): void
   nominate(pool: Pool): LicenseCaller | undefined
   isBehind(pool: Pool, priority: number, self: Waiter | undefined): boolean
   placeOf(priority: number, self: Waiter | undefined): number
-  sameConsumer(key: string): readonly Place[]
+  sameConsumer(key: string): readonly PoolQueueEntry[]
   forgetHolds(key: string): void
-  forgetHold(place: Place): void
-  places(): Iterable<Place>
+  forgetHold(place: PoolQueueEntry): void
+  places(): Iterable<PoolQueueEntry>
 }
 
 /** One company's report of a license metric, such as its number of employees. */
@@ -64,7 +64,7 @@ export interface Reported {
  * Invariant: `used + resting <= inForce`. The exception is a new license key with fewer units than are in use; then no
  * further unit is granted until the use fits.
  */
-export class Pool implements Row, Line {
+export class Pool implements Row, WaitQueue {
   readonly product: number
   readonly installation: Installation
   readonly id: string

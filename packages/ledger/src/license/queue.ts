@@ -1,8 +1,8 @@
 import type { Waiter } from '../graph.ts'
 import { holdOf, isHeld, judge } from './judge.ts'
-import type { Hold, Place } from './place.ts'
+import type { Hold, PoolQueueEntry } from './place.ts'
 import type { LicenseCaller, Pool, PoolQueue } from './pool.ts'
-import type { Verdict } from './verdict.ts'
+import type { PoolVerdict } from './verdict.ts'
 
 /**
  * The limit on the distinct blocking reasons (a rule and a number of units) that are cached for the waiting requests of
@@ -17,10 +17,10 @@ const HOLDS_MAX = 16
  */
 class Rank {
   readonly priority: number
-  first: Place | undefined = undefined
-  last: Place | undefined = undefined
+  first: PoolQueueEntry | undefined = undefined
+  last: PoolQueueEntry | undefined = undefined
   count = 0
-  #held: Place | undefined = undefined
+  #held: PoolQueueEntry | undefined = undefined
   readonly #holds: Hold[] = []
 
   constructor(priority: number) {
@@ -31,7 +31,7 @@ class Rank {
    * Returns the queue entry at which a scan starts. It skips the entries at the front that the cached rules still
    * block.
    */
-  start(pool: Pool): Place | undefined {
+  start(pool: Pool): PoolQueueEntry | undefined {
     if (this.#held === undefined) return this.first
     if (this.#holds.every((hold) => isHeld(pool, hold))) return this.#held.next
     this.forget()
@@ -42,8 +42,8 @@ class Rank {
    * Returns the pool's decision for a waiting request. Returns undefined, without a new evaluation, if the cached rule
    * still blocks the request.
    */
-  look(pool: Pool, place: Place): Verdict | undefined {
-    let verdict: Verdict | undefined
+  look(pool: Pool, place: PoolQueueEntry): PoolVerdict | undefined {
+    let verdict: PoolVerdict | undefined
     if (place.hold === undefined || !isHeld(pool, place.hold)) {
       verdict = judge(pool, place.caller.asked)
       place.hold = holdOf(pool, place.caller.asked, verdict)
@@ -52,14 +52,14 @@ class Rank {
     return verdict
   }
 
-  #pass(place: Place, hold: Hold): void {
+  #pass(place: PoolQueueEntry, hold: Hold): void {
     const isKnown = this.#holds.some(({ bound, need }) => bound === hold.bound && need === hold.need)
     if (!isKnown && this.#holds.length === HOLDS_MAX) return
     if (!isKnown) this.#holds.push(hold)
     this.#held = place
   }
 
-  leaves(place: Place): void {
+  leaves(place: PoolQueueEntry): void {
     if (place === this.#held) this.#held = place.previous
     if (this.#held === undefined) this.forget()
   }
@@ -80,10 +80,10 @@ export class WaitQueue implements PoolQueue {
    * One list of waiting requests for each priority, highest priority first. There are only a few different priorities.
    */
   readonly #ranks: Rank[] = []
-  readonly #byKey = new Map<string, Place[]>()
+  readonly #byKey = new Map<string, PoolQueueEntry[]>()
   size = 0
 
-  add(place: Place): void {
+  add(place: PoolQueueEntry): void {
     const rank = this.#rankOf(place.caller.priority)
     // Append the request to the list of its priority. That is also correct when the ledger is restored, because waiting
     // requests are restored in order of arrival.
@@ -99,7 +99,7 @@ export class WaitQueue implements PoolQueue {
     else same.push(place)
   }
 
-  remove(place: Place): void {
+  remove(place: PoolQueueEntry): void {
     const at = this.#ranks.findIndex(({ priority }) => priority === place.caller.priority)
     const rank = this.#ranks[at]!
     rank.leaves(place)
@@ -120,7 +120,7 @@ export class WaitQueue implements PoolQueue {
   }
 
   /** Returns the waiting requests of the consumer with this key. They can share a unit once that consumer gets one. */
-  sameConsumer(key: string): readonly Place[] {
+  sameConsumer(key: string): readonly PoolQueueEntry[] {
     return this.#byKey.get(key) ?? NONE
   }
 
@@ -132,7 +132,7 @@ export class WaitQueue implements PoolQueue {
     for (const place of this.sameConsumer(key)) this.forgetHold(place)
   }
 
-  forgetHold(place: Place): void {
+  forgetHold(place: PoolQueueEntry): void {
     place.hold = undefined
     for (const rank of this.#ranks) rank.forget()
   }
@@ -189,7 +189,7 @@ export class WaitQueue implements PoolQueue {
     return ahead + 1
   }
 
-  *places(): Generator<Place> {
+  *places(): Generator<PoolQueueEntry> {
     for (const rank of this.#ranks) {
       for (let place = rank.first; place !== undefined; place = place.next) yield place
     }
@@ -206,4 +206,4 @@ export class WaitQueue implements PoolQueue {
   }
 }
 
-const NONE: readonly Place[] = []
+const NONE: readonly PoolQueueEntry[] = []

@@ -9,7 +9,7 @@ import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
 import { namespacesOfSeat, Seat } from './seat.ts'
 import type { Tally } from './tally.ts'
-import type { Verdict } from './verdict.ts'
+import type { PoolVerdict } from './verdict.ts'
 
 /**
  * A snapshot of a lingering seat (released units that are still kept for their consumer), taken before a check-out so
@@ -42,7 +42,7 @@ export class Seats {
    * Returns the seat (the consumer's counted units) for a request that the pool has accepted. It shares, enlarges or
    * reuses an existing seat, or creates a new one.
    */
-  seatFor(asked: Asked, pool: Pool, verdict: Verdict): Seat {
+  seatFor(asked: Asked, pool: Pool, verdict: PoolVerdict): Seat {
     const seat = this.#seatFor(asked, pool, verdict)
     if (seat.assigned) this.addNamespace(seat, asked.session.namespace)
     return seat
@@ -59,7 +59,7 @@ export class Seats {
     this.#core.rows.mark(seat)
   }
 
-  #seatFor(asked: Asked, pool: Pool, verdict: Verdict): Seat {
+  #seatFor(asked: Asked, pool: Pool, verdict: PoolVerdict): Seat {
     const units = asked.unitsOf(pool)
     const key = asked.keyIn(pool)
     const own = ownSeat(pool, asked)

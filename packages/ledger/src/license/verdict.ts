@@ -22,4 +22,4 @@ type No = Extract<
  * The decision of one pool on a check-out. `free` takes a free unit, `shared` uses a unit that is already counted, and
  * `reused` takes a unit that was kept for reuse. All other values are refusals.
  */
-export type Verdict = 'free' | 'shared' | 'reused' | No
+export type PoolVerdict = 'free' | 'shared' | 'reused' | No

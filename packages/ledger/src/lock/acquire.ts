@@ -6,13 +6,13 @@ import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts
 import { CAPACITY_LEVEL, LOCK_LINES_LEVEL, OVERDUE_LEVEL, SCOPED_LEVEL, TASK_LEVEL } from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
-import type { Answer, SessionCommand } from '../operation.ts'
+import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
 import { mayHoldMore, OVERDUE_MS } from '../wait/overdue.ts'
 import { reportRefused, reportWaitEnded } from './contention.ts'
-import { checkLineCount, countsOfLines, type Line, type Merged, mergeLines } from './lines.ts'
+import { checkLineCount, countsOfLines, type LockLine, type Merged, mergeLines } from './lines.ts'
 import { type Lock, LockClaim } from './lock.ts'
 import type { Belonging, Locks } from './locks.ts'
 import { Passing } from './passing.ts'
@@ -137,7 +137,7 @@ function grant(
   request: RequestOf<'lock.acquire'>,
   { locks: found, wanted, places }: Looked,
   token: number,
-): Answer<'lock.acquire'> {
+): OperationResult<'lock.acquire'> {
   const owner = session.owner(request.owner)
   const belonging = request.ofTask === true ? belongingOf(locks, request) : 'owner'
   if (request.locks.length === 1) {
@@ -238,7 +238,7 @@ export class LockWaiter extends Waiter {
     return super.bytes + rowBytes.line * (this.#places?.length ?? 0)
   }
 
-  addClaims(wanted: readonly Line[]): void {
+  addClaims(wanted: readonly LockLine[]): void {
     const { namespace } = this.owner.session
     for (const { name, mode } of wanted) {
       const key = nameKey(namespace, name)
@@ -247,7 +247,7 @@ export class LockWaiter extends Waiter {
     }
   }
 
-  take(): Answer<'lock.acquire'> {
+  take(): OperationResult<'lock.acquire'> {
     const { owner } = this
     let token = 0
     let isReentrance = true

@@ -8,7 +8,7 @@ import { invalid, type Refusal } from '../result.ts'
 // One item (a "line") in the list of locks of a request, like a line of an invoice. A name that is repeated in the list
 // is locked once, but the answer has a count for each line.
 
-export interface Line {
+export interface LockLine {
   readonly name: string
   readonly mode: LockMode
 }
@@ -18,7 +18,7 @@ export interface Merged {
    * The requested locks without duplicates, in the order of their first appearance. A lock is exclusive if any of its
    * occurrences in the request is.
    */
-  readonly wanted: readonly Line[]
+  readonly wanted: readonly LockLine[]
   /**
    * For each item in the request's list of locks, its index in the list without duplicates (`wanted`). Undefined if no
    * name is repeated.
@@ -26,9 +26,9 @@ export interface Merged {
   readonly places: readonly number[] | undefined
 }
 
-export function mergeLines(lines: readonly Line[]): Merged {
+export function mergeLines(lines: readonly LockLine[]): Merged {
   if (lines.length === 1) return { wanted: lines, places: undefined }
-  const wanted: Line[] = []
+  const wanted: LockLine[] = []
   const known = new Map<string, number>()
   const places = lines.map((line) => {
     const place = known.get(line.name) ?? wanted.length

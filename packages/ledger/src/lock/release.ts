@@ -1,5 +1,5 @@
 import type { LockMode } from '../contract.ts'
-import type { Answer, SessionCommand } from '../operation.ts'
+import type { OperationResult, SessionCommand } from '../operation.ts'
 import type { LockHold } from './lock.ts'
 import type { Locks } from './locks.ts'
 import { type OwnHolds, ownHolds } from './own-holds.ts'
@@ -12,7 +12,7 @@ import { type OwnHolds, ownHolds } from './own-holds.ts'
  * The answer of nearly every lock release: one lock, with no grant left. All such releases share this object, so it
  * must never be changed.
  */
-const RELEASED: Answer<'lock.release'> = Object.freeze({
+const RELEASED: OperationResult<'lock.release'> = Object.freeze({
   ok: true,
   value: Object.freeze({ counts: Object.freeze([0]) }),
 })

@@ -1,6 +1,6 @@
 import type { LicenseRule, LicenseTried } from '../contract.ts'
 import type { Refusal } from '../result.ts'
-import type { Holder } from './holders.ts'
+import type { UnitHolder } from './holders.ts'
 import type { Effect, Steps } from './types.ts'
 
 /** The outcomes that a license change can have for a holder, the worst first. */
@@ -12,7 +12,7 @@ export type Reason = Pick<Effect, 'cause' | 'product' | 'name' | 'rule'>
 export class Affected {
   readonly #what: Reason & Pick<Effect, 'outcome' | 'installation'>
   readonly #namesMax: number
-  readonly #ids = new Set<Holder['id']>()
+  readonly #ids = new Set<UnitHolder['id']>()
   readonly #names = new Map<string, Effect['holders'][number]>()
   #origins = new Map<string, { readonly reason: Reason; readonly count: number }>()
   #count = 0
@@ -23,7 +23,7 @@ export class Affected {
     this.#namesMax = namesMax
   }
 
-  hit(holder: Holder, units: number): void {
+  hit(holder: UnitHolder, units: number): void {
     if (!this.#ids.has(holder.id)) {
       this.#count += 1
       this.#units += units
@@ -35,7 +35,7 @@ export class Affected {
    * Lists a license holder as possibly affected, without raising the count: the holder got a unit only because of the
    * order of sign-ins. Call this method after all calls of {@link hit}.
    */
-  mayHit({ id, kind, subject: { user, host }, session: { client } }: Holder): void {
+  mayHit({ id, kind, subject: { user, host }, session: { client } }: UnitHolder): void {
     this.#ids.add(id)
     if (this.#names.size < this.#namesMax) this.#names.set(`${id}\0${user}`, { kind, user, host, client })
   }
@@ -49,7 +49,7 @@ export class Affected {
     this.#origins.set(key, { reason, count: 1 + (this.#origins.get(key)?.count ?? 0) })
   }
 
-  has({ id }: Holder): boolean {
+  has({ id }: UnitHolder): boolean {
     return this.#ids.has(id)
   }
 
@@ -91,7 +91,7 @@ export class Effects {
     this.#namesMax = namesMax
   }
 
-  add(outcome: Outcome, reason: Reason, holder: Holder, units: number): Affected {
+  add(outcome: Outcome, reason: Reason, holder: UnitHolder, units: number): Affected {
     const { installation } = holder.session
     const key = groupKey(outcome, reason, holder)
     let group = this.groups.get(key)
@@ -104,7 +104,7 @@ export class Effects {
   }
 
   /** Returns true if some order of sign-ins is already known to refuse this license holder. */
-  mayRefuse(holder: Holder): boolean {
+  mayRefuse(holder: UnitHolder): boolean {
     for (const [key, group] of this.groups) if (key.startsWith('refused ') && group.has(holder)) return true
     return false
   }
@@ -113,7 +113,7 @@ export class Effects {
    * Records a license holder that is refused if it is the first to sign in again. Each such refusal frees a unit for
    * the others, so only one holder of each group counts as certainly refused.
    */
-  addIfFirst(reason: Reason, holder: Holder, units: number): void {
+  addIfFirst(reason: Reason, holder: UnitHolder, units: number): void {
     const group = this.groups.get(groupKey('refused', reason, holder))
     if (group === undefined) this.add('refused', reason, holder, units)
     else group.mayHit(holder)
@@ -128,7 +128,7 @@ export class Effects {
   }
 }
 
-function groupKey(outcome: Outcome, reason: Reason, { session }: Holder): string {
+function groupKey(outcome: Outcome, reason: Reason, { session }: UnitHolder): string {
   return `${outcome} ${session.installation} ${reasonKey(reason)}`
 }
 

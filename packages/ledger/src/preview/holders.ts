@@ -13,7 +13,7 @@ import { NO_SESSION } from './scratch.ts'
 import type { Steps } from './types.ts'
 
 /** A user or site that holds or waits for license units, and that a change of keys, rules or site shares may affect. */
-export interface Holder {
+export interface UnitHolder {
   readonly kind: 'grant' | 'lease' | 'loan' | 'site' | 'named' | 'waiter'
   /** The id by which affected holders are counted. Holders that share a license unit have the same id. */
   readonly id: number | string
@@ -22,7 +22,7 @@ export interface Holder {
 }
 
 /** A license holder, together with the request that it would send to get its units again. */
-export interface SignIn extends Holder {
+export interface SignIn extends UnitHolder {
   readonly request: RequestOf<'license.checkout'> | RequestOf<'license.lease'>
   /** The pool of the real ledger in which the holder currently has its unit. Set only for an existing check-out. */
   readonly held?: Pool

@@ -8,7 +8,7 @@ import { type Subject, subjectOf } from '../license/rules.ts'
 import type { Refusal } from '../result.ts'
 import type { State } from '../state.ts'
 import { type Effects, reasonOf } from './effects.ts'
-import type { Holder, KeptSeat } from './holders.ts'
+import type { KeptSeat, UnitHolder } from './holders.ts'
 import { NO_SESSION } from './scratch.ts'
 import type { Steps } from './types.ts'
 
@@ -103,7 +103,7 @@ function refuseLoan(
 ): void {
   const session = { ...NO_SESSION, installation: pool.installation }
   const site = licenses.sites.share(subject.user, pool.product)?.site
-  const holder: Holder = site
+  const holder: UnitHolder = site
     ? { kind: 'site', id: subject.user, subject: subjectOf(site.name), session }
     : { kind: 'loan', id: subject.user, subject, session }
   effects.add('notLentAgain', reasonOf(refusal), holder, 1)

@@ -40,7 +40,7 @@ export const NO_SESSION: SessionFields = {
 }
 
 /** A copy of a ledger's license keys, rules and sites at one moment, without any holders. */
-export interface Terms {
+export interface ScratchInput {
   readonly rows: readonly RowEntry[]
   readonly rules: readonly LicenseRule[]
   readonly limits: Limits
@@ -54,7 +54,7 @@ export interface Terms {
  * @param wallMs the current time. The ledger's clock advances only with log entries, so it may be up to one hour
  *   behind.
  */
-export function termsOf(state: State, wallMs: number): Terms {
+export function termsOf(state: State, wallMs: number): ScratchInput {
   const { core, licenses } = state
   const rows: RowEntry[] = TERMS.flatMap((prefix) =>
     [...tables[prefix].rows(state)].map((row) => ({ key: row.rowKey(), value: row.rowValue() })),
@@ -81,7 +81,7 @@ export class Scratch {
   readonly state: State
   #rules: readonly LicenseRule[]
 
-  constructor({ rows, rules, limits, timeMs, wallMs }: Terms) {
+  constructor({ rows, rules, limits, timeMs, wallMs }: ScratchInput) {
     this.state = new State(new Core({ answer: () => {}, event: () => {} }, limits), takeOver)
     this.#rules = rules
     restoreRows(this.state, rows)
@@ -152,7 +152,11 @@ export class Scratch {
  * Builds a temporary ledger with the license change applied, advanced to the cluster time `timeMs`. The caller must
  * have checked that the change is accepted.
  */
-export function* scratchAt(terms: Terms, change: LicenseChange | undefined, timeMs: number): Steps<State> {
+export function* scratchAt(
+  terms: ScratchInput,
+  change: LicenseChange | undefined,
+  timeMs: number,
+): Steps<State> {
   const scratch = new Scratch(terms)
   yield
   if (change !== undefined) scratch.apply(change)

@@ -5,12 +5,12 @@ import type { State } from '../state.ts'
 import { Effects } from './effects.ts'
 import { type Holders, signInOfGrant } from './holders.ts'
 import { fillShare, keepSeat } from './kept-seats.ts'
-import { scratchAt, type Terms } from './scratch.ts'
+import { type ScratchInput, scratchAt } from './scratch.ts'
 import { isLimit, type Order, SignIns } from './sign-ins.ts'
 import type { LicenseChange, Steps } from './types.ts'
 
 export interface Trial {
-  readonly terms: Terms
+  readonly terms: ScratchInput
   readonly holders: Holders
   /** The license change to simulate, or undefined to simulate the current keys, rules and sites. */
   readonly change: LicenseChange | undefined

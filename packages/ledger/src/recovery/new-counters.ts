@@ -11,7 +11,7 @@ import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 import { isValue, successor } from '../sequence/digits.ts'
 import { isPeriod } from '../sequence/period.ts'
-import { type Place, type Sequences, scopeOf } from '../sequence/sequences.ts'
+import { type CounterLookup, type Sequences, scopeOf } from '../sequence/sequences.ts'
 
 // Recovers counters that a restored backup lacks, because they began after it was made. A program supplies the
 // definition of such a counter when it draws a number. An administrator supplies its floor, the last number on the
@@ -74,7 +74,7 @@ export function noteHeldDraws(sequences: Sequences, session: Session, request: C
   return hasBegun
 }
 
-function noteNewCounter(sequences: Sequences, session: Session, place: Place): boolean {
+function noteNewCounter(sequences: Sequences, session: Session, place: CounterLookup): boolean {
   const { core, table } = sequences
   const { sequenceKey, scopeKey, spec } = place
   if (place.sequence === undefined && checkNames(core, table, session.namespace, 'sequences')) return false
@@ -93,7 +93,7 @@ function noteNewCounter(sequences: Sequences, session: Session, place: Place): b
  * success. It creates all or none, because one floor that does not fit shows that the documents were read with another
  * format or period than the program uses.
  */
-function beginAtFloors(sequences: Sequences, session: Session, asked: Place): boolean {
+function beginAtFloors(sequences: Sequences, session: Session, asked: CounterLookup): boolean {
   const { core, counters, claims } = sequences
   const { floors = [] } = core.loss!
   const own = floors.filter(({ sequenceKey }) => sequenceKey === asked.sequenceKey)
@@ -117,7 +117,7 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: Place): bo
   return true
 }
 
-function lastNumberOf({ value: text }: Floor, { spec, period }: Place): string | undefined {
+function lastNumberOf({ value: text }: Floor, { spec, period }: CounterLookup): string | undefined {
   if (spec.reset === 'never' ? period !== '' : !isPeriod(period, spec.reset)) return undefined
   const prefix = prefixOf(spec, period)
   const digits = !isAllDigits(text) && text.startsWith(prefix) ? text.slice(prefix.length) : text

@@ -4,7 +4,7 @@ import { checkNames } from '../capacity/room.ts'
 import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
 import { PERMITS_MAX, WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
-import type { Answer, SessionCommand } from '../operation.ts'
+import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
@@ -71,7 +71,7 @@ function wait(
   semaphores.waiters.start(waiter)
 }
 
-function granted(hold: PermitHold): Answer<'semaphore.acquire'> {
+function granted(hold: PermitHold): OperationResult<'semaphore.acquire'> {
   return { ok: true, value: { token: hold.token, held: hold.permits } }
 }
 
@@ -103,7 +103,7 @@ export class PermitWaiter extends Waiter {
     }
   }
 
-  take(): Answer<'semaphore.acquire'> {
+  take(): OperationResult<'semaphore.acquire'> {
     const { resource, permits } = this.claims[0]!
     return granted(this.#semaphores.hold(resource, this.owner, permits))
   }

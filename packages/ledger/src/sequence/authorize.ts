@@ -8,14 +8,14 @@ import { checkReason } from '../session/end.ts'
 import { type AuthorizedRange, withOwn } from './authorized.ts'
 import { countBetween, isValue } from './digits.ts'
 import { checkHandedOver, withClusters } from './hand-over.ts'
-import { cap, type Place, type Sequences } from './sequences.ts'
+import { type CounterLookup, cap, type Sequences } from './sequences.ts'
 
 // The operation `sequence.authorize`. An administrator enters the ranges of numbers that the tax authority has
 // authorized for a counter. Numbers that were already issued are not affected.
 
 const ATTACHMENT_LENGTH_MAX = 512
 
-export const sequenceAuthorize: SessionCommand<'sequence.authorize', Place> = {
+export const sequenceAuthorize: SessionCommand<'sequence.authorize', CounterLookup> = {
   look({ sequences, emergencies }, session, request) {
     const { owner, name, reason, ranges } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
@@ -61,7 +61,10 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', Place> = {
   },
 }
 
-function rangesAt({ authorized }: Sequences, { sequenceKey, scopeKey }: Place): readonly AuthorizedRange[] {
+function rangesAt(
+  { authorized }: Sequences,
+  { sequenceKey, scopeKey }: CounterLookup,
+): readonly AuthorizedRange[] {
   return authorized.get(`${sequenceKey}\0${scopeKey}`)?.ranges ?? []
 }
 

@@ -7,7 +7,7 @@ import { byCodeUnits, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Gap } from './sequence.ts'
-import type { Place } from './sequences.ts'
+import type { CounterLookup } from './sequences.ts'
 
 /**
  * The filing code that marks a gap record whose numbers may be on two documents. The code raises an alarm, which ends
@@ -110,7 +110,7 @@ export class Emergencies {
    */
   checkDraw(
     name: string,
-    { sequenceKey, scopeKey }: Place,
+    { sequenceKey, scopeKey }: CounterLookup,
     database: number | undefined,
   ): Refusal | undefined {
     if (this.entries.size === 0) return undefined

@@ -10,9 +10,9 @@ import { cap } from './sequences.ts'
 /** The owner name on the gap records that are written for numbers issued in emergency mode (without the cluster). */
 export const EMERGENCY = 'emergency'
 
-export type Verdict = 'used' | 'unused' | 'twice'
+export type EmergencyNumberVerdict = 'used' | 'unused' | 'twice'
 
-const reasons: Readonly<Record<Verdict, string>> = gapReasons.emergency
+const reasons: Readonly<Record<EmergencyNumberVerdict, string>> = gapReasons.emergency
 
 /**
  * A run of consecutive numbers that were issued in emergency mode (without the cluster) and have the same outcome:
@@ -21,7 +21,7 @@ const reasons: Readonly<Record<Verdict, string>> = gapReasons.emergency
 export interface Run {
   readonly from: string
   to: string
-  readonly verdict: Verdict
+  readonly verdict: EmergencyNumberVerdict
   /** The existing gap record that contains this run of numbers; undefined if there is none. */
   readonly gap?: Gap | undefined
 }

@@ -8,10 +8,16 @@ import type { Found } from '../result.ts'
 import type { State } from '../state.ts'
 import { isValue, reaches, successor } from './digits.ts'
 import { Doubt } from './doubts.ts'
-import { EMERGENCY, isPlainlyUsed, type Run, recordRun, type Verdict } from './emergency-records.ts'
+import {
+  EMERGENCY,
+  type EmergencyNumberVerdict,
+  isPlainlyUsed,
+  type Run,
+  recordRun,
+} from './emergency-records.ts'
 import { RECONCILE } from './filing.ts'
 import type { Counter, Gap, Reservation } from './sequence.ts'
-import { nextNew, type Place } from './sequences.ts'
+import { type CounterLookup, nextNew } from './sequences.ts'
 import { remember } from './settle.ts'
 
 // The operation `sequence.emergencyUse` reports numbers that programs have issued without the cluster, so that the
@@ -26,7 +32,7 @@ interface Looked extends Found {
    * The sequence and counter that the emergency report is about; undefined if the sequence does not exist or the
    * counter was removed.
    */
-  readonly place: Place | undefined
+  readonly place: CounterLookup | undefined
   /** The first reported value that is not a valid number of the sequence; undefined if all values are valid. */
   readonly misfit: string | undefined
   /** True if the counter that the emergency report is about has been removed. */
@@ -84,7 +90,7 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
  * Applies a report of emergency numbers to its counter: moves the counter past them, and records which are used and
  * which are unused. Returns the numbers that were issued twice.
  */
-function settle(state: State, session: Session, request: Request, place: Place): string[] {
+function settle(state: State, session: Session, request: Request, place: CounterLookup): string[] {
   const sorted = (values: readonly string[]) =>
     [...new Set(values)].filter((value) => fits(value, place)).sort(byCodeUnits)
   const largest = sorted(valuesOf(request)).at(-1)
@@ -106,7 +112,7 @@ function settle(state: State, session: Session, request: Request, place: Place):
  * Moves the counter forward to the largest number that was issued in emergency mode. All numbers that the counter skips
  * are recorded as used.
  */
-function moveOn(state: State, session: Session, place: Place, largest: string): Counter {
+function moveOn(state: State, session: Session, place: CounterLookup, largest: string): Counter {
   const before = place.counter?.last
   if (before !== undefined && before >= largest) return place.counter!
   const next = nextNew(place.counter, place.spec)!
@@ -163,7 +169,7 @@ function retire({ state, session, counter }: Report, from: string, to: string): 
  * reservation or doubt. Returns `used`, or `twice` if the number conflicts with the cluster's records, or undefined if
  * it needs no new gap record.
  */
-function judgeUsed(report: Report, value: string, gap: Gap | undefined): Verdict | undefined {
+function judgeUsed(report: Report, value: string, gap: Gap | undefined): EmergencyNumberVerdict | undefined {
   const { state, session, counter, isRecorded } = report
   if (gap !== undefined) {
     const { owner, kind, filing } = gap.record
@@ -197,7 +203,7 @@ function judgeUsed(report: Report, value: string, gap: Gap | undefined): Verdict
 function recordAll(
   { state, session, counter }: Report,
   values: readonly string[],
-  judge: (value: string, gap: Gap | undefined) => Verdict | undefined,
+  judge: (value: string, gap: Gap | undefined) => EmergencyNumberVerdict | undefined,
 ): string[] {
   const { digits } = counter.sequence.spec
   const [first = '', last = ''] = [values[0], values.at(-1)]
@@ -241,6 +247,6 @@ function valuesOf({ last, used, unused }: Request): readonly string[] {
   return [...(last === undefined ? [] : [last]), ...used, ...unused]
 }
 
-function fits(value: string, place: Place | undefined): boolean {
+function fits(value: string, place: CounterLookup | undefined): boolean {
   return place !== undefined && isValue(value, place.spec.digits, place.spec.width)
 }

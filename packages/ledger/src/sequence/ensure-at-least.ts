@@ -6,7 +6,7 @@ import { countBetween } from './digits.ts'
 import { takeInUse } from './in-use.ts'
 import { JUMP_LEVEL, jump, lookAtJump } from './jump.ts'
 import { hasSeed, isOfEarlierPeriod, noteSeed } from './seeds.ts'
-import { cap, nextNew, type Place, type Sequences } from './sequences.ts'
+import { type CounterLookup, cap, nextNew, type Sequences } from './sequences.ts'
 
 // The operation `sequence.ensureAtLeast` reports that `value` is already in use, so new numbers must come after it. The
 // skipped numbers become one gap record. `takeInUse` decides what happens to smaller free numbers.
@@ -15,7 +15,7 @@ import { cap, nextNew, type Place, type Sequences } from './sequences.ts'
 // A value that belongs to an earlier period creates no counter. It is not refused either, because a program may report
 // its largest number at each start.
 
-interface Looked extends Place {
+interface Looked extends CounterLookup {
   readonly isOutdated?: true
 }
 
@@ -60,7 +60,7 @@ export const sequenceEnsureAtLeast: SessionCommand<'sequence.ensureAtLeast', Loo
 function checkJump(
   { core }: Sequences,
   { name, value }: RequestOf<'sequence.ensureAtLeast'>,
-  { sequence, spec, counter }: Place,
+  { sequence, spec, counter }: CounterLookup,
 ): Refusal | undefined {
   const next = counter && nextNew(counter, spec)
   if (next === undefined || core.level < JUMP_LEVEL) return undefined

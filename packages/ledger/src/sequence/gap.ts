@@ -11,7 +11,7 @@ import type { Doubt } from './doubts.ts'
 import { byMonth } from './gap-dates.ts'
 import { lateStartOf } from './seeds.ts'
 import type { Counter } from './sequence.ts'
-import type { Place, Sequences } from './sequences.ts'
+import type { CounterLookup, Sequences } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // The operation `sequence.gap` declares a range of numbers as a gap, so that they are never issued again. This is the
@@ -89,7 +89,7 @@ export function lookAtGap(
   sequences: Sequences,
   session: Session,
   request: RequestOf<'sequence.gap' | 'sequence.declareLost'>,
-): Place | Refusal {
+): CounterLookup | Refusal {
   const { owner, name, from, to, reason } = request
   if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
   if (typeof reason !== 'string' || reason.length < REASON_LENGTH_MIN || reason.length > REASON_LENGTH_MAX) {

@@ -73,16 +73,16 @@ export function withClusters(
   })
 }
 
-function isSame(one: Place, other: Place): boolean {
+function isSame(one: SiteRange, other: SiteRange): boolean {
   return one.from === other.from && one.to === other.to && isAt(one, other.site)
 }
 
-interface Place {
+interface SiteRange {
   readonly from: string
   readonly to: string
   readonly site?: string | undefined
 }
 
-export function isAt({ site }: Pick<Place, 'site'>, name: string | undefined): boolean {
+export function isAt({ site }: Pick<SiteRange, 'site'>, name: string | undefined): boolean {
   return site?.toLowerCase() === name?.toLowerCase()
 }

@@ -8,7 +8,7 @@ import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue, successor } from './digits.ts'
 import { takeInUse } from './in-use.ts'
 import type { Counter } from './sequence.ts'
-import { nextNew, type Place, type Sequences } from './sequences.ts'
+import { type CounterLookup, nextNew, type Sequences } from './sequences.ts'
 
 // The code that `sequence.ensureAtLeast` and `sequence.set` share. Both make a counter jump, so that it continues after
 // a value that is already in use.
@@ -22,7 +22,7 @@ export const JUMP_LEVEL = 3
 type Jump = RequestOf<'sequence.ensureAtLeast' | 'sequence.set'>
 
 /** Validates a request to move a counter to a value. Returns the located sequence and counter, or a refusal. */
-export function lookAtJump(sequences: Sequences, session: Session, request: Jump): Place | Refusal {
+export function lookAtJump(sequences: Sequences, session: Session, request: Jump): CounterLookup | Refusal {
   const { owner, value, reason } = request
   if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
   if (typeof reason !== 'string' || reason.length < 1 || reason.length > REASON_LENGTH_MAX) {
@@ -55,7 +55,7 @@ export function jump(
   sequences: Sequences,
   session: Session,
   { value, owner, reason }: Jump,
-  place: Place,
+  place: CounterLookup,
 ): Counter {
   const { spec } = place
   const from = place.counter === undefined ? undefined : nextNew(place.counter, spec)

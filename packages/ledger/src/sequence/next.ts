@@ -8,14 +8,14 @@ import { advance } from './digits.ts'
 import { noteIgnoredSettings } from './ignored-settings.ts'
 import { checkSeed, firstNew, overflow } from './new-numbers.ts'
 import { noteSeed, seedOf } from './seeds.ts'
-import type { Place } from './sequences.ts'
+import type { CounterLookup } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
 // The operation `sequence.next` issues one number, or a block of numbers, from a sequence of the kind `fast`. These
 // numbers cannot be given back.
 
 interface Looked extends Found {
-  readonly place: Place
+  readonly place: CounterLookup
   readonly first: string
   readonly last: string
 }

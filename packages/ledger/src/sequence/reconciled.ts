@@ -4,7 +4,7 @@ import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameKey, withNext, withoutBlankEnds } from '../names.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid } from '../result.ts'
-import { Reconciliation, type ReconciliationRow, type Span } from './reconciliation.ts'
+import { type ReconciledSpan, Reconciliation, type ReconciliationRow } from './reconciliation.ts'
 import type { Counter, Sequence } from './sequence.ts'
 import { type Sequences, scopeOf } from './sequences.ts'
 
@@ -90,7 +90,7 @@ export const sequenceReconciliations: Read<'sequence.reconciliations'> = (state,
 
 type Differences = Pick<ReconciliationRow, 'differences' | 'span'>
 
-function isCovered({ differences, span }: Differences, within: Span | undefined): boolean {
+function isCovered({ differences, span }: Differences, within: ReconciledSpan | undefined): boolean {
   if (differences === 0 || within === undefined) return true
   return span !== undefined && within.from <= span.from && span.to <= within.to
 }

@@ -1,7 +1,7 @@
 import type { Row, RowKey } from '../rows.ts'
 
 /** A span of a sequence's numbers that may cross periods. Both ends have the form `period/value`. */
-export interface Span {
+export interface ReconciledSpan {
   readonly from: string
   readonly to: string
 }
@@ -18,7 +18,7 @@ export interface ReconciliationRow {
    * The span from the first to the last number that differs from the ERP's documents. It is absent if there is no
    * difference, or if the positions of the differences are unknown.
    */
-  readonly span?: Span
+  readonly span?: ReconciledSpan
   readonly inFlight: number
   readonly client: string
   readonly wallMs: number

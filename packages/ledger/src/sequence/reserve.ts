@@ -18,7 +18,7 @@ import { checkSeed, firstNew, overflow } from './new-numbers.ts'
 import { periodOf } from './period.ts'
 import { noteSeed, seedOf } from './seeds.ts'
 import { Reservation } from './sequence.ts'
-import { nextFree, nextFreeIn, type Place } from './sequences.ts'
+import { type CounterLookup, nextFree, nextFreeIn } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
 // The operation `sequence.reserve` reserves the smallest free (returned) number of a counter, or else a new number. The
@@ -27,7 +27,7 @@ import { isWhole } from './spec.ts'
 // of them.
 
 interface Looked extends Found {
-  readonly place: Place
+  readonly place: CounterLookup
   readonly drawn: Drawn
 }
 
@@ -159,7 +159,7 @@ function checkBindable(
   { sequences }: State,
   session: Session,
   name: string,
-  { sequence }: Place,
+  { sequence }: CounterLookup,
 ): Refusal | undefined {
   if (sequence?.isChained === true) return invalid('name', name, expect('unchainedInDatabase'))
   return sequences.checkDoubts(session, true)
@@ -172,7 +172,7 @@ function checkBindable(
 function drawAuthorized(
   { sequences, licenses }: State,
   name: string,
-  place: Place,
+  place: CounterLookup,
   seed: string | undefined,
 ): Looked | Refusal | undefined {
   if (sequences.authorized.size === 0) return undefined

@@ -5,7 +5,7 @@ import { SEED_LEVEL } from '../levels.ts'
 import { advance, countBetween, isValue, reaches, successor } from './digits.ts'
 import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
-import { type Place, placeOf, type Sequences, scopeOf } from './sequences.ts'
+import { type CounterLookup, placeOf, type Sequences, scopeOf } from './sequences.ts'
 
 // A seed is a program's last used number, after which a new counter begins. Programs send their seed with every
 // request, and each period has a new counter. So a seed that is known from an earlier period of the same company and
@@ -25,7 +25,7 @@ interface Seeded {
  */
 export function seedOf(
   sequences: Sequences,
-  place: Place,
+  place: CounterLookup,
   { scope, seedIfAbsent: seed }: Seeded,
 ): string | undefined {
   return seed !== undefined && !scope.period && isOfEarlierPeriod(sequences, place, seed) ? undefined : seed
@@ -35,7 +35,7 @@ export function seedOf(
  * Returns true if `value` seems to be a number of an earlier period: an earlier counter of the same company and branch
  * began just after the value, received it as a seed (initial value), or ended at it.
  */
-export function isOfEarlierPeriod(sequences: Sequences, place: Place, value: string): boolean {
+export function isOfEarlierPeriod(sequences: Sequences, place: CounterLookup, value: string): boolean {
   const { level, loss } = sequences.core
   const { digits, width, utcOffsetMinutes, reset } = place.spec
   const earlier = level < SEED_LEVEL ? [] : earlierCounters(sequences, place)
@@ -67,7 +67,7 @@ export function isOfEarlierPeriod(sequences: Sequences, place: Place, value: str
 export function noteSeed(
   sequences: Sequences,
   session: Session,
-  place: Place,
+  place: CounterLookup,
   counter: Counter,
   request: Seeded,
 ): void {
@@ -123,7 +123,7 @@ function numbersBefore({ first, sequence }: Counter): { from: string; to: string
 }
 
 /** Returns the counters of earlier periods for the same sequence, company and branch, the oldest first. */
-function earlierCounters(sequences: Sequences, place: Place): Counter[] {
+function earlierCounters(sequences: Sequences, place: CounterLookup): Counter[] {
   const { sequence } = place
   if (sequence === undefined) return []
   const scope = scopeOf(place)

@@ -45,7 +45,7 @@ import { TestCopies } from './test-copies.ts'
  * The sequence and counter to which a request refers, with their keys. `sequence` and `counter` are undefined if they
  * do not exist yet.
  */
-export interface Place {
+export interface CounterLookup {
   readonly ok: true
   readonly sequence: Sequence | undefined
   readonly sequenceKey: string
@@ -136,7 +136,7 @@ export class Sequences {
    * Validates the name and scope of a request, and finds its sequence and counter. A missing sequence is not an error
    * if the request includes a definition (`spec`). Changes no state.
    */
-  locate(session: Session, { name, scope, spec }: Asked): Place | Refusal {
+  locate(session: Session, { name, scope, spec }: Asked): CounterLookup | Refusal {
     if (!isPart(name) || !isName(name)) return invalid('name', name, expect('noNul'))
     if (!isPart(scope.company)) return invalid('scope.company', scope.company, expect('textWithoutNul'))
     if (!isPart(scope.branch)) return invalid('scope.branch', scope.branch, expect('textWithoutNul'))
@@ -168,7 +168,7 @@ export class Sequences {
    * Finds the sequence and counter like {@link locate}, and also refuses a counter that is closed for removal. Use it
    * for operations that move the counter.
    */
-  locateOpen(session: Session, asked: Asked): Place | Refusal {
+  locateOpen(session: Session, asked: Asked): CounterLookup | Refusal {
     const place = this.locate(session, asked)
     return (place.ok && this.closures.check(place.sequenceKey, place.scopeKey, place.counter)) || place
   }
@@ -235,7 +235,7 @@ export class Sequences {
    * Refuses a new reservation in a chained sequence while another number of the counter is reserved or in doubt. Each
    * document needs the hash of the previous one, so only one can be in progress.
    */
-  checkChain(name: string, { sequence, counter }: Place): Refusal | undefined {
+  checkChain(name: string, { sequence, counter }: CounterLookup): Refusal | undefined {
     if (sequence?.isChained !== true || counter === undefined) return undefined
     let reservation: Reservation | undefined
     for (const one of counter.reserved.values()) {
@@ -258,7 +258,7 @@ export class Sequences {
   }
 
   /** Returns a refusal if the request would create a sequence or counter for which the namespace has no capacity. */
-  checkRoom(place: Place): Refusal | undefined {
+  checkRoom(place: CounterLookup): Refusal | undefined {
     if (place.counter !== undefined) return undefined
     const { core, counters } = this
     const namespace = namespaceOf(place.sequenceKey)
@@ -268,7 +268,7 @@ export class Sequences {
     )
   }
 
-  #hasOtherPeriod({ sequence, scopeKey }: Place): boolean {
+  #hasOtherPeriod({ sequence, scopeKey }: CounterLookup): boolean {
     if (sequence === undefined || sequence.spec.reset === 'never') return false
     const branch = scopeKey.slice(0, scopeKey.lastIndexOf('\0'))
     if (this.counters.lastBelow(`${sequence.key}\0${branch}`) !== undefined) return true
@@ -293,7 +293,7 @@ export class Sequences {
    * Refuses to issue numbers from a counter that is on hold after a restore, because the lost log entries may have
    * issued these numbers already.
    */
-  checkHeld(name: string, place: Place): Refusal | undefined {
+  checkHeld(name: string, place: CounterLookup): Refusal | undefined {
     const { sequenceKey, counter } = place
     // The counter does not exist, but a client has reported a committed number of it. So the restore has lost the
     // counter, and it must not begin again as a new one.
@@ -320,7 +320,7 @@ export class Sequences {
    * Returns the largest number that a client has reported as committed after a restore, if it is above the counter's
    * last number; otherwise undefined.
    */
-  claimAt(place: Pick<Place, 'sequenceKey' | 'spec' | 'counter' | 'scopeKey'>): string | undefined {
+  claimAt(place: Pick<CounterLookup, 'sequenceKey' | 'spec' | 'counter' | 'scopeKey'>): string | undefined {
     const { sequenceKey, spec, counter } = place
     if (this.claims.table.size === 0) return undefined
     const namespace = namespaceOf(sequenceKey)
@@ -401,7 +401,7 @@ export class Sequences {
    * Sets the counter's last number to `value`, and first creates the sequence and the counter if they do not exist.
    * Emits the event `sequence.low` when the counter begins to run out of numbers.
    */
-  moveTo(place: Place, value: string, session: Session, owner: string): Counter {
+  moveTo(place: CounterLookup, value: string, session: Session, owner: string): Counter {
     const sequence = place.sequence ?? this.define(place.sequenceKey, place.spec)
     let { counter } = place
     const before = counter?.last ?? ''
@@ -427,7 +427,7 @@ export class Sequences {
   /**
    * Stores the first number of a counter that `moveTo` has just created. Call it after `moveTo`, with the same `place`.
    */
-  noteFirst(place: Place, counter: Counter, first: string | undefined): void {
+  noteFirst(place: CounterLookup, counter: Counter, first: string | undefined): void {
     if (place.counter === undefined && this.core.level >= RECONCILE_LEVEL) counter.first = first
   }
 
@@ -656,7 +656,7 @@ export class Sequences {
   }
 }
 
-export function placeOf(counter: Counter): Place {
+export function placeOf(counter: Counter): CounterLookup {
   const { sequence, scopeKey } = counter
   const { key: sequenceKey, spec } = sequence
   return { ok: true, sequence, sequenceKey, spec, counter, scopeKey, period: scopeOf(counter).period }

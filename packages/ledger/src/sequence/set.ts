@@ -5,7 +5,7 @@ import { refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
 import { takeInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
-import type { Place, Sequences } from './sequences.ts'
+import type { CounterLookup, Sequences } from './sequences.ts'
 
 // The operation `sequence.set`, with which an administrator states the last number in use. It works like
 // `sequence.ensureAtLeast`, but refuses a value below the counter's last number, because that would repeat numbers. A
@@ -13,7 +13,7 @@ import type { Place, Sequences } from './sequences.ts'
 // committed is refused too.
 // A counter that is stopped after a restore or after emergency mode is released, and continues after the value.
 
-export const sequenceSet: SessionCommand<'sequence.set', Place> = {
+export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
   look({ sequences }, session, request) {
     const place = lookAtJump(sequences, session, request)
     if (!place.ok) return place
@@ -53,7 +53,7 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
  * Returns true if `value` is the number that a client reported as committed after a restore, and the counter is active
  * and already past it. Setting the counter to that value then only clears the client's report.
  */
-function isPassedClaim({ core, claims }: Sequences, { counter }: Place, value: string): boolean {
+function isPassedClaim({ core, claims }: Sequences, { counter }: CounterLookup, value: string): boolean {
   if (core.level < EVIDENCE_LEVEL || counter?.heldFrom !== 0 || value >= counter.last) return false
   return claims.largestOf(namespaceOf(counter.key), counter.tableKey) === value
 }

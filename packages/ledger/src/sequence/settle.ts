@@ -6,7 +6,7 @@ import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { Doubt } from './doubts.ts'
 import type { Counter, Reservation } from './sequence.ts'
-import type { Place, Sequences } from './sequences.ts'
+import type { CounterLookup, Sequences } from './sequences.ts'
 import type { Settlement } from './settlements.ts'
 
 // The code that the operations `sequence.confirm`, `sequence.rollback` and `sequence.depart` share to find and settle a
@@ -61,7 +61,7 @@ export function findOpen(
  * Refuses a request that names no period, if the sequence restarts in each period. A number belongs to the period in
  * which it was issued. The current period may be a later one, in which the same value is a different number.
  */
-export function checkPeriod({ spec }: Place, { scope }: Pick<Request, 'scope'>): Refusal | undefined {
+export function checkPeriod({ spec }: CounterLookup, { scope }: Pick<Request, 'scope'>): Refusal | undefined {
   if (spec.reset === 'never' || (scope.period !== undefined && scope.period !== '')) return undefined
   return invalid('scope.period', scope.period ?? '', expect('period'))
 }

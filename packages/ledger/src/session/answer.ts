@@ -11,7 +11,7 @@ import { withWords } from '../stored-result.ts'
 const ANSWER_BYTES = 200
 
 /** The stored answer to a request, kept for retries until the client acknowledges it. Its row is `a/<session>/<id>`. */
-export class Answer implements Row {
+export class StoredAnswer implements Row {
   readonly session: number
   readonly id: number
   /**
@@ -39,7 +39,7 @@ export class Answer implements Row {
    * The next newer answer in the session's list of answers that are deleted by age, because no client acknowledges
    * them.
    */
-  nextKept: Answer | undefined = undefined
+  nextKept: StoredAnswer | undefined = undefined
   dirtyAt = -1
   stored = false
   gone = false

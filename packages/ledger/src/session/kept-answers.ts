@@ -1,5 +1,5 @@
 import type { Session } from '../graph.ts'
-import type { Answer } from './answer.ts'
+import type { StoredAnswer } from './answer.ts'
 
 // How long the answers of a session without a connection are stored. Its callers identify requests by idempotency keys,
 // and never acknowledge an answer. Within this time, a caller has certainly retried or given up.
@@ -16,7 +16,7 @@ const KEPT_MIN_MS = 60_000
  * Appends an answer to the session's list of answers that are deleted by age, and indexes it by its idempotency key.
  * Answers must be added oldest first, also when the ledger is restored from its rows.
  */
-export function keepAnswer(session: Session, answer: Answer): void {
+export function keepAnswer(session: Session, answer: StoredAnswer): void {
   if (session.lastKept === undefined) session.firstKept = answer
   else session.lastKept.nextKept = answer
   session.lastKept = answer
@@ -28,9 +28,9 @@ export function keepAnswer(session: Session, answer: Answer): void {
  * Removes the expired answers from the session's list of unacknowledged answers, and returns them. The caller must
  * delete them with `Sessions.forget`.
  */
-export function takeOldAnswers(session: Session, timeMs: number): readonly Answer[] {
+export function takeOldAnswers(session: Session, timeMs: number): readonly StoredAnswer[] {
   const beforeMs = timeMs - keptMsOf(session)
-  const old: Answer[] = []
+  const old: StoredAnswer[] = []
   let oldest = session.firstKept
   for (; oldest !== undefined && oldest.atMs < beforeMs; oldest = oldest.nextKept) {
     session.requests.delete(oldest.request)

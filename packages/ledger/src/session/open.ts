@@ -11,7 +11,7 @@ import {
   TTL_MS_MIN,
 } from '../limits.ts'
 import { isName } from '../names.ts'
-import type { Answer, OpeningCommand } from '../operation.ts'
+import type { OpeningCommand, OperationResult } from '../operation.ts'
 import { noteOpenedSession } from '../recovery/interruptions.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
@@ -97,7 +97,7 @@ const COMPARED = [
   'detached',
 ] as const
 
-export function opened(session: Session): Answer<'session.open' | 'session.resume'> {
+export function opened(session: Session): OperationResult<'session.open' | 'session.resume'> {
   return {
     ok: true,
     value: { session: session.id, generation: session.generation, ttlMs: session.ttlMs },

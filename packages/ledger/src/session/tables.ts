@@ -15,7 +15,7 @@ import {
   text,
 } from '../row-shape.ts'
 import { byKey, type Table } from '../table.ts'
-import { Answer, type AnswerFields } from './answer.ts'
+import { type AnswerFields, StoredAnswer } from './answer.ts'
 import { keepAnswer } from './kept-answers.ts'
 import { addLease } from './leases.ts'
 import { OwnerLease } from './owner-lease.ts'
@@ -95,7 +95,7 @@ export const answerTable: Table<'a', AnswerFields> = {
     for (const { key, value } of rows) {
       const at = key.indexOf('/')
       const session = sessions.get(Number(key.slice(0, at)))
-      const answer = new Answer(session.id, Number(key.slice(at + 1)), value)
+      const answer = new StoredAnswer(session.id, Number(key.slice(at + 1)), value)
       answer.stored = true
       session.answers.add(answer)
       session.countAnswer(answer, 1)

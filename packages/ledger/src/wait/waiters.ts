@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert'
 import type { Core } from '../core.ts'
-import type { Line, Owner, Resource, Session, Waiter } from '../graph.ts'
+import type { Owner, Resource, Session, Waiter, WaitQueue } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
 import { PASSING_LEVEL } from '../levels.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
-import { Answer } from '../session/answer.ts'
+import { StoredAnswer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
 import { Candidates } from './candidates.ts'
@@ -32,7 +32,7 @@ export class Waiters {
    */
   readonly #touched: Resource[] = []
   /** The license queues in which a waiting request may have become grantable. */
-  readonly #lines: Line[] = []
+  readonly #lines: WaitQueue[] = []
   readonly #candidates = new Candidates()
   readonly #passers = new Passers()
   /**
@@ -87,7 +87,7 @@ export class Waiters {
   }
 
   /** Schedules a check of the requests in this license queue, because some may have become grantable. */
-  touchLine(line: Line): void {
+  touchLine(line: WaitQueue): void {
     if (line.touched || line.isEmpty) return
     line.touched = true
     this.#lines.push(line)
@@ -151,7 +151,12 @@ export class Waiters {
   /** Stores the answer of a request, so that a retry gets it again until the client acknowledges it. */
   remember(session: Session, id: number, body: number, result: Result, request = ''): void {
     const stored = resultToStore(result, this.#core.level)
-    const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
+    const answer = new StoredAnswer(session.id, id, {
+      body,
+      result: stored,
+      request,
+      atMs: this.#core.timeMs,
+    })
     session.answers.add(answer)
     if (answer.bytes + answer.extraBytes > 0) session.countAnswer(answer, 1)
     if (request !== '') keepAnswer(session, answer)

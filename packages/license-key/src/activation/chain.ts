@@ -35,10 +35,10 @@ export interface Chain {
  * - `behind`: the service itself went back; grant it;
  * - `duplicate`: two clusters live on; grant neither until people have chosen.
  */
-export type Verdict = 'next' | 'repeated' | 'restored' | 'behind' | 'duplicate'
+export type ChainVerdict = 'next' | 'repeated' | 'restored' | 'behind' | 'duplicate'
 
 export interface Followed {
-  readonly verdict: Verdict
+  readonly verdict: ChainVerdict
   /** Store it together with the answer, in one transaction. */
   readonly chain: Chain
   /** For `duplicate`: the other cluster. */

@@ -5,7 +5,7 @@ import { generateKeyPair, type KeyPair, signKey } from '../signature.ts'
 import { isFollowerNonce, withSuccessions } from '../succession.ts'
 import type { Succession } from '../succession-shape.ts'
 import type { ActivationAnswer } from './answers.ts'
-import { beginChain, type Chain, followChain, type Verdict } from './chain.ts'
+import { beginChain, type Chain, type ChainVerdict, followChain } from './chain.ts'
 import { newInstallationId, newOneTimeCode } from './installation-id.ts'
 import { type ActivationRefusal, activationRefusals } from './refusals.ts'
 import type { ActivationRequest } from './requests.ts'
@@ -39,7 +39,7 @@ export class StandInService {
   /** Serials of the keys that the cluster has confirmed. */
   readonly confirmed: number[] = []
   /** Of refreshes. */
-  readonly verdicts: Verdict[] = []
+  readonly verdicts: ChainVerdict[] = []
   products: readonly Product[]
   /** What the accepted terms say; undefined: an older service, which does not say it. */
   needsUsage: boolean | undefined

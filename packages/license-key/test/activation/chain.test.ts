@@ -1,4 +1,5 @@
 import t from 'tap'
+import type { ChainVerdict } from '../../src/activation/chain.ts'
 import {
   type ActivateRequest,
   beginChain,
@@ -11,7 +12,6 @@ import {
   readRequestCode,
   requestCodeOf,
   settleChain,
-  type Verdict,
 } from '../../src/activation/index.ts'
 
 const installationId = newInstallationId(Buffer.from('an installation'))
@@ -62,7 +62,7 @@ class Service {
     '',
   )
 
-  refresh(cluster: Cluster, isAnswerLost = false): Verdict {
+  refresh(cluster: Cluster, isAnswerLost = false): ChainVerdict {
     const { verdict, chain } = followChain(this.chain, cluster.ask(), cluster.name)
     this.chain = chain
     if (!isAnswerLost && verdict !== 'duplicate') cluster.hear()

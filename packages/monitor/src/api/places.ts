@@ -1,5 +1,5 @@
 /** A room with its members, or a member that has no place. */
-export interface Place {
+export interface MemberGroup {
   readonly kind: 'place' | 'member'
   readonly name: string
   readonly members: readonly string[]

@@ -7,7 +7,7 @@ import type { Texts } from '../texts/index.ts'
 import { useMonitor } from './context.ts'
 import { changesOf } from './key-changes.ts'
 
-type Answer = ResultOf<'activation.activate'>
+type ActivationResult = ResultOf<'activation.activate'>
 
 /** Far more than an activation text with eight keys has. */
 const TEXT_MAX = 4_000
@@ -22,12 +22,14 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
   const words = texts.activate
   const [text, setText] = useState('')
   const [isTried, setTried] = useState(false)
-  const [answer, setAnswer] = useState<Answer>()
+  const [answer, setAnswer] = useState<ActivationResult>()
   const read = readActivationText(text)
   const activate = async () => {
     setTried(true)
     if (read === undefined) return
-    setAnswer(await server.ask<Answer>('/v1/ops/activation.activate', { method: 'POST', body: read }))
+    setAnswer(
+      await server.ask<ActivationResult>('/v1/ops/activation.activate', { method: 'POST', body: read }),
+    )
   }
   if (answer !== undefined) {
     return (
@@ -68,7 +70,7 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
 }
 
 /** An installation that got no share at the portal has a valid key, and refuses every user. */
-function hasUnits({ file }: Answer): boolean {
+function hasUnits({ file }: ActivationResult): boolean {
   if (file === undefined) return true
   const { products, delegation } = (JSON.parse(file) as { body: LicenseKey }).body
   // A site gets its units from its center.

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
 import { changesOf } from './key-changes.ts'
 
-type Answer = ResultOf<'activation.refresh'>
+type RefreshResult = ResultOf<'activation.refresh'>
 
 /** Asks the service of the vendor for the licenses now, and says what has changed. */
 export function RefreshButton({ look = '' }: { look?: string }) {
@@ -25,12 +25,12 @@ export function RefreshButton({ look = '' }: { look?: string }) {
 function RefreshDialog({ onClose }: { onClose: () => void }) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()
-  const [answer, setAnswer] = useState<Answer>()
+  const [answer, setAnswer] = useState<RefreshResult>()
   const [trouble, setTrouble] = useState('')
   const words = texts.refresh
   useEffect(() => {
     server
-      .ask<Answer>('/v1/ops/activation.refresh', { method: 'POST', body: {} })
+      .ask<RefreshResult>('/v1/ops/activation.refresh', { method: 'POST', body: {} })
       .then(setAnswer, (error: Error) => setTrouble(error.message))
   }, [])
   return (

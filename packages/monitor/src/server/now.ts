@@ -11,7 +11,7 @@ import {
   slowMembers,
   votersOf,
 } from '@tranca/health/internal'
-import type { Place } from '../api/places.ts'
+import type { MemberGroup } from '../api/places.ts'
 import {
   type Attention,
   attentionTo,
@@ -82,7 +82,7 @@ export interface Now extends Assessment {
   /** Clients have not given up their sessions for lack of a leader. */
   readonly sessionsMayLive: boolean
   readonly members: readonly Member[]
-  readonly places: readonly Place[]
+  readonly places: readonly MemberGroup[]
   /** The size of a majority. */
   readonly votesNeeded: number
   readonly needsHardlock: boolean

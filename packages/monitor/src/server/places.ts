@@ -1,14 +1,14 @@
 import type { Facts } from '@tranca/health'
 import { cutLines, lossesIn } from '@tranca/health/internal'
-import type { Place } from '../api/places.ts'
+import type { MemberGroup } from '../api/places.ts'
 
 /** The members by place, each place with the prediction of `tranca doctor`. */
 export function placesOf(
   members: readonly { readonly name: string; readonly place: string }[],
   facts: Facts | undefined,
-): Place[] {
+): MemberGroup[] {
   const losses = facts?.isLed ? lossesIn(facts.best, cutLines(facts)) : undefined
-  const places = new Map<string, Place>()
+  const places = new Map<string, MemberGroup>()
   for (const member of members) {
     const [kind, name] =
       member.place === '' ? (['member', member.name] as const) : (['place', member.place] as const)

@@ -79,7 +79,7 @@ interface Taking {
  * The result of an activation request, for the administrator. If the vendor's service failed or refused, `failure` has
  * the reason, for the log.
  */
-export type Outcome = Result & { readonly failure?: Pick<ServiceFailure, 'cause' | 'reason'> }
+export type ActivationOutcome = Result & { readonly failure?: Pick<ServiceFailure, 'cause' | 'reason'> }
 
 /**
  * Sends the cluster's requests to the vendor's license service, and installs the license keys from the responses. Only
@@ -96,7 +96,7 @@ export class ActivationHandler {
     this.#options = options
   }
 
-  handle(request: ActivationAdminRequest, by: string): Promise<Outcome> {
+  handle(request: ActivationAdminRequest, by: string): Promise<ActivationOutcome> {
     switch (request.op) {
       case 'activation.activate':
         return this.#inTurn(() => this.#activate(request, by))
@@ -112,7 +112,7 @@ export class ActivationHandler {
   }
 
   /** Requests a license key for the coming days from the vendor's service, and installs that key. */
-  refresh(options: RefreshOptions): Promise<Outcome> {
+  refresh(options: RefreshOptions): Promise<ActivationOutcome> {
     return this.#inTurn(() => this.#refresh(options))
   }
 
@@ -160,7 +160,7 @@ export class ActivationHandler {
   async #activate(
     request: Extract<ActivationAdminRequest, { op: 'activation.activate' }>,
     by: string,
-  ): Promise<Outcome> {
+  ): Promise<ActivationOutcome> {
     const { configured, ledger, line } = this.#options
     const { service } = request
     const choice =
@@ -216,7 +216,7 @@ export class ActivationHandler {
     return { ok: true, signed }
   }
 
-  async #refresh({ by, dryRun = false, sendUsage, urls }: RefreshOptions): Promise<Outcome> {
+  async #refresh({ by, dryRun = false, sendUsage, urls }: RefreshOptions): Promise<ActivationOutcome> {
     const choice = this.#vendor()
     if (!choice.ok) return choice
     const made = await this.#refreshRequest(sendUsage)
@@ -225,14 +225,14 @@ export class ActivationHandler {
     return this.#exchange(signed.body, { ...choice, ...(urls && { urls }) }, { by, dryRun, sentDay })
   }
 
-  async #emergency(reason: string, by: string): Promise<Outcome> {
+  async #emergency(reason: string, by: string): Promise<ActivationOutcome> {
     const choice = this.#vendor()
     if (!choice.ok) return choice
     const request = this.#plainRequest({ kind: 'emergency', reason })
     return request === undefined ? refuse('notActivated') : this.#exchange(request, choice, { by })
   }
 
-  async #release(by: string): Promise<Outcome> {
+  async #release(by: string): Promise<ActivationOutcome> {
     const choice = this.#vendor()
     if (!choice.ok) return choice
     const request = this.#plainRequest({ kind: 'release' })
@@ -355,7 +355,11 @@ export class ActivationHandler {
    * to the service. If the new key has fewer units, the confirmation lets the service give the freed units to other
    * installations.
    */
-  async #exchange(request: ActivationRequest, choice: VendorChoice, taking: Taking): Promise<Outcome> {
+  async #exchange(
+    request: ActivationRequest,
+    choice: VendorChoice,
+    taking: Taking,
+  ): Promise<ActivationOutcome> {
     const read = await this.#ask(request, choice)
     if (!read?.ok || read.answer.refusal !== undefined) return refusalOf(read)
     const outcome = await this.#accept(read.answer, taking)
@@ -375,7 +379,7 @@ export class ActivationHandler {
   async #accept(
     answer: ActivationAnswer,
     { by, dryRun = false, sentDay, service }: Taking,
-  ): Promise<Outcome> {
+  ): Promise<ActivationOutcome> {
     const { installKey, propose } = this.#options
     if (answer.refusal !== undefined) return refusalOf({ ok: true, answer, url: '' })
     const settles = answer.to === 'activate' || answer.to === 'refresh'
@@ -466,7 +470,7 @@ function lentUnits(ledger: Ledger): readonly LentUnits[] {
     .slice(0, LENT_ROWS_MAX)
 }
 
-function refusalOf(read: ServiceAnswer | undefined): Refusal & Outcome {
+function refusalOf(read: ServiceAnswer | undefined): Refusal & ActivationOutcome {
   if (read === undefined) return refuse('uncertain')
   if (!read.ok) {
     const { cause, reason, keyId } = read

@@ -12,8 +12,8 @@ import { VERSION } from '../version.ts'
 import {
   type ActivationAdminRequest,
   ActivationHandler,
+  type ActivationOutcome,
   isSpeaking,
-  type Outcome,
 } from './activation-handler.ts'
 import { dueMs, RefreshSchedule } from './refresh-schedule.ts'
 import { type Configured, urlsInForce } from './vendor-choice.ts'
@@ -98,7 +98,7 @@ export class Activation implements Part {
    * Records in the ledger that the vendor refused a manual refresh of the license key, or that the response had a bad
    * signature. A retry cannot fix these failures, so all administrators must see them, not only the one who asked.
    */
-  async #keepRefusal({ failure }: Outcome): Promise<void> {
+  async #keepRefusal({ failure }: ActivationOutcome): Promise<void> {
     if (failure?.cause !== 'refused' && failure?.cause !== 'badSignature') return
     const { calendarMs, failure: before } = this.#validity()
     const nextMs = before !== undefined && before.nextMs > calendarMs ? before.nextMs : this.#nextMs()
@@ -154,7 +154,7 @@ export class Activation implements Part {
     this.#line.stop()
   }
 
-  #refreshed(outcome: Outcome): void {
+  #refreshed(outcome: ActivationOutcome): void {
     const { environment, logger, replica } = this.#context
     if (outcome.ok) {
       const { serial, installed, added, removed, changed, reducedBelowUse } =

@@ -9,7 +9,7 @@ import { Clients } from '../clients/clients.ts'
 import { CredentialList } from '../clients/credential-list.ts'
 import { Failover } from '../duties/failover.ts'
 import { LicenseDuties } from '../duties/license-duties.ts'
-import { Sessions } from '../duties/sessions.ts'
+import { SessionDuties } from '../duties/sessions.ts'
 import { Hardlocks } from '../hardlock/hardlocks.ts'
 import { HandOverLines } from '../history/hand-over-lines.ts'
 import { HistoryNotes } from '../history/history-notes.ts'
@@ -41,7 +41,7 @@ export interface ServiceParts {
   readonly outages: Outages
   readonly handOverLines: HandOverLines
   readonly notes: HistoryNotes
-  readonly sessions: Sessions
+  readonly sessions: SessionDuties
   readonly clocks: WallClocks
   readonly disks: HungDisks
   readonly licenses: LicenseDuties
@@ -86,7 +86,7 @@ export function buildServices(
     outages,
   )
   const notes = new HistoryNotes(context, hub)
-  const sessions = new Sessions(context, (session) => lostSessions.isSilent(session))
+  const sessions = new SessionDuties(context, (session) => lostSessions.isSilent(session))
   const clocks = new WallClocks(context, (member, words) => void hub.send(member, FrameKind.clock, [[words]]))
   const disks = new HungDisks(
     context,

@@ -9,7 +9,7 @@ import { type LiveSession, SessionKeeper } from './session-keeper.ts'
  * The part of a node that expires sessions while the node leads. It tracks when each client last sent something, and
  * ends the sessions of silent clients.
  */
-export class Sessions implements Part {
+export class SessionDuties implements Part {
   readonly #context: NodeContext
   readonly #keeper: SessionKeeper
   readonly #expired

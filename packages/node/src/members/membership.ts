@@ -31,7 +31,7 @@ import { PeerMemory } from './memory.ts'
 import { Moves } from './moves.ts'
 import { OtherIncarnations } from './other-incarnations.ts'
 import { OwnPlace } from './own-place.ts'
-import type { Verdict } from './roll-call.ts'
+import type { RollCallVerdict } from './roll-call.ts'
 import { SequenceHold } from './sequence-hold.ts'
 import { isPromoted, OwnStanding } from './standing.ts'
 import { storedMarks, storedWallMs } from './stored-marks.ts'
@@ -473,7 +473,7 @@ export class Membership implements Part {
    * Carries out the start-up decision (join without a vote, found a new cluster, or continue as before), and then
    * starts the replica.
    */
-  async #takePart(verdict: Exclude<Verdict, { kind: 'wait' }>): Promise<void> {
+  async #takePart(verdict: Exclude<RollCallVerdict, { kind: 'wait' }>): Promise<void> {
     const { ledger, logger, probe, storage } = this.#context
     let begins = ledger()
     if (verdict.kind === 'join') {

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
-import type { Answer } from '../peers/ask.ts'
+import type { PeerAnswer } from '../peers/ask.ts'
 import type { Hello } from '../peers/greeting.ts'
 
 /** The state of the check whether a member's process answers at the new address that it claims. */
@@ -20,14 +20,14 @@ interface Look {
 export class Moves {
   readonly #clock: Clock
   readonly #logger: Logger
-  readonly #ask: (address: string, answered: (answer: Answer) => void) => void
+  readonly #ask: (address: string, answered: (answer: PeerAnswer) => void) => void
   readonly #looks = new Map<number, Look>()
   #sayMs = 0
 
   constructor(options: {
     clock: Clock
     logger: Logger
-    ask: (address: string, answered: (answer: Answer) => void) => void
+    ask: (address: string, answered: (answer: PeerAnswer) => void) => void
   }) {
     this.#clock = options.clock
     this.#logger = options.logger

@@ -3,7 +3,7 @@ import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
 import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
-import type { Answer } from '../peers/ask.ts'
+import type { PeerAnswer } from '../peers/ask.ts'
 import type { Hello, Memory, Refused } from '../peers/greeting.ts'
 import { say } from '../texts/reports.ts'
 
@@ -66,7 +66,7 @@ export class OwnPlace {
    * address in the ledger, asks which process answers at the ledger's address, and calls `free` unless the original
    * does. The only member of a cluster has no other way to detect its original.
    */
-  look(ask: (address: string, answered: (answer: Answer) => void) => void, free: () => void): void {
+  look(ask: (address: string, answered: (answer: PeerAnswer) => void) => void, free: () => void): void {
     const { generation = 0, id, run, peer } = this.#hello()
     const recorded = this.#recorded()
     if (recorded === undefined || recorded === peer) return free()

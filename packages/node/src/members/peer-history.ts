@@ -12,7 +12,7 @@ import { contradiction } from './roll-call.ts'
  * A suspicion that a member has lost data: the member reports fewer starts or log entries than this node has recorded
  * for it.
  */
-export interface Doubt {
+export interface HistoryDoubt {
   /** The id of the process run (one start of a member) that seems to have lost data. */
   readonly run: string
   /** A human-readable description of how the member's state contradicts this node's record of the member. */
@@ -34,7 +34,7 @@ export interface PeerHistory {
    * detected.
    */
   readonly forkIndex?: number | undefined
-  readonly doubt?: Doubt | undefined
+  readonly doubt?: HistoryDoubt | undefined
   /**
    * The id of the member's process run that is no longer suspected of having lost data: the member has rejoined, or a
    * log was shown to contain all entries in question. Without this field, a member that only responds to handshakes

@@ -21,7 +21,7 @@ export interface OwnState extends LogEnd {
   readonly remembers: number
 }
 
-export type Verdict =
+export type RollCallVerdict =
   /** Too few members have answered so far, so the starting node does not take part in the cluster yet. */
   | { readonly kind: 'wait' }
   /** A quorum of members has no evidence that this node has lost data, so the node may vote and become a candidate. */
@@ -122,7 +122,7 @@ export class RollCall {
     )
   }
 
-  onWelcome({ self: answer, memory }: Welcome): Verdict {
+  onWelcome({ self: answer, memory }: Welcome): RollCallVerdict {
     const self = this.#latestOf(answer)
     this.#heard.set(self.id, { self, memory })
     this.follow(self.electorate)
@@ -147,7 +147,7 @@ export class RollCall {
    * current verdict. If the member has restarted, its earlier response is discarded, and the member counts again only
    * after its new process has responded.
    */
-  onHello(greeting: Hello): Verdict {
+  onHello(greeting: Hello): RollCallVerdict {
     const hello = this.#latestOf(greeting)
     const heard = this.#heard.get(hello.id)
     if (heard?.self.run === hello.run) this.#heard.set(hello.id, { self: hello, memory: heard.memory })
@@ -179,7 +179,7 @@ export class RollCall {
    * Returns the start-up decision that follows from the responses received so far. The only node of a cluster, and a
    * node that is already rejoining, do not have to wait for responses.
    */
-  verdict(): Verdict {
+  verdict(): RollCallVerdict {
     const { standing } = this.#own
     if (standing === 'joining') return { kind: 'vouched' }
     const own = this.#ownElectorates
@@ -280,7 +280,7 @@ export class RollCall {
     return new Map([[this.#self, this.#own.directory], ...others])
   }
 
-  #join(remembered: number, reason: Sentence): Verdict {
+  #join(remembered: number, reason: Sentence): RollCallVerdict {
     const at = Math.max(remembered, this.#own.starts) + 1
     return { kind: 'join', joined: { at, as: this.#own.standing === 'new' ? 'new' : 'less' }, reason }
   }

@@ -6,9 +6,16 @@ import type { Hello, Welcome } from '../peers/greeting.ts'
 import { say } from '../texts/reports.ts'
 import type { Electorate } from './electorate.ts'
 import { type LogEnd, reaches } from './log-end.ts'
-import { isFor, type Lack, type OwnState, RollCall, type Standing, type Verdict } from './roll-call.ts'
+import {
+  isFor,
+  type Lack,
+  type OwnState,
+  RollCall,
+  type RollCallVerdict,
+  type Standing,
+} from './roll-call.ts'
 
-type Decision = Exclude<Verdict, { kind: 'wait' }>
+type Decision = Exclude<RollCallVerdict, { kind: 'wait' }>
 
 /**
  * The functions that a starting node uses to contact the other members while it waits for their handshake responses.
@@ -209,7 +216,7 @@ export class OwnStanding {
     this.#roll.became({ standing: 'joining', joined })
   }
 
-  #take(verdict: Verdict): void {
+  #take(verdict: RollCallVerdict): void {
     if (this.#decided || verdict.kind === 'wait') return
     // Wait briefly for the remaining voters, even though a quorum has confirmed this node. A member that has answered
     // may have lost the record of this node that another member still has.

@@ -9,7 +9,7 @@ import { type Ask, decodeHello, encodeGreeting, type Hello } from './greeting.ts
  * The result of asking which process listens at an address: the greeting of the member that responded, or a text that
  * says why the query failed.
  */
-export type Answer = { readonly who: Hello } | { readonly failure: string }
+export type PeerAnswer = { readonly who: Hello } | { readonly failure: string }
 
 /**
  * Connects to an address and asks which member process listens there. The query changes no state at the other end.
@@ -25,12 +25,12 @@ export function askWho(
     /** Throws if the certificate of the responding process does not belong to the member `id` that it claims to be. */
     prove: (stream: Stream, id: number) => void
   },
-  answered: (answer: Answer) => void,
+  answered: (answer: PeerAnswer) => void,
 ): () => void {
   const { transport, clock, address, ask } = options
   const frames = new PeerFrameReader(limits.greetingSizeMax)
   let isOver = false
-  const finish = (answer: Answer | undefined): void => {
+  const finish = (answer: PeerAnswer | undefined): void => {
     if (isOver) return
     isOver = true
     cancel()

@@ -5,7 +5,7 @@ import type { Identity } from '../environment/identity.ts'
 import type { Listener, Stream, Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
 import { say } from '../texts/reports.ts'
-import { type Answer, askWho } from './ask.ts'
+import { askWho, type PeerAnswer } from './ask.ts'
 import { type FrameKind, peerFrame } from './frames.ts'
 import {
   type Accepted,
@@ -306,7 +306,7 @@ export class PeerHub {
   }
 
   /** Asks which member process listens at an address. The query changes no state at the other end. */
-  ask(address: string, answered: (answer: Answer) => void): void {
+  ask(address: string, answered: (answer: PeerAnswer) => void): void {
     if (this.#closed) return
     const { cluster, id } = this.#handlers().hello()
     const giveUp = askWho(

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts'
-import type { Answer } from './ask.ts'
+import type { PeerAnswer } from './ask.ts'
 import type { Hello, Refused } from './greeting.ts'
 import type { CurrentRuns } from './runs.ts'
 
@@ -15,7 +15,7 @@ export interface JudgePorts {
   /** Returns the member's address from the ledger, or from the configuration while the ledger has no members. */
   onRecord(id: number): string | undefined
   /** Connects to the address and asks which process listens there. Calls `answered` once with the result. */
-  ask(address: string, answered: (answer: Answer) => void): void
+  ask(address: string, answered: (answer: PeerAnswer) => void): void
   /** Called when a new process has replaced the previous process of member `id`. */
   replaced(id: number): void
 }

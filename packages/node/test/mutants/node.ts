@@ -399,7 +399,7 @@ export const mutants: readonly Mutant[] = [
     bug: 'what was heard while a member waited for the others does not count',
     file: `${src}/members/standing.ts`,
     find: 'const verdict = this.#roll.verdict()',
-    replace: "const verdict = { kind: 'vouched' as const } as Verdict",
+    replace: "const verdict = { kind: 'vouched' as const } as RollCallVerdict",
     catchers: ['table:node/standing'],
   },
   {

@@ -32,7 +32,7 @@ export interface Actions extends PersonActions, CustomerActions, DeskActions {}
 export interface Lists extends CustomerLists, DeskLists {}
 
 /** The answer of a read or a deed. */
-export type Answer<Name extends keyof Reads | keyof Actions> = Name extends keyof Reads
+export type RouteAnswer<Name extends keyof Reads | keyof Actions> = Name extends keyof Reads
   ? Reads[Name]['answer']
   : Name extends keyof Actions
     ? Actions[Name]['answer']
@@ -100,3 +100,5 @@ export type CustomerDeeds = CustomerActions
 export type DeskDeeds = DeskActions
 /** @deprecated Use `PersonActions`. */
 export type PersonDeeds = PersonActions
+/** @deprecated Use `RouteAnswer`. */
+export type Answer<Name extends keyof Reads | keyof Actions> = RouteAnswer<Name>

@@ -1,7 +1,7 @@
 import { type Format, Server } from '@tranca/web'
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { Actions, Answer, Me, Question, Reads } from '../api/index.ts'
+import type { Actions, Me, Question, Reads, RouteAnswer } from '../api/index.ts'
 import type { Texts } from '../texts/index.ts'
 
 export const base = '/portal/'
@@ -34,13 +34,16 @@ export function read<Name extends keyof Reads>(
   name: Name,
   question: Question<Name>,
   signal?: AbortSignal,
-): Promise<Answer<Name>> {
+): Promise<RouteAnswer<Name>> {
   const query = new URLSearchParams(question as Readonly<Record<string, string>>)
   return server.ask(`${api}${name}${query.size > 0 ? `?${query}` : ''}`, signal ? { signal } : {})
 }
 
 /** @throws Problem, TypeError as `Server.ask` */
-export function act<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+export function act<Name extends keyof Actions>(
+  name: Name,
+  question: Question<Name>,
+): Promise<RouteAnswer<Name>> {
   return server.ask(`${api}${name}`, { method: 'POST', body: question })
 }
 

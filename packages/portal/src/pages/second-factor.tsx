@@ -1,6 +1,6 @@
 import { Notice, TextField } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
-import type { Answer } from '../api/index.ts'
+import type { RouteAnswer } from '../api/index.ts'
 import { act, usePortal } from './context.ts'
 import { CopyField } from './copy-field.tsx'
 import { QrCode } from './qr-code.tsx'
@@ -10,7 +10,7 @@ import { refusalText } from './refusal-text.ts'
 export function SecondFactor({ onDone }: { onDone?: () => void }) {
   const { texts, format, onMe } = usePortal()
   const words = texts.secondFactor
-  const [begun, setBegun] = useState<Answer<'beginSecondFactor'>>()
+  const [begun, setBegun] = useState<RouteAnswer<'beginSecondFactor'>>()
   const [code, setCode] = useState('')
   const [trouble, setTrouble] = useState('')
   const say = (error: unknown) => setTrouble(refusalText(error, texts, format))

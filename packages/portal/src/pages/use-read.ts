@@ -1,6 +1,6 @@
 import { useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
-import type { Answer, Question, Reads } from '../api/index.ts'
+import type { Question, Reads, RouteAnswer } from '../api/index.ts'
 import { read } from './context.ts'
 
 export interface Known<Value> {
@@ -10,10 +10,13 @@ export interface Known<Value> {
 }
 
 /** What the server answers. It is asked again with each beat of the page: after a deed, and now and then. */
-export function useRead<Name extends keyof Reads>(name: Name, question: Question<Name>): Known<Answer<Name>> {
+export function useRead<Name extends keyof Reads>(
+  name: Name,
+  question: Question<Name>,
+): Known<RouteAnswer<Name>> {
   const { beat } = useLive()
   const asked = JSON.stringify([name, question])
-  const [state, setState] = useState<Known<Answer<Name>> & { readonly asked: string }>({
+  const [state, setState] = useState<Known<RouteAnswer<Name>> & { readonly asked: string }>({
     asked,
     value: undefined,
     trouble: undefined,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { SignedAnswer } from '@tranca/license-key/activation'
 import type { Page } from '@tranca/web/server'
-import type { Actions, Answer, Lists, Reads } from '../api/index.ts'
+import type { Actions, Lists, Reads, RouteAnswer } from '../api/index.ts'
 
 type Schema = Readonly<Record<string, unknown>>
 
@@ -13,7 +13,7 @@ interface ClusterAnswer extends SignedAnswer {}
  *
  * @public scripts/answer-schemas.mjs translates it into JSON Schema.
  */
-export type Answers = { readonly [Name in keyof Reads | keyof Actions]: Answer<Name> } & {
+export type Answers = { readonly [Name in keyof Reads | keyof Actions]: RouteAnswer<Name> } & {
   readonly [Name in keyof Lists as `list.${Name}`]: Page<Lists[Name]> & { readonly atMs: number }
 } & { readonly cluster: ClusterAnswer }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { generateKeyPair } from '@tranca/license-key'
 import { Marks, type Signer, Signing } from '@tranca/vendor/signing'
 import { hashPassword } from '@tranca/web/server'
-import type { Actions, Answer, Question, Reads } from '../../src/api/index.ts'
+import type { Actions, Question, Reads, RouteAnswer } from '../../src/api/index.ts'
 import { importContracts } from '../../src/desk/contracts.ts'
 import { type PortalServer, type Service, type Store, startServer } from '../../src/index.ts'
 import { codeAt, stepAt } from '../../src/people/second-factor.ts'
@@ -146,15 +146,15 @@ export class Browser {
     return tab
   }
 
-  async ask<Name extends keyof Reads>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+  async ask<Name extends keyof Reads>(name: Name, question: Question<Name>): Promise<RouteAnswer<Name>> {
     const query = new URLSearchParams(question as Record<string, string>)
-    return (await this.fetch(`${name}?${query}`)) as Answer<Name>
+    return (await this.fetch(`${name}?${query}`)) as RouteAnswer<Name>
   }
 
-  async do<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
+  async do<Name extends keyof Actions>(name: Name, question: Question<Name>): Promise<RouteAnswer<Name>> {
     const answer = await this.fetch(name, { method: 'POST', body: JSON.stringify(question) })
     if (typeof answer === 'object' && answer !== null && 'page' in answer) this.#page = String(answer.page)
-    return answer as Answer<Name>
+    return answer as RouteAnswer<Name>
   }
 
   async fetch(

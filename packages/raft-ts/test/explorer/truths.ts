@@ -14,10 +14,10 @@ export interface Move {
   readonly asked: string | undefined
 }
 
-export type Verdict = { readonly memory: Memory } | { readonly broken: string }
+export type InvariantVerdict = { readonly memory: Memory } | { readonly broken: string }
 
 /** Figure 3 of the Raft paper and what else must always hold, judged after each move. */
-export function judge(memory: Memory, move: Move): Verdict {
+export function judge(memory: Memory, move: Move): InvariantVerdict {
   const { after, words } = move
   const fault = words.faults[0]
   if (fault !== undefined) return { broken: `member ${move.id}: ${fault}` }

@@ -34,7 +34,7 @@ const lookMs = 10
 export const patienceMs = 20_000
 
 /** Where a client connects, and what it must be able to do there. */
-export interface Place {
+export interface ClientTarget {
   readonly addresses: readonly string[]
   readonly namespace: string
   readonly isParallel?: boolean | undefined
@@ -43,16 +43,16 @@ export interface Place {
 /** The client, and the steps that all scenarios have in common. */
 export class Steps {
   readonly driver: Driver
-  readonly #place: Place
+  readonly #place: ClientTarget
   #numbers = 0
   #isParallel = false
 
-  constructor(driver: Driver, place: Place) {
+  constructor(driver: Driver, place: ClientTarget) {
     this.driver = driver
     this.#place = place
   }
 
-  get place(): Place {
+  get place(): ClientTarget {
     return this.#place
   }
 

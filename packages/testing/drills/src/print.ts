@@ -6,7 +6,7 @@ import type { ScenarioResult } from './run.ts'
 import type { SilenceSummary } from './silence.ts'
 import { millis, table } from './text.ts'
 import type { TrialResult } from './trial.ts'
-import type { Verdict } from './verdict.ts'
+import type { ScenarioVerdict } from './verdict.ts'
 
 /** One trial in one line. */
 export function trialLine({ number, events, silences }: TrialResult): string {
@@ -47,7 +47,14 @@ export function failureLine({ scenario, failure, seed }: ScenarioResult): string
 }
 
 /** What was found out about the requests of all clients. */
-export function verdictLines({ answered, lost, doubled, surprises, audit, history }: Verdict): string[] {
+export function verdictLines({
+  answered,
+  lost,
+  doubled,
+  surprises,
+  audit,
+  history,
+}: ScenarioVerdict): string[] {
   const broken = audit.verdicts.filter(({ found }) => found > 0)
   return [
     `requests answered ${answered.toLocaleString('en-US')}, lost ${lost.length}, doubled ${doubled.length}`,

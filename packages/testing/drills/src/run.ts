@@ -9,7 +9,7 @@ import { type SilenceSummary, summarize } from './silence.ts'
 import type { ManagedSystem } from './system.ts'
 import { TrancaSystem } from './tranca-system.ts'
 import { Trial, type TrialResult } from './trial.ts'
-import { holds, type Verdict } from './verdict.ts'
+import { holds, type ScenarioVerdict } from './verdict.ts'
 
 export interface DrillOptions {
   /** So many trials; or as many as begin within `minutes`. */
@@ -51,7 +51,7 @@ export interface ScenarioResult {
   readonly silences: readonly SilenceSummary[]
   readonly mending: readonly SilenceSummary[]
   /** Absent if the drill failed before the check. */
-  readonly verdict?: Verdict
+  readonly verdict?: ScenarioVerdict
   /** The reason why the trials ended early. */
   readonly failure?: string
   readonly ok: boolean
@@ -95,7 +95,7 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
       }))
   const done: TrialResult[] = []
   let failure: string | undefined
-  let verdict: Verdict | undefined
+  let verdict: ScenarioVerdict | undefined
   let system: ManagedSystem | undefined
   try {
     system = await open(directory)

@@ -2,7 +2,7 @@ import type { Operation } from '@tranca/history-checker'
 import type { AuditReport } from '@tranca/observe'
 
 /** The results of all requests of a scenario. */
-export interface Verdict {
+export interface ScenarioVerdict {
   readonly answered: number
   /** Requests that were answered but have no effect, or were never answered. One line for each. */
   readonly lost: readonly string[]
@@ -25,11 +25,11 @@ export interface HistoryVerdict {
 
 /** A verdict with its operations. */
 export interface Judgment {
-  readonly verdict: Verdict
+  readonly verdict: ScenarioVerdict
   readonly operations: readonly Operation[]
 }
 
-export function holds({ lost, doubled, surprises, audit, history }: Verdict): boolean {
+export function holds({ lost, doubled, surprises, audit, history }: ScenarioVerdict): boolean {
   const isClean = lost.length === 0 && doubled.length === 0 && surprises.length === 0
   return isClean && audit.ok && history.verdict === 'ok'
 }

@@ -1,6 +1,6 @@
 // The generator of the drill `releases` varies what real programs vary, and its judge finds what is planted.
 import t from 'tap'
-import type { Answer } from '../src/erp/drivers/protocol.ts'
+import type { DriverAnswer } from '../src/erp/drivers/protocol.ts'
 import { generate, SHORT_SEEDS } from '../src/erp/releases/generate.ts'
 import { reasonFor } from '../src/erp/releases/intended.ts'
 import { differences, newWaits } from '../src/erp/releases/judge.ts'
@@ -8,9 +8,9 @@ import type { Document, Outcome } from '../src/erp/releases/outcome.ts'
 import { describe, type Program } from '../src/erp/releases/program.ts'
 
 const program: Program = { ...generate(1), retriesAtOnce: false }
-const stored: Answer = { ms: 5, settled: ['confirmed'] }
-const duplicate: Answer = { ms: 5, error: 'driver', message: 'Duplicate entry', settled: ['returned'] }
-const documentsOf = (tries: Answer[], kind: Document['kind'] = 'invoice'): Document[] =>
+const stored: DriverAnswer = { ms: 5, settled: ['confirmed'] }
+const duplicate: DriverAnswer = { ms: 5, error: 'driver', message: 'Duplicate entry', settled: ['returned'] }
+const documentsOf = (tries: DriverAnswer[], kind: Document['kind'] = 'invoice'): Document[] =>
   [1, 2, 3].map((id) => ({ name: `invoice ${id}`, kind, tries }))
 const calm: Outcome = {
   documents: documentsOf([stored]),
@@ -61,7 +61,7 @@ t.test(
   'a duplicate of a typed-in number is a new error only if the release drew that number too',
   async (t) => {
     const [typedIn, numbers] = [['000002'], ['000002']]
-    const withFirst = (tries: Answer[]) => [documentsOf(tries)[0]!, ...calm.documents.slice(1)]
+    const withFirst = (tries: DriverAnswer[]) => [documentsOf(tries)[0]!, ...calm.documents.slice(1)]
     const build = { typedIn, documents: withFirst([{ ...duplicate, numbers }, stored]) }
     t.strictSame(rules(build, { typedIn }), [])
     t.strictSame(rules(build, { typedIn, documents: withFirst([{ ...stored, numbers }]) }), ['error'])

@@ -18,7 +18,7 @@ export interface Finding {
   readonly reason: string
 }
 
-export type Verdict =
+export type HistoryVerdict =
   | { readonly verdict: 'ok'; readonly operations: number; readonly objects: number }
   /** One finding for each object that is at fault. */
   | { readonly verdict: 'violation'; readonly findings: readonly Finding[] }
@@ -30,7 +30,7 @@ export type Verdict =
  * its call and its return so that all answers are right. Objects are independent of each other. Operations must
  * have the shapes that `parseHistory` demands; their order does not matter.
  */
-export function checkHistory(operations: readonly Operation[]): Verdict {
+export function checkHistory(operations: readonly Operation[]): HistoryVerdict {
   const objects = byObject(operations)
   const findings: Finding[] = []
   const undecided: string[] = []

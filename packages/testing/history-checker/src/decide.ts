@@ -1,4 +1,4 @@
-import type { Answer } from './answer.ts'
+import type { SearchResult } from './answer.ts'
 import { limits } from './limits.ts'
 import type { Contradiction, Question, Step, Timed } from './model.ts'
 import { search } from './search.ts'
@@ -42,7 +42,7 @@ function answer<State, Action>(
   timed: readonly Timed[],
   question: ReturnType<Ask<State, Action>>,
   movesMax: number,
-): Answer {
+): SearchResult {
   if ('reason' in question) return { kind: 'impossible', moves: timed.length, contradiction: question }
   const outcome = search(question, movesMax)
   const moves = outcome.moves + timed.length

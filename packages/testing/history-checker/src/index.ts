@@ -10,7 +10,10 @@
  * if (verdict.verdict === 'violation') console.log(verdict.findings.map(explain).join('\n'))
  * ```
  */
-export { checkHistory, type Finding, type Verdict } from './check.ts'
+
+/** @deprecated Use `HistoryVerdict`. */
+export type { HistoryVerdict as Verdict } from './check.ts'
+export { checkHistory, type Finding, type HistoryVerdict } from './check.ts'
 export { explain } from './explain.ts'
 export { formatOperation, writeHistory } from './format/json-lines.ts'
 export type { Parsed } from './format/parsed.ts'

@@ -1,4 +1,4 @@
-import type { Answer } from './answer.ts'
+import type { SearchResult } from './answer.ts'
 import { limits } from './limits.ts'
 import type { Contradiction, Timed } from './model.ts'
 import { isRead } from './vocabulary.ts'
@@ -11,7 +11,7 @@ import { isRead } from './vocabulary.ts'
 export function shrink(
   timed: readonly Timed[],
   returnNs: number,
-  answer: (timed: readonly Timed[]) => Answer,
+  answer: (timed: readonly Timed[]) => SearchResult,
 ): Contradiction | undefined {
   let best: Contradiction | undefined
   let moves = 0

@@ -11,7 +11,9 @@
 export { Panel } from './check/panel.ts'
 export { addressOf, Cluster } from './cluster/cluster.ts'
 export type { Member } from './cluster/member.ts'
-export { type RunOptions, runSeed, type Verdict } from './run.ts'
+/** @deprecated Use `RunVerdict`. */
+export type { RunVerdict as Verdict } from './run.ts'
+export { type RunOptions, type RunVerdict, runSeed } from './run.ts'
 export { clientOptions } from './workload/client-options.ts'
 export { keyFile, product, unitsInForce } from './workload/vendor.ts'
 export type { Flight } from './world/connection.ts'

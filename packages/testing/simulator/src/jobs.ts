@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { cpuSecondsOf, isRunnable } from '@tranca/tool'
-import type { Verdict } from './run.ts'
+import type { RunVerdict } from './run.ts'
 
 const main = fileURLToPath(new URL('main.js', import.meta.url))
 /** Time between two lines of progress. */
@@ -84,7 +84,7 @@ function ask(child: ChildProcess, seed: number, hungMs: number): Promise<Fate> {
       child.kill('SIGKILL')
       end(`hung: no end within ${hungMs / 1_000} s of processor time`, { isOver: true })
     }, hungMs)
-    child.on('message', (verdict: Verdict) => end(verdict.failure, { isUndecided: verdict.undecided > 0 }))
+    child.on('message', (verdict: RunVerdict) => end(verdict.failure, { isUndecided: verdict.undecided > 0 }))
     child.on('exit', (code, signal) => end(`the process died: ${signal ?? code}`, { isOver: true }))
     child.send(seed)
   })

@@ -36,7 +36,7 @@ export interface RunOptions {
   readonly trace?: (line: string) => void
 }
 
-export interface Verdict {
+export interface RunVerdict {
   readonly seed: number
   /** Undefined: all was well. */
   readonly failure: string | undefined
@@ -85,7 +85,7 @@ const setBacksShare = 2 ** 38
 const eventsMax = 2_000_000
 
 /** One seed: a cluster and its clients in trouble, then healed, and the results of the checkers. */
-export async function runSeed({ seed, trace }: RunOptions): Promise<Verdict> {
+export async function runSeed({ seed, trace }: RunOptions): Promise<RunVerdict> {
   const random = new Random(seed)
   const world = new World(random.fork(), drawWeather(random), trace)
   const { schedule } = world
@@ -371,7 +371,7 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<Verdict> {
       .join(', ')
   }
 
-  function verdict(): Verdict {
+  function verdict(): RunVerdict {
     const { violation } = world
     return {
       seed,

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import type { Order, Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
-import { monotonicMs, type Place } from '../linux/linux-machine.ts'
+import { type InterfaceAddress, monotonicMs } from '../linux/linux-machine.ts'
 import type { AddressMachine } from '../machine.ts'
 import { afterAwake } from './awake-timer.ts'
 import { Lines, type Request, readReply } from './protocol.ts'
@@ -29,7 +29,7 @@ interface Waiting {
 }
 
 /** The program, with the shell that starts it again. It speaks at descriptor 3. */
-export function helperCommand({ address, interface: device, prefix }: Place): string[] {
+export function helperCommand({ address, interface: device, prefix }: InterfaceAddress): string[] {
   return ['/bin/sh', '-c', AGAIN, 'tranca-address', process.execPath, PROGRAM, address, `${prefix}`, device]
 }
 
@@ -58,7 +58,7 @@ export class Helper implements AddressMachine {
   #restarts = 0
   #ended: string | undefined
 
-  constructor(place: Place, { socket, user }: HelperOptions = {}) {
+  constructor(place: InterfaceAddress, { socket, user }: HelperOptions = {}) {
     const child = socket === undefined ? start(place, user) : undefined
     this.#child = child
     this.#stream = socket === undefined ? (child?.stdio[3] as Duplex) : connect(socket)
@@ -190,7 +190,7 @@ export class Helper implements AddressMachine {
   }
 }
 
-function start(place: Place, user: string | undefined): ChildProcess {
+function start(place: InterfaceAddress, user: string | undefined): ChildProcess {
   const command = helperCommand(place)
   const [first, ...args] = process.getuid?.() === 0 ? [...reduced(user), ...command] : command
   // In a group of its own: Ctrl-C is for the node.

@@ -13,7 +13,7 @@ export function monotonicMs(): number {
   return Number(process.hrtime.bigint()) / 1e6
 }
 
-export interface Place {
+export interface InterfaceAddress {
   readonly address: string
   readonly prefix: number
   readonly interface: string
@@ -26,7 +26,7 @@ export interface Place {
  * An address without a lifetime belongs to the configuration of the machine. It is never changed.
  */
 export class LinuxMachine implements AddressMachine {
-  readonly #place: Place
+  readonly #place: InterfaceAddress
   readonly #at: string
   readonly #isV6: boolean
   readonly #ip = new Ip()
@@ -37,7 +37,7 @@ export class LinuxMachine implements AddressMachine {
   #kernelMs = 0
   readonly #orders = new Orders()
 
-  constructor(place: Place) {
+  constructor(place: InterfaceAddress) {
     this.#place = place
     this.#at = `${place.address}/${place.prefix} dev ${place.interface}`
     this.#isV6 = isIPv6(place.address)

@@ -18,10 +18,10 @@ import { AUTHORITY_DAYS, authorityRoom, DAYS, openAuthority, permitOf } from '..
 import { hasData, mustLast } from '../checks.ts'
 import {
   addressOf,
+  type MemberLocation,
   memberAt,
   newConfiguration,
   ownMemberOf,
-  type Place,
   PORTS,
   withMember,
 } from '../configuration.ts'
@@ -48,7 +48,7 @@ interface Folders {
 interface Common {
   readonly cluster: string
   readonly isSecure: boolean
-  readonly members: readonly Place[]
+  readonly members: readonly MemberLocation[]
   readonly address?: string | undefined
   readonly interface?: string | undefined
   readonly balancer?: string | undefined
@@ -229,7 +229,12 @@ function mustFitCluster(
 }
 
 /** Without TLS, a member listens at no address that was not asked for. */
-async function plan({ out }: Context, folders: Folders, common: Common, place: Place): Promise<Machine> {
+async function plan(
+  { out }: Context,
+  folders: Folders,
+  common: Common,
+  place: MemberLocation,
+): Promise<Machine> {
   const { cluster, isSecure, members } = common
   if (!isSecure && isName(place.host)) out.warn('say.nameMustNotBeLoopback', { ...place })
   return planMember({
@@ -285,13 +290,13 @@ async function authorityFor(
 }
 
 /** Members on more than one machine speak over a network: in plain text only if somebody says so. */
-function securityOf({ insecure, tls }: InitOptions, members: readonly Place[]): boolean {
+function securityOf({ insecure, tls }: InitOptions, members: readonly MemberLocation[]): boolean {
   if (insecure && tls) throw complaint('oneOfThem', { flags: '--tls and --insecure' })
   return !insecure && (tls === true || members.some(({ host }) => !isLoopback(addressOf(host, PORTS.client))))
 }
 
 /** Of the members so far, also of those that were added. */
-function knownAddresses(file: string, members: readonly Place[]): string[] {
+function knownAddresses(file: string, members: readonly MemberLocation[]): string[] {
   const known = installedConnection({ TRANCA_CONNECTION: file })?.addresses ?? []
   return [...new Set([...known, ...members.map((member) => memberAt(member).client)])]
 }
@@ -300,7 +305,11 @@ function knownAddresses(file: string, members: readonly Place[]): string[] {
  * One that no member has, as far as the files here tell. The cluster refuses one that was used before. The folders of others
  * are deleted after a while; the addresses of all who were added stay.
  */
-function nextId({ config }: Folders, members: readonly Place[], addresses: readonly string[]): number {
+function nextId(
+  { config }: Folders,
+  members: readonly MemberLocation[],
+  addresses: readonly string[],
+): number {
   const others = existsSync(join(config, 'others')) ? readdirSync(join(config, 'others')) : []
   const ids = [
     addresses.length,
@@ -319,7 +328,7 @@ function sayData({ out }: Context, data: string): void {
   if (!isWindows && data !== INSTALLED.data) out.say('say.initData', { data })
 }
 
-function sayCopy({ out }: Context, folders: Folders, { host, name }: Place): void {
+function sayCopy({ out }: Context, folders: Folders, { host, name }: MemberLocation): void {
   const [folder, to] = [folderFor(folders, name), folders.config]
   const file = join(to, 'node.yml')
   out.say(isWindows ? 'say.initCopyWindows' : 'say.initCopy', { folder, host, name, to, file })

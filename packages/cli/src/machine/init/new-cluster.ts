@@ -22,7 +22,7 @@ import { wholeNumber } from '../../numbers.ts'
 import { DAYS, newKeptAuthority, openAuthority, permitOf } from '../authority-folder.ts'
 import { checkMachine } from '../checks.ts'
 import { secretsSchema, type Template } from '../cluster-settings.ts'
-import { addressOf, memberAt, newConfiguration, type Place, PORTS } from '../configuration.ts'
+import { addressOf, type MemberLocation, memberAt, newConfiguration, PORTS } from '../configuration.ts'
 import { tellDevices } from '../hardlocks.ts'
 import { invite, showInvitations } from '../join/invite.ts'
 import { HTTP_PORT, listOf, type StartOptions } from '../options.ts'
@@ -107,7 +107,7 @@ export function checkedOptions(context: Context, options: StartOptions) {
 }
 
 /** The member that these options make of this machine. Nothing is written. */
-export async function planOwnMember(context: Context, options: StartOptions, self: Place) {
+export async function planOwnMember(context: Context, options: StartOptions, self: MemberLocation) {
   const { cluster, folder, places } = checkedOptions(context, options)
   const { template, monitor } = templateOf(context, options, { cluster, self })
   const place = { folder, data: options.data ?? INSTALLED.data, id: self.id }
@@ -219,7 +219,7 @@ function mustBeComplete({ texts }: Context, options: StartOptions): void {
 function templateOf(
   { texts }: Context,
   options: StartOptions,
-  { cluster, self: { host } }: { cluster: string; self: Place },
+  { cluster, self: { host } }: { cluster: string; self: MemberLocation },
 ): { template: Template; monitor: string } {
   const virtualAddress = virtualAddressOf(options)
   const port = wholeNumber('--http-port', options.httpPort, PORT_MIN, PORT_MAX) ?? HTTP_PORT

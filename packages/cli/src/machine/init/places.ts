@@ -3,7 +3,7 @@ import { checkName, membersOfList } from '../../certified-members.ts'
 import type { Context } from '../../context.ts'
 import { complaint } from '../../errors.ts'
 import { wholeNumber } from '../../numbers.ts'
-import { type Declared, declaredOf, type Place } from '../configuration.ts'
+import { type Declared, declaredOf, type MemberLocation } from '../configuration.ts'
 import { findOwn } from '../host-names.ts'
 import { interfaceFor } from '../network.ts'
 import { type InitOptions, listOf } from '../options.ts'
@@ -12,8 +12,8 @@ import { type InitOptions, listOf } from '../options.ts'
 export async function ownPlace(
   context: Context,
   options: InitOptions,
-  members: readonly Place[],
-): Promise<Place> {
+  members: readonly MemberLocation[],
+): Promise<MemberLocation> {
   const id = wholeNumber('--id', options.id, 1, members.length)
   const self = id === undefined ? await findOwn(context, members) : members[id - 1]
   if (self !== undefined) return self
@@ -24,7 +24,7 @@ export async function ownPlace(
 export function placesOf(
   list: string,
   options: Pick<InitOptions, 'places' | 'witness'> = {},
-): (Place & Declared)[] {
+): (MemberLocation & Declared)[] {
   const members = membersOfList(list)
   const known = (flag: string, text: string) => {
     if (members.some(({ name }) => name === text)) return text

@@ -9,7 +9,7 @@ export interface Replacement {
   readonly to: string
 }
 
-interface Place extends Replacement {
+interface ReplacementSpan extends Replacement {
   readonly start: number
   readonly end: number
 }
@@ -32,7 +32,7 @@ export function rewriteAddresses(
   return { text: result, replacements: places.map(({ field, from, to }) => ({ field, from, to })) }
 }
 
-function placesIn(node: unknown, field: string, text: string, newHost: NewHost): Place[] {
+function placesIn(node: unknown, field: string, text: string, newHost: NewHost): ReplacementSpan[] {
   const below = (key: unknown) => (field === '' ? String(key) : `${field}.${String(key)}`)
   if (isMap(node)) return node.items.flatMap(({ key, value }) => placesIn(value, below(key), text, newHost))
   if (isSeq(node)) return node.items.flatMap((item, at) => placesIn(item, below(at), text, newHost))

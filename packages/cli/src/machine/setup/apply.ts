@@ -10,7 +10,7 @@ import { exitCodes } from '../../exit-codes.ts'
 import { explain } from '../../explain.ts'
 import { INSTALLED } from '../../installed.ts'
 import { checkMachine, hasData } from '../checks.ts'
-import { memberAt, type Place } from '../configuration.ts'
+import { type MemberLocation, memberAt } from '../configuration.ts'
 import { onlyOwn } from '../host-names.ts'
 import { alarmFilesOf } from '../init/alarms.ts'
 import { checkedOptions, outputsOf, planOwnMember, userOf } from '../init/new-cluster.ts'
@@ -104,7 +104,7 @@ export async function applySetup(
 }
 
 interface Found {
-  readonly self: Place
+  readonly self: MemberLocation
   readonly isChanged: boolean
   readonly lacksLicense?: boolean
 }
@@ -155,7 +155,7 @@ async function prepareMachine(
 }
 
 /** The command of the next machine may ask at once. */
-async function untilAnswering(key: string, self: Place): Promise<void> {
+async function untilAnswering(key: string, self: MemberLocation): Promise<void> {
   for (const untilMs = performance.now() + ENDPOINT_MS; ; await delay(POLL_MS)) {
     const answer = await askReport(key, self)
     if (!('why' in answer)) return
@@ -167,7 +167,7 @@ async function untilAnswering(key: string, self: Place): Promise<void> {
 async function untilComplete(
   context: Context,
   store: SetupStore,
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   untilMs: number,
 ): Promise<void> {
   for (; ; await delay(STEP_MS)) {
@@ -187,7 +187,7 @@ async function untilComplete(
 async function missingVotes(
   context: Context,
   { folder }: SetupStore,
-  places: readonly Place[],
+  places: readonly MemberLocation[],
 ): Promise<CliError | undefined> {
   const { loadConfig } = await import('@tranca/node')
   const addresses = places.map((place) => memberAt(place).client)

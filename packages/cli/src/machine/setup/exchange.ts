@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, type TLSSocket } from 'node:tls'
 import { z } from 'zod'
-import { addressOf, type Place, PORTS } from '../configuration.ts'
+import { addressOf, type MemberLocation, PORTS } from '../configuration.ts'
 import { joinLimits, readMessage } from '../join/messages.ts'
 import { type Report, reportSchema, type Silence } from './decision.ts'
 
@@ -36,7 +36,10 @@ export function hasProvedKey(socket: TLSSocket): boolean {
   return socket.isSessionReused()
 }
 
-export async function askReport(key: string, { host, name }: Omit<Place, 'id'>): Promise<Report | Silence> {
+export async function askReport(
+  key: string,
+  { host, name }: Omit<MemberLocation, 'id'>,
+): Promise<Report | Silence> {
   const address = addressOf(host, PORTS.join)
   try {
     const report = reportSchema.parse(await ask(key, host, { action: 'report' }, REPORT_MS))

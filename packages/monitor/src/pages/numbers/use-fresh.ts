@@ -1,11 +1,11 @@
-import { type Answer, useAnswer, useLive } from '@tranca/web'
+import { useAnswer, useLive } from '@tranca/web'
 import { useEffect } from 'preact/hooks'
 import { useMonitor } from '../context.ts'
 
 const BEATS = 3
 
 /** An answer about numbers. It is read again every few seconds, and when this page has changed something. */
-export function useFresh<T>(path: string): Answer<T> {
+export function useFresh<T>(path: string): ReturnType<typeof useAnswer<T>> {
   const { server } = useMonitor()
   const round = Math.floor(useLive().beat / BEATS)
   const answer = useAnswer<T>(server, `/v1/monitor/numbers/${path}`)

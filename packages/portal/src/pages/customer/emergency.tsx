@@ -1,6 +1,6 @@
 import { AreaField, Badge, Empty, Meter, Notice, Pairs, Panel, Rows, SelectField, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer, Installation } from '../../api/index.ts'
+import type { Installation, RouteAnswer } from '../../api/index.ts'
 import { act, to, usePortal } from '../context.ts'
 import { mostImportant } from '../installation-text.ts'
 import { KeyGiven } from '../key-given.tsx'
@@ -118,7 +118,7 @@ function Make({
   const [situation, setSituation] = useState<(typeof situations)[number]>('up')
   const [reason, setReason] = useState('')
   const [problem, setProblem] = useState<{ readonly at?: 'reason'; readonly text: string }>()
-  const [given, setGiven] = useState<Answer<'emergency'>>()
+  const [given, setGiven] = useState<RouteAnswer<'emergency'>>()
   const mayAsk = me.company?.role !== 'reader'
   const { used, left, next } = one.emergency
   const count = hasToday

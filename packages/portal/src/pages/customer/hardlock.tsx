@@ -1,6 +1,6 @@
 import { Empty, Notice, SelectField, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer, Installation } from '../../api/index.ts'
+import type { Installation, RouteAnswer } from '../../api/index.ts'
 import { act, read, to, usePortal } from '../context.ts'
 import { base64Of, saveFile } from '../files.ts'
 import { mostImportant } from '../installation-text.ts'
@@ -19,7 +19,7 @@ export function HardlockPage() {
   const { texts, me } = usePortal()
   const words = texts.hardlock
   const { value, trouble } = useRead('installations', {})
-  const [term, setTerm] = useState<Answer<'term'>>()
+  const [term, setTerm] = useState<RouteAnswer<'term'>>()
   const open = value?.installations.filter(({ state }) => !['released', 'revoked'].includes(state)) ?? []
   const mayAsk = me.company?.role !== 'reader'
   return (
@@ -49,8 +49,8 @@ function Write({
 }: {
   installations: readonly Installation[]
   mayAsk: boolean
-  term: Answer<'term'> | undefined
-  onTerm: (term: Answer<'term'>) => void
+  term: RouteAnswer<'term'> | undefined
+  onTerm: (term: RouteAnswer<'term'>) => void
 }) {
   const { texts, format } = usePortal()
   const words = texts.hardlock

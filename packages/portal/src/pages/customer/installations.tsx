@@ -1,6 +1,6 @@
 import { type Consequence, Empty, Notice, Pairs, Panel, Rows, Two, toast, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer, Installation, InstallationType, NewInstallation } from '../../api/index.ts'
+import type { Installation, InstallationType, NewInstallation, RouteAnswer } from '../../api/index.ts'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, read, to, usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
@@ -353,7 +353,7 @@ function Advice({ one }: { one: Installation }) {
 }
 
 /** What happens to the units of a cluster that does not give the id up by itself. */
-function useLossWords({ loss: { left, held }, units }: Answer<'installation'>): readonly Consequence[] {
+function useLossWords({ loss: { left, held }, units }: RouteAnswer<'installation'>): readonly Consequence[] {
   const { texts, format } = usePortal()
   const words = texts.installations
   if (held === undefined) return units === 0 ? [] : [{ tone: 'ok', text: words.releaseFrees(units) }]
@@ -371,7 +371,7 @@ function ActionDialog({
   onMade,
   onClose,
 }: {
-  one: Answer<'installation'>
+  one: RouteAnswer<'installation'>
   action: Action
   onMade: (made: NewInstallation) => void
   onClose: () => void

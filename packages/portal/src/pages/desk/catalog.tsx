@@ -1,7 +1,7 @@
 import { MIB, readUpload } from '@tranca/tool/saved-text'
 import { Dialog, Empty, Notice, Pairs, Panel, Rows, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer } from '../../api/index.ts'
+import type { RouteAnswer } from '../../api/index.ts'
 import { act, read, usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
 import { More } from '../more.tsx'
@@ -99,7 +99,7 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
     version: number
     names: ReadonlyMap<string, string>
   }>()
-  const [found, setFound] = useState<Answer<'publishCatalog'>>()
+  const [found, setFound] = useState<RouteAnswer<'publishCatalog'>>()
   const [problem, setProblem] = useState<string>()
   const look = async (file: File | undefined) => {
     setFound(undefined)

@@ -1,6 +1,6 @@
 import { Dialog, Empty, Problem, Rows, SelectField, TextField, Two, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer } from '../../api/index.ts'
+import type { RouteAnswer } from '../../api/index.ts'
 import { act, read as ask, usePortal } from '../context.ts'
 import { isChangedMeanwhile, refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
@@ -23,7 +23,7 @@ export function ContractDialog({ form: first, isNew, onSaved, onClose }: Contrac
   const [stored, setStored] = useState(first)
   const [form, setForm] = useState(first)
   const [errors, setErrors] = useState<Readonly<Record<string, string>>>({})
-  const [previewed, setPreviewed] = useState<Answer<'importContracts'>>()
+  const [previewed, setPreviewed] = useState<RouteAnswer<'importContracts'>>()
   const change = previewed?.changes[0]
   const showNewer = async () => {
     setPreviewed(undefined)

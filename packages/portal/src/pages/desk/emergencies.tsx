@@ -1,6 +1,6 @@
 import { AreaField, Badge, Notice, Panel, TextField, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
-import type { Answer, DeskInstallation } from '../../api/index.ts'
+import type { DeskInstallation, RouteAnswer } from '../../api/index.ts'
 import { act, listPath, server, usePortal } from '../context.ts'
 import { KeyGiven } from '../key-given.tsx'
 import { PageHead } from '../page-head.tsx'
@@ -94,7 +94,7 @@ function Issue({ first, onIssue }: { first: string; onIssue: () => void }) {
     reason: '',
   })
   const [problem, setProblem] = useState<{ readonly at?: Field; readonly text: string }>()
-  const [made, setMade] = useState<Answer<'emergencyByPhone'>>()
+  const [made, setMade] = useState<RouteAnswer<'emergencyByPhone'>>()
   const found = useInstallation(values.installation)
   const mayIssue = me.desk !== 'reader'
   const submit = async (event: SubmitEvent) => {

@@ -1,6 +1,6 @@
 import { Dialog, Notice, Pairs, Panel, SearchField, Two, toast, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer, InstallationState, KeyDownload, Rival } from '../../api/index.ts'
+import type { InstallationState, KeyDownload, Rival, RouteAnswer } from '../../api/index.ts'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, to, usePortal } from '../context.ts'
 import { CopyField } from '../copy-field.tsx'
@@ -157,7 +157,7 @@ function One({ id }: { id: string }) {
   const { value: one, trouble } = useRead('deskInstallation', { installation: id })
   const [action, setAction] = useState<Action>()
   const [given, setGiven] = useState<KeyDownload>()
-  const [code, setCode] = useState<Answer<'unblock'>>()
+  const [code, setCode] = useState<RouteAnswer<'unblock'>>()
   const [kept, setKept] = useState<Rival>()
   if (one === undefined) {
     return (
@@ -329,10 +329,10 @@ function ActionDialog({
   onCode,
   onClose,
 }: {
-  one: Answer<'deskInstallation'>
+  one: RouteAnswer<'deskInstallation'>
   action: Action
   onGiven: (given: KeyDownload) => void
-  onCode: (code: Answer<'unblock'>) => void
+  onCode: (code: RouteAnswer<'unblock'>) => void
   onClose: () => void
 }) {
   const { texts, refresh } = usePortal()

@@ -1,6 +1,6 @@
 import { Panel, Rows, Two, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Answer, DeskRole } from '../../api/index.ts'
+import type { DeskRole, RouteAnswer } from '../../api/index.ts'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, usePortal } from '../context.ts'
 import { PageHead } from '../page-head.tsx'
@@ -8,7 +8,7 @@ import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 import { ResetDialog } from './reset-dialog.tsx'
 
-type Person = Answer<'desk'>['people'][number]
+type Person = RouteAnswer<'desk'>['people'][number]
 const roles: readonly DeskRole[] = ['clerk', 'supervisor', 'reader']
 
 /** People of the vendor's desk. */

@@ -38,16 +38,16 @@ export interface HttpConduct {
   /** If the cluster has no answer after this time: 202, or the connection ends if `cutAt` is there. */
   readonly holdMs?: number
   /** The answer of something that stands before the gateway. Nothing reaches the cluster. */
-  readonly instead?: Answer
+  readonly instead?: HttpAnswer
 }
 
-interface Answer {
+interface HttpAnswer {
   readonly status: number
   readonly headers?: Readonly<Record<string, string | string[] | undefined>>
   readonly body?: Buffer | string
 }
 
-const WAITING: Answer = {
+const WAITING: HttpAnswer = {
   status: 202,
   headers: { 'content-type': 'application/json' },
   body: '{"state":"waiting"}',
@@ -135,17 +135,21 @@ export class RudeGateways {
   }
 
   /** Undefined: there is none. */
-  async #answerOf(asked: IncomingMessage, body: Buffer, conduct: HttpConduct): Promise<Answer | undefined> {
+  async #answerOf(
+    asked: IncomingMessage,
+    body: Buffer,
+    conduct: HttpConduct,
+  ): Promise<HttpAnswer | undefined> {
     if (conduct.isDone === false) return undefined
     const answered = this.#pass(asked, body).catch(() => undefined)
     if (conduct.holdMs === undefined) return answered
-    const over = new Promise<Answer | undefined>((resolve) =>
+    const over = new Promise<HttpAnswer | undefined>((resolve) =>
       setTimeout(resolve, conduct.holdMs, conduct.cutAt === undefined ? WAITING : undefined),
     )
     return Promise.race([answered, over])
   }
 
-  #pass({ method, url, headers }: IncomingMessage, body: Buffer): Promise<Answer> {
+  #pass({ method, url, headers }: IncomingMessage, body: Buffer): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       // The gateway does not know the names of the scenarios.
       const host = new URL(this.target).host
@@ -176,7 +180,7 @@ async function textOf(message: IncomingMessage): Promise<Buffer> {
   return Buffer.concat(chunks)
 }
 
-function cut(socket: Socket, answer: Answer | undefined, at: number): void {
+function cut(socket: Socket, answer: HttpAnswer | undefined, at: number): void {
   if (answer === undefined || at === 0) {
     socket.destroy()
     return

@@ -40,7 +40,7 @@ export class ProgramFailure extends Error {
   override readonly name = 'ProgramFailure'
 }
 
-type Answer = { readonly code?: string; readonly value: Readonly<Record<string, unknown>> }
+type StepAnswer = { readonly code?: string; readonly value: Readonly<Record<string, unknown>> }
 
 const clients = [...new Set(Object.values(clientOf))]
 const lookMaxMs = 500
@@ -73,7 +73,7 @@ class Player {
   }
 
   async play({ steps, emergency }: Program): Promise<void> {
-    const onDone = (features: Answer['value']) => {
+    const onDone = (features: StepAnswer['value']) => {
       this.#hasEmergency = emergency && features.emergency === true
       this.#hasBundles = features.bundles === true
       this.#taskLocks = features.taskLocks as string[]
@@ -146,14 +146,14 @@ class Player {
           action.pick,
           (call) => {
             call.isCanceled = true
-            const onDone = ({ canceled }: Answer['value']) => {
+            const onDone = ({ canceled }: StepAnswer['value']) => {
               if (canceled === false) call.isCanceled = false
             }
             void this.#request(`cancel ${call.name}`, 'cancel', { handle: call.id }, { onDone })
           },
         )
       case 'next': {
-        const onDone = ({ value }: Answer['value']) => this.#judge(model.issued(String(value)))
+        const onDone = ({ value }: StepAnswer['value']) => this.#judge(model.issued(String(value)))
         void this.#request(`${action.owner}: next number`, 'next', nextOf(action.owner), { onDone })
         return true
       }
@@ -338,7 +338,7 @@ class Player {
     on: {
       task?: string
       isExcused?: (code: string) => boolean
-      onDone?: (value: Answer['value']) => void
+      onDone?: (value: StepAnswer['value']) => void
     } = {},
   ): Promise<void> {
     const { task, isExcused = (code) => this.#faultCodes.has(code), onDone } = on
@@ -353,7 +353,7 @@ class Player {
     })
   }
 
-  async #ask(op: string, fields: object): Promise<Answer> {
+  async #ask(op: string, fields: object): Promise<StepAnswer> {
     const outcome = await this.#stage.ask(op, fields)
     this.#answers++
     if (outcome.kind === 'ok') return { value: outcome.value }
@@ -384,7 +384,7 @@ class Player {
       const view = await viewOf(stage.read, { ...stage, numbers })
       if (view === undefined) return 'the cluster does not answer'
       let ids: readonly number[] = []
-      const onDone = (value: Answer['value']) => {
+      const onDone = (value: StepAnswer['value']) => {
         ids = value.held as number[]
       }
       const [asked, endMs] = [this.#request('', 'held', {}, { onDone }), stage.nowMs() + stage.patienceMs]

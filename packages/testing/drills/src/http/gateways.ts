@@ -15,7 +15,7 @@ export const START_MS = 90_000
 /** `tranca` */
 export const BIN = fileURLToPath(import.meta.resolve('tranca/bin'))
 
-interface Place {
+interface GatewayAddress {
   readonly name: string
   readonly url: string
   readonly bin: string
@@ -34,14 +34,14 @@ export interface GatewaySettings {
 
 /** Gateways in processes of their own (`tranca gateway`), for clients that speak HTTP. They have TLS if the cluster has. */
 export class GatewayProcesses {
-  readonly #places: readonly Place[]
+  readonly #places: readonly GatewayAddress[]
   readonly #signal: AbortSignal
   readonly #env: GatewaySettings['env']
   readonly #tls: RequestOptions | undefined
   readonly #running = new Map<string, ChildProcess>()
 
   private constructor(
-    places: readonly Place[],
+    places: readonly GatewayAddress[],
     signal: AbortSignal,
     env: GatewaySettings['env'],
     cluster: DevCluster,
@@ -60,7 +60,7 @@ export class GatewayProcesses {
   ): Promise<GatewayProcesses> {
     const { directory, members, tls } = cluster
     const ports = await choosePorts('free', count)
-    const places = ports.map(({ client }, number): Place => {
+    const places = ports.map(({ client }, number): GatewayAddress => {
       const name = `g${number + 1}`
       const config = join(directory, `${name}.json`)
       const known = members.map(({ id, name, peer, client }) => ({ id, name, peer, client }))

@@ -16,7 +16,7 @@ type Json = Readonly<Record<string, unknown>>
 
 type RequestInit = Parameters<typeof request>[1]
 
-interface Answer {
+interface HttpAnswer {
   readonly status: number
   readonly body: Json
 }
@@ -97,7 +97,7 @@ export class HttpSession implements LoadSession {
     if (!this.#isCut) await this.#untilAnswered(`/v1/sessions/${this.#session}`, { method: 'DELETE' })
   }
 
-  async #untilAnswered(path: string, init: RequestInit): Promise<Answer> {
+  async #untilAnswered(path: string, init: RequestInit): Promise<HttpAnswer> {
     for (;;) {
       if (this.#isCut) throw new TrancaError('closed', 'the program was cut off')
       const url = this.#gateways[this.#turn++ % this.#gateways.length]!
@@ -117,7 +117,7 @@ export class HttpSession implements LoadSession {
   }
 }
 
-async function ask(url: string, init: RequestInit): Promise<Answer> {
+async function ask(url: string, init: RequestInit): Promise<HttpAnswer> {
   const { status, text } = await request(url, init)
   return { status, body: text === '' ? {} : (JSON.parse(text) as Json) }
 }

@@ -30,7 +30,7 @@ const PAGE = fileURLToPath(new URL('../../../../../../docs/sites.md', import.met
 const COMMAND_MS_MAX = 60_000
 
 /** One cluster with TLS at a host of its own, its administrator's folder, and the session of its ERP. */
-export interface Place {
+export interface SiteCluster {
   readonly cluster: Rig
   readonly folder: string
   readonly erp: Session
@@ -38,7 +38,7 @@ export interface Place {
 
 /** A center and a site, and an administrator who types the commands of docs/sites.md. */
 export class Places {
-  readonly at: Readonly<Record<PlaceName, Place>>
+  readonly at: Readonly<Record<PlaceName, SiteCluster>>
   readonly #network: HostNetwork
   readonly #context: DrillContext
   #stopService = async () => {}
@@ -78,7 +78,7 @@ export class Places {
       }
       return formatKeyFile(signKey(body, vendor.privateKeyPem))
     }
-    const open = async (name: PlaceName, keyFile: string): Promise<Place> => {
+    const open = async (name: PlaceName, keyFile: string): Promise<SiteCluster> => {
       const folder = join(directory, name)
       mkdirSync(folder)
       const cluster = await Rig.open(folder, signal, {

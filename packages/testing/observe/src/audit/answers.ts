@@ -1,9 +1,9 @@
 import { type Call, type History, nameOf } from '../record/history.ts'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 import type { ClusterState } from './state.ts'
 
 /** Every call has an answer, except the calls of a process that was cut off or lost before the answer came. */
-export function auditAnswers({ calls }: History): Verdict {
+export function auditAnswers({ calls }: History): RuleVerdict {
   const findings = new Findings('answeredOnce')
   let unknown = 0
   for (const call of calls) {
@@ -25,7 +25,7 @@ export function auditAnswers({ calls }: History): Verdict {
 }
 
 /** No session ended without a reason. Sessions survive failovers and broken connections. */
-export function auditSessions({ clients }: History): Verdict {
+export function auditSessions({ clients }: History): RuleVerdict {
   const findings = new Findings('sessionKept')
   for (const { name, session, end } of clients) {
     if (end === 'lost') findings.add(`session ${session} of ${name} was lost while its process lived`)
@@ -34,7 +34,7 @@ export function auditSessions({ clients }: History): Verdict {
 }
 
 /** All refusals are expected by the workload: for example `held`, `timeout` or `deadlock` where they can occur. */
-export function auditSurprises({ calls }: History, surprises: readonly string[]): Verdict {
+export function auditSurprises({ calls }: History, surprises: readonly string[]): RuleVerdict {
   const findings = new Findings('noSurprise')
   for (const text of surprises) findings.add(text)
   const refused = calls.filter((call) => call.outcome.status === 'refused').length
@@ -42,7 +42,7 @@ export function auditSurprises({ calls }: History, surprises: readonly string[])
 }
 
 /** The cluster does not list a session that has ended, and nothing belongs to it. */
-export function auditLeftovers({ clients }: History, after: ClusterState): Verdict {
+export function auditLeftovers({ clients }: History, after: ClusterState): RuleVerdict {
   const findings = new Findings('nothingLeft')
   // A restored cluster may use a session number again: the last one with it counts.
   const last = new Map(clients.map((client) => [client.session, client]))

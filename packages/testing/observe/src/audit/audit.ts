@@ -2,7 +2,7 @@ import type { History } from '../record/history.ts'
 import { auditAnswers, auditLeftovers, auditSessions, auditSurprises } from './answers.ts'
 import { auditContinuity } from './continuity.ts'
 import { auditFast } from './fast.ts'
-import type { Verdict } from './finding.ts'
+import type { RuleVerdict } from './finding.ts'
 import { auditGapless } from './gapless.ts'
 import { auditGrants } from './grants.ts'
 import { holdingsOf } from './holding.ts'
@@ -26,7 +26,7 @@ export interface Evidence {
 export interface AuditReport {
   /** Every rule holds. */
   readonly ok: boolean
-  readonly verdicts: readonly Verdict[]
+  readonly verdicts: readonly RuleVerdict[]
 }
 
 /** Compares the answers that clients got with the state of the cluster, rule by rule. */
@@ -57,13 +57,13 @@ export function audit({ history, before, after, earlier, surprises = [] }: Evide
 }
 
 /** A broken rule counts more than one that is not decided. */
-export function outcomeOf(verdicts: readonly Verdict[]): 'ok' | 'broken' | 'undecided' {
+export function outcomeOf(verdicts: readonly RuleVerdict[]): 'ok' | 'broken' | 'undecided' {
   if (verdicts.some(({ found }) => found > 0)) return 'broken'
   return verdicts.some(({ undecided }) => undecided !== undefined) ? 'undecided' : 'ok'
 }
 
 /** Joins two results of the same rule. */
-function join(a: Verdict, b: Verdict): Verdict {
+function join(a: RuleVerdict, b: RuleVerdict): RuleVerdict {
   return {
     rule: a.rule,
     checked: a.checked === b.checked ? a.checked : `${a.checked}; ${b.checked}`,

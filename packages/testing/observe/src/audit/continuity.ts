@@ -1,5 +1,5 @@
 import { rankOf, valueAt } from '../numeral.ts'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 import { GapLedger, rangeText } from './gaps.ts'
 import { type ClusterState, type GapRecord, type SequenceState, sequenceKey } from './state.ts'
 
@@ -7,7 +7,7 @@ import { type ClusterState, type GapRecord, type SequenceState, sequenceKey } fr
  * Some facts of an earlier state must be true in every later state: counters do not go back, records of the gap ledger
  * stay, and a settled number does not become open again.
  */
-export function auditContinuity(earlier: ClusterState, later: ClusterState): Verdict {
+export function auditContinuity(earlier: ClusterState, later: ClusterState): RuleVerdict {
   const findings = new Findings('historyKept')
   const now = new Map(later.sequences.map((state) => [sequenceKey(state.name, state.scope), state]))
   for (const was of earlier.sequences) {

@@ -27,7 +27,7 @@ export interface Finding {
 }
 
 /** The result of one rule. */
-export interface Verdict {
+export interface RuleVerdict {
   readonly rule: Rule
   /** How many things were checked, in words: `21 345 numbers`. */
   readonly checked: string
@@ -53,7 +53,7 @@ export class Findings {
     if (this.#kept.length < limits.findingsMax) this.#kept.push({ rule: this.#rule, message })
   }
 
-  verdict(checked: string): Verdict {
+  verdict(checked: string): RuleVerdict {
     return { rule: this.#rule, checked, findings: this.#kept, found: this.#found }
   }
 }

@@ -1,6 +1,6 @@
 import { rankOf, valueAt } from '../numeral.ts'
 import { type Call, nameOf } from '../record/history.ts'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 import { explainGaps, GapLedger } from './gaps.ts'
 import { type SequenceState, sequenceKey } from './state.ts'
 import { auditStays, type Book, booksOf, newBook } from './stays.ts'
@@ -12,8 +12,8 @@ export interface NumberEvidence {
 }
 
 export interface NumberVerdicts {
-  readonly twice: Verdict
-  readonly explained: Verdict
+  readonly twice: RuleVerdict
+  readonly explained: RuleVerdict
 }
 
 /**

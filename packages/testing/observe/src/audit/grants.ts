@@ -1,6 +1,6 @@
 import type { ConsumerPart } from '@tranca/license-key'
 import { doneAs, nameOf } from '../record/history.ts'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 import { grouped } from './grouped.ts'
 import type { License, Licensing } from './licensing.ts'
 import type { LicenseState } from './state.ts'
@@ -18,7 +18,7 @@ export function auditGrants(
   licensing: Licensing,
   before: LicenseState | undefined,
   after: LicenseState | undefined,
-): Verdict {
+): RuleVerdict {
   const findings = new Findings('grantsKept')
   const { licenses, lost, queries } = licensing
   const numbers = new Map<number, License>()

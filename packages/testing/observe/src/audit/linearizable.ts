@@ -1,8 +1,8 @@
 import { checkHistory, explain, type Operation } from '@tranca/history-checker'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 
 /** Locks and numbers are linearizable: there is an order of effects that explains all answers. */
-export function auditOrderOfEffects(operations: readonly Operation[]): Verdict {
+export function auditOrderOfEffects(operations: readonly Operation[]): RuleVerdict {
   const findings = new Findings('linearizable')
   const result = checkHistory(operations)
   if (result.verdict === 'violation') for (const finding of result.findings) findings.add(explain(finding))

@@ -1,18 +1,18 @@
 import { type Call, doneAs, nameOf } from '../record/history.ts'
-import { counted, Findings, type Rule, type Verdict } from './finding.ts'
+import { counted, Findings, type Rule, type RuleVerdict } from './finding.ts'
 import type { Holding, Holdings } from './holding.ts'
 
 /** An exclusive holder is alone: the certain holdings of different users never overlap, except if both are shared. */
-export function auditLocks({ locks }: Holdings): Verdict {
+export function auditLocks({ locks }: Holdings): RuleVerdict {
   return auditExclusion('lockTwice', 'lock', locks)
 }
 
-export function auditCodes({ codes }: Holdings): Verdict {
+export function auditCodes({ codes }: Holdings): RuleVerdict {
   return auditExclusion('codeTwice', 'code', codes)
 }
 
 /** Nobody loses a lock or code while its session lives: whoever gives it back had it until then. */
-export function auditKept({ locks, codes, shortfalls }: Holdings): Verdict {
+export function auditKept({ locks, codes, shortfalls }: Holdings): RuleVerdict {
   const findings = new Findings('holdingsKept')
   for (const { by, held, released } of shortfalls) {
     findings.add(`${nameOf(by)} held ${held}, and ${by.request.op} found ${released} to give back`)
@@ -20,7 +20,7 @@ export function auditKept({ locks, codes, shortfalls }: Holdings): Verdict {
   return findings.verdict(counted(locks.length + codes.length, 'grant'))
 }
 
-function auditExclusion(rule: Rule, thing: string, holdings: readonly Holding[]): Verdict {
+function auditExclusion(rule: Rule, thing: string, holdings: readonly Holding[]): RuleVerdict {
   const findings = new Findings(rule)
   const byName = new Map<string, Holding[]>()
   for (const holding of holdings) {
@@ -62,7 +62,7 @@ function tokenOf(call: Call): number {
  * One counter issues the tokens of the whole ledger. So if one request began after the answer to another one, its token
  * is larger, even if the names differ. No two grants have the same token.
  */
-export function auditTokens({ fresh }: Holdings): Verdict {
+export function auditTokens({ fresh }: Holdings): RuleVerdict {
   const findings = new Findings('tokensGrow')
   const seen = new Map<number, Call>()
   for (const call of fresh) {

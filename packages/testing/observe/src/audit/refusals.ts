@@ -1,6 +1,6 @@
 import type { Cause } from '@tranca/client'
 import { type Call, nameOf } from '../record/history.ts'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 
 /** The causes for which a license may be refused, according to the documentation of the protocol. */
 const causes: ReadonlySet<unknown> = new Set<Cause>([
@@ -28,7 +28,7 @@ type Fields = Readonly<Record<string, unknown>>
  * units. If units are missing, it also names their holders or the rule. It never calls a product exhausted while units
  * are free. The answer to a lease says how many units it has.
  */
-export function auditRefusals(calls: readonly Call[]): Verdict {
+export function auditRefusals(calls: readonly Call[]): RuleVerdict {
   const findings = new Findings('refusalExplained')
   let looked = 0
   for (const call of calls) {

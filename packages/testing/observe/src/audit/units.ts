@@ -1,5 +1,5 @@
 import { nameOf } from '../record/history.ts'
-import { counted, Findings, type Verdict } from './finding.ts'
+import { counted, Findings, type RuleVerdict } from './finding.ts'
 import { grouped } from './grouped.ts'
 import type { Handed, License, Licensing } from './licensing.ts'
 import type { LicensedState, LicenseState } from './state.ts'
@@ -13,7 +13,7 @@ export function auditUnits(
   { licenses, handed }: Licensing,
   before: LicenseState | undefined,
   after: LicenseState | undefined,
-): Verdict {
+): RuleVerdict {
   const findings = new Findings('unitsWithin')
   const byProduct = grouped(licenses, ({ product }) => product)
   for (const [product, list] of byProduct) {

@@ -1,7 +1,7 @@
 import { mistakeTexts } from '@tranca/client/internal'
 import { counterKey } from '@tranca/protocol'
 import type { DriverName } from '../drivers/programs.ts'
-import type { Act, Answer, Form, Step } from '../drivers/protocol.ts'
+import type { Act, DriverAnswer, Form, Step } from '../drivers/protocol.ts'
 import { type Case, type CaseName, cases, type Engine, type Outcome } from './cases.ts'
 import { differences } from './differences.ts'
 import type { Setting } from './site.ts'
@@ -68,7 +68,7 @@ export function actOf(
 export function complaintOf(
   name: CaseName,
   { client, engine, level }: Pick<Setting, 'client' | 'engine'> & Partial<Setting>,
-  { error, message, late }: Answer,
+  { error, message, late }: DriverAnswer,
   { rows, states, evidence }: Pick<Outcome, 'rows' | 'evidence'> & { readonly states?: readonly string[] },
   given = caseOf(name),
 ): string | undefined {

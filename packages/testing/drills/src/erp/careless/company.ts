@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { MariaDb } from '../../mariadb.ts'
 import { Postgres } from '../../postgres.ts'
 import { Driver } from '../drivers/driver.ts'
-import type { Answer } from '../drivers/protocol.ts'
+import type { DriverAnswer } from '../drivers/protocol.ts'
 import { StallError } from '../table/site.ts'
 import { WIDTH } from './acts.ts'
 import { FaultProxy } from './fault-proxy.ts'
@@ -84,7 +84,7 @@ export class Company {
   }
 
   /** Whether the database has refused an act because of its neighbors, and the error says so. */
-  excuses({ error, hasHiddenConflict }: Answer): boolean {
+  excuses({ error, hasHiddenConflict }: DriverAnswer): boolean {
     const { client, level } = this.setting
     // Emergency draws compete for one number.
     if (client === 'emergency')
@@ -95,7 +95,7 @@ export class Company {
   }
 
   /** The driver, and its first answer. */
-  async spawn(database: string): Promise<[Driver, Answer]> {
+  async spawn(database: string): Promise<[Driver, DriverAnswer]> {
     const { host, user, password } = this.server.address
     const folder = join(this.site.directory, database)
     mkdirSync(folder, { recursive: true })

@@ -1,7 +1,7 @@
 import { connect } from '@tranca/client'
 import { counterKey } from '@tranca/protocol'
 import type { Driver } from '../drivers/driver.ts'
-import type { Act, Answer, Form } from '../drivers/protocol.ts'
+import type { Act, DriverAnswer, Form } from '../drivers/protocol.ts'
 import { actOf, caseOf, complaintOf } from './acts.ts'
 import type { Case, CaseName, Fault } from './cases.ts'
 import { type Company, POOL } from './company.ts'
@@ -62,7 +62,7 @@ export class Examination {
       : undefined
   }
 
-  async #check(name: CaseName, act: Act, answer: Answer, given: Case): Promise<void> {
+  async #check(name: CaseName, act: Act, answer: DriverAnswer, given: Case): Promise<void> {
     const company = this.#company
     let found: Found = { states: [], evidence: [] }
     await company.until(`${name} as ${act.form}: its numbers are not settled`, async () => {
@@ -112,7 +112,11 @@ export class Examination {
   }
 
   /** Twice as many users as connections draw from another counter, until the check has ended. */
-  async #fillPool(play: (act: Act) => Promise<Answer>, form: Form, check: Promise<void>): Promise<void> {
+  async #fillPool(
+    play: (act: Act) => Promise<DriverAnswer>,
+    form: Form,
+    check: Promise<void>,
+  ): Promise<void> {
     const company = this.#company
     const { sequence } = actOf('commit', company.nextId(), form, true)
     let hasEnded = false

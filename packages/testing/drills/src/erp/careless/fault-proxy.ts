@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
-import type { Act, Answer } from '../drivers/protocol.ts'
+import type { Act, DriverAnswer } from '../drivers/protocol.ts'
 import type { Fault } from './cases.ts'
 
 interface Plan {
@@ -32,7 +32,7 @@ export class FaultProxy {
   }
 
   /** The fault ends with the act, so no later one finds a broken connection in the pool. */
-  async play(act: Act, plan: Plan, play: (act: Act) => Promise<Answer>): Promise<Answer> {
+  async play(act: Act, plan: Plan, play: (act: Act) => Promise<DriverAnswer>): Promise<DriverAnswer> {
     const marker = `UPDATE stock SET amount = 0 WHERE 0 = 1 /* act ${act.id} */`
     this.#plans.set(act.id, plan)
     return play({ ...act, steps: [['sql', marker], ...act.steps] }).finally(() => this.#plans.delete(act.id))

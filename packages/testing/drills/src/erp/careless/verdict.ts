@@ -1,10 +1,10 @@
 import { connect, reconcile } from '@tranca/client'
-import type { Answer, Form } from '../drivers/protocol.ts'
+import type { DriverAnswer, Form } from '../drivers/protocol.ts'
 import { complaintOf } from './acts.ts'
 import type { CaseName } from './cases.ts'
 import type { Company } from './company.ts'
 
-export interface Played extends Answer {
+export interface Played extends DriverAnswer {
   readonly id: number
   readonly name: CaseName
   readonly form: Form

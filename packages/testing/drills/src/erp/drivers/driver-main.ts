@@ -2,18 +2,18 @@
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
 import { TrancaError } from '@tranca/client'
-import type { Act, Answer, Step } from './protocol.ts'
+import type { Act, DriverAnswer, Step } from './protocol.ts'
 import { type Drawn, type Erp, type Tools, type Way, ways } from './ways.ts'
 
 /** A deadlock or a serialization failure, after which an application repeats its transaction. */
 const CONFLICTS = ['40001', '40P01', 'ER_LOCK_DEADLOCK']
 
-function failure(error: Error & { code?: string }): Answer {
+function failure(error: Error & { code?: string }): DriverAnswer {
   const other = CONFLICTS.includes(error.code ?? '') ? 'conflict' : 'driver'
   return { error: error instanceof TrancaError ? error.code : other, message: error.message }
 }
 
-async function play(erp: Erp, act: Act): Promise<Answer> {
+async function play(erp: Erp, act: Act): Promise<DriverAnswer> {
   const drawn: Drawn[] = []
   let rows = ''
   let hasHiddenConflict = false as boolean
@@ -90,7 +90,7 @@ async function play(erp: Erp, act: Act): Promise<Answer> {
   }
 }
 
-const say = (answer: Answer): void => console.log(JSON.stringify(answer))
+const say = (answer: DriverAnswer): void => console.log(JSON.stringify(answer))
 const erp = await ways[process.argv[2] as Way]().catch((error: Error) => say(failure(error)))
 if (erp !== undefined) {
   say({})

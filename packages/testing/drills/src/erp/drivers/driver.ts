@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import type { Act, Answer } from './protocol.ts'
+import type { Act, DriverAnswer } from './protocol.ts'
 
 /** The error of each act that a process has not answered before its end. */
 export const DRIVER_ENDED = 'driverEnded'
@@ -14,11 +14,11 @@ export interface Program {
 
 /** One process of an application, in any language. */
 export class Driver {
-  readonly started: Promise<Answer>
+  readonly started: Promise<DriverAnswer>
   /** The exit code, or null after a signal. */
   readonly ended: Promise<number | null>
   readonly #child: ChildProcess
-  readonly #waiting = new Map<number | undefined, (answer: Answer) => void>()
+  readonly #waiting = new Map<number | undefined, (answer: DriverAnswer) => void>()
   #hasEnded = false
 
   constructor({ command, env }: Program, variables: Readonly<Record<string, string>>, log: string) {
@@ -33,7 +33,7 @@ export class Driver {
     createInterface(this.#child.stdout!).on('line', (line) => {
       // A process that is killed may leave half a line.
       if (!line.startsWith('{') || !line.endsWith('}')) return
-      const answer = JSON.parse(line) as Answer
+      const answer = JSON.parse(line) as DriverAnswer
       this.#waiting.get(answer.id)?.(answer)
       this.#waiting.delete(answer.id)
     })
@@ -49,7 +49,7 @@ export class Driver {
     return this.#child.pid!
   }
 
-  async play(act: Act): Promise<Answer> {
+  async play(act: Act): Promise<DriverAnswer> {
     if (this.#hasEnded || this.#child.stdin!.writableEnded) return { error: DRIVER_ENDED }
     this.#child.stdin!.write(`${JSON.stringify(act)}\n`)
     return new Promise((resolve) => this.#waiting.set(act.id, resolve))

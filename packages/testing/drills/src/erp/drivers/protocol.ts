@@ -47,7 +47,7 @@ export interface Act {
   readonly at?: { readonly port: number; readonly database: string }
 }
 
-export interface Answer {
+export interface DriverAnswer {
   /** Of the act. The first answer has none: it says whether the driver could open its numbers. */
   readonly id?: number
   /** A code of the library, `failed`, `conflict` (a deadlock or serialization failure, in TypeScript), or `driver`. */

@@ -5,7 +5,7 @@ import type { Random } from '@tranca/tool'
 import type { Site } from '../careless/site.ts'
 import { Driver, type Program } from '../drivers/driver.ts'
 import type { DriverName } from '../drivers/programs.ts'
-import type { Answer, Form, Step } from '../drivers/protocol.ts'
+import type { DriverAnswer, Form, Step } from '../drivers/protocol.ts'
 import { type Databases, type Engine, PROGRAM_USER, type Store } from './databases.ts'
 import { Switch } from './switch.ts'
 
@@ -60,7 +60,7 @@ export class Erp<S extends Store = Databases> {
    * up, if their process ended before the number came again: only that process knew that it had not committed. In AdvPL only the
    * act's thread knew it, so an act also counts if its connection broke.
    */
-  readonly broken: Answer[] = []
+  readonly broken: DriverAnswer[] = []
   /** Numbers that `commitUnseen` has committed between their draw and the INSERT of their invoice. */
   readonly withoutInvoice: string[] = []
   lastAct = 0
@@ -162,7 +162,7 @@ export class Erp<S extends Store = Databases> {
         const started = await driver.started
         let isAlive = started.error === undefined
         if (!isAlive) await this.#noteError(started)
-        const givenUp = new Map<string | undefined, Answer>()
+        const givenUp = new Map<string | undefined, DriverAnswer>()
         const user = async (random: Random): Promise<void> => {
           while (isWanted && isAlive) {
             if (this.isPaused) {
@@ -226,7 +226,7 @@ export class Erp<S extends Store = Databases> {
     driver: Driver,
     given: readonly Step[] = [['draw'], INSERT],
     wanted: Form = 'transaction',
-  ): Promise<Answer> {
+  ): Promise<DriverAnswer> {
     const id = ++this.lastAct
     const steps = given.map(
       (step): Step => (step[0] === 'sql' ? ['sql', step[1].replace('{act}', String(id))] : step),
@@ -252,7 +252,7 @@ export class Erp<S extends Store = Databases> {
   }
 
   /** Users spend nearly all their time with an open number, and some give up. */
-  async #work(driver: Driver, random: Random): Promise<Answer> {
+  async #work(driver: Driver, random: Random): Promise<DriverAnswer> {
     const steps: Step[] = [['draw'], INSERT, ['sleep', random.integer(0, this.#isOnFile ? 20 : 800)]]
     if (random.chance(0.1)) steps.push(['fail'])
     const { breaks } = this.port
@@ -264,7 +264,7 @@ export class Erp<S extends Store = Databases> {
     return answer
   }
 
-  async #noteError(answer: Answer): Promise<void> {
+  async #noteError(answer: DriverAnswer): Promise<void> {
     this.broken.push(answer)
     await delay(PAUSE_AFTER_ERROR_MS)
   }

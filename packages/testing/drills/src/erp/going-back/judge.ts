@@ -6,7 +6,7 @@ import type { Rig } from '../../rig.ts'
 import type { Calendar } from './calendar.ts'
 import type { Store } from './databases.ts'
 import { type Erp, SEQUENCE } from './erp.ts'
-import { type Evidence, type Loss, listed, type Verdict, verdictOn } from './verdict.ts'
+import { type Evidence, type GoingBackVerdict, type Loss, listed, verdictOn } from './verdict.ts'
 
 /** What takes longer has not happened, even on a busy machine. */
 export const PATIENCE_MS = 90_000
@@ -51,13 +51,13 @@ export class Judge {
    * Call it after a fault. The load goes on, and the cluster gets time to find the loss. It also holds numbers that are open
    * while it counts, so a second verdict waits for those.
    */
-  async judge(loss: Loss, calendar: Calendar): Promise<Verdict> {
+  async judge(loss: Loss, calendar: Calendar): Promise<GoingBackVerdict> {
     const verdict = await this.#await(loss, calendar.nowMs())
     const isFinal = loss === 'nothing' || verdict.wrong.length + verdict.awaited.length > 0
     return isFinal ? verdict : this.#await(loss, calendar.nowMs())
   }
 
-  async #await(loss: Loss, sinceMs: number): Promise<Verdict> {
+  async #await(loss: Loss, sinceMs: number): Promise<GoingBackVerdict> {
     const endMs = Date.now() + PATIENCE_MS
     for (;;) {
       const verdict = verdictOn(await this.#gather(sinceMs), loss)

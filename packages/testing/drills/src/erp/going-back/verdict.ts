@@ -1,4 +1,4 @@
-import type { Answer } from '../drivers/protocol.ts'
+import type { DriverAnswer } from '../drivers/protocol.ts'
 import type { Commit } from './erp.ts'
 import type { Finding } from './reports.ts'
 
@@ -13,7 +13,7 @@ export interface Evidence {
   /** The log of all COMMITs that its programs saw. */
   readonly commits: readonly Commit[]
   /** The acts that this fault has broken. */
-  readonly broken: readonly Answer[]
+  readonly broken: readonly DriverAnswer[]
   /** What earlier faults have lost. */
   readonly declared: ReadonlySet<string>
   readonly invoices: readonly Commit[]
@@ -29,7 +29,7 @@ export interface Evidence {
   readonly unused: readonly string[]
 }
 
-export interface Verdict {
+export interface GoingBackVerdict {
   /** Seen COMMITs that the database lacks. */
   readonly gone: number
   readonly lost: number
@@ -40,7 +40,7 @@ export interface Verdict {
   readonly awaited: readonly string[]
 }
 
-export function verdictOn(evidence: Evidence, loss: Loss): Verdict {
+export function verdictOn(evidence: Evidence, loss: Loss): GoingBackVerdict {
   const { commits, broken, declared, invoices, reported, held } = evidence
   const stored = new Set(numbersOf(invoices))
   const acts = new Set(invoices.map(({ act }) => act))
@@ -74,7 +74,7 @@ export function verdictOn(evidence: Evidence, loss: Loss): Verdict {
 /** `doctor` must name as many lost and held numbers of a namespace as the cluster lists, and the alarm must say the same. */
 export function unreported(
   namespace: string,
-  { lost, doubts }: Pick<Verdict, 'lost' | 'doubts'>,
+  { lost, doubts }: Pick<GoingBackVerdict, 'lost' | 'doubts'>,
   findings: readonly Finding[],
   alarms: readonly string[],
 ): string[] {

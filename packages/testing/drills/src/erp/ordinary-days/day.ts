@@ -5,7 +5,7 @@ import type { Random } from '@tranca/tool'
 import { until } from '@tranca/tool/until'
 import type { Rig } from '../../rig.ts'
 import type { Driver } from '../drivers/driver.ts'
-import type { Answer } from '../drivers/protocol.ts'
+import type { DriverAnswer } from '../drivers/protocol.ts'
 import type { Calendar } from '../going-back/calendar.ts'
 import type { Context, Databases, Engine, Store } from '../going-back/databases.ts'
 import { type Erp, SEQUENCE, type Server, type Variation } from '../going-back/erp.ts'
@@ -49,7 +49,7 @@ export class Harm extends Error {}
 export function expectAnswer(
   { name }: Erp<Store>,
   what: string,
-  { error, message = '' }: Answer,
+  { error, message = '' }: DriverAnswer,
   expected?: string,
 ): void {
   if (error !== expected)

@@ -1,8 +1,8 @@
 import { DRIVER_ENDED } from '../drivers/driver.ts'
-import type { Answer } from '../drivers/protocol.ts'
+import type { DriverAnswer } from '../drivers/protocol.ts'
 import { type Commit, GIVEN_UP, WIDTH } from '../going-back/erp.ts'
 import type { Finding } from '../going-back/reports.ts'
-import { listed, numbersOf, repeated, type Verdict } from '../going-back/verdict.ts'
+import { type GoingBackVerdict, listed, numbersOf, repeated } from '../going-back/verdict.ts'
 
 /** What is known of one ERP in the evening. */
 export interface Evidence {
@@ -22,7 +22,7 @@ export interface Evidence {
   readonly isChecked: boolean
 }
 
-export function verdictOn(evidence: Evidence): Pick<Verdict, 'wrong' | 'awaited'> {
+export function verdictOn(evidence: Evidence): Pick<GoingBackVerdict, 'wrong' | 'awaited'> {
   const { commits, invoices, excused, last } = evidence
   const stored = new Set(numbersOf(invoices))
   const isNew = (number: string) => !excused.has(number)
@@ -47,7 +47,7 @@ export function verdictOn(evidence: Evidence): Pick<Verdict, 'wrong' | 'awaited'
 }
 
 /** What the users must not see. An ended session is never excused. */
-export function harmTo(answers: readonly Answer[], excused: readonly string[]): string[] {
+export function harmTo(answers: readonly DriverAnswer[], excused: readonly string[]): string[] {
   const texts = answers.flatMap(({ error = GIVEN_UP, message = '', isLost }) => {
     if (isLost) return ['a healthy session has ended']
     if (error === DRIVER_ENDED) return ['a program has crashed']

@@ -1,6 +1,6 @@
 // Where a program fares worse on the build under test than on a release.
 import { median } from '../../median.ts'
-import type { Answer } from '../drivers/protocol.ts'
+import type { DriverAnswer } from '../drivers/protocol.ts'
 import { MANY_TRIES } from './generate.ts'
 import type { Document, Outcome } from './outcome.ts'
 import type { Program } from './program.ts'
@@ -114,7 +114,7 @@ function durationsOf(runs: readonly Outcome[]): Map<string, number[]> {
   return durations
 }
 
-function isFailure({ error }: Answer): boolean {
+function isFailure({ error }: DriverAnswer): boolean {
   return error !== undefined
 }
 
@@ -141,7 +141,7 @@ function errorsOf(
   { documents, processErrors }: Outcome,
   excused: readonly string[] = [],
 ): Map<string, string> {
-  const counts = ({ numbers = [], message = '' }: Answer): boolean =>
+  const counts = ({ numbers = [], message = '' }: DriverAnswer): boolean =>
     !(/duplicate/i.test(message) && numbers.some((number) => excused.includes(number)))
   const ofDocuments = documents.flatMap(({ name, kind, tries }) =>
     tries

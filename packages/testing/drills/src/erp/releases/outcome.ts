@@ -1,4 +1,4 @@
-import type { Answer } from '../drivers/protocol.ts'
+import type { DriverAnswer } from '../drivers/protocol.ts'
 import type { Finding } from '../going-back/reports.ts'
 import type { SavepointUse } from './program.ts'
 
@@ -28,5 +28,5 @@ export interface Document {
   readonly kind: 'invoice' | 'faulty' | SavepointUse
   /** Each try has its own process, which closes directly after it. */
   readonly isJob?: boolean
-  readonly tries: readonly Answer[]
+  readonly tries: readonly DriverAnswer[]
 }

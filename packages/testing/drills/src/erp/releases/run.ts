@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Driver, type Program as Launch } from '../drivers/driver.ts'
-import type { Answer, Step } from '../drivers/protocol.ts'
+import type { DriverAnswer, Step } from '../drivers/protocol.ts'
 import { createDatabase, moveDatabase, type Server } from './database.ts'
 import { type Namespace, SEQUENCE } from './namespace.ts'
 import type { Document, Outcome } from './outcome.ts'
@@ -16,7 +16,7 @@ const HANG_MS = 60_000
 const AFTER_MOVE_MS = 8_000
 
 /** Where a program runs. Its namespace and its first database have one name. */
-export interface Place {
+export interface ProgramEnvironment {
   readonly namespace: Namespace
   readonly server: Server
   readonly launch: Launch
@@ -27,7 +27,7 @@ export interface Place {
 /** One run of one program on one build. It records what happens, and judges nothing. */
 export class Run {
   readonly #program: Program
-  readonly #place: Place
+  readonly #place: ProgramEnvironment
   readonly #documents: Document[] = []
   readonly #processErrors: string[] = []
   readonly #doctor: Record<string, Outcome['doctor'][string]> = {}
@@ -39,7 +39,7 @@ export class Run {
   #lastAct = 0
   #hasStopped = false
 
-  constructor(program: Program, place: Place) {
+  constructor(program: Program, place: ProgramEnvironment) {
     this.#program = program
     this.#place = place
     this.#database = place.namespace.name
@@ -133,7 +133,7 @@ export class Run {
     ends = false,
   ): Promise<void> {
     if (this.#hasStopped) return
-    const tries: Answer[] = []
+    const tries: DriverAnswer[] = []
     this.#documents.push({ name, kind, isJob: ends, tries })
     const sequence = { name: SEQUENCE, company: '', width: WIDTH }
     while (tries.length < triesMax) {

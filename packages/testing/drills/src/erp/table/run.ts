@@ -9,7 +9,7 @@ import { type Fault, kills, Lane, slowFaults } from './lane.ts'
 import { limits } from './limits.ts'
 import { clientsOf, type OutageParts, outages } from './outages.ts'
 import { Site, StallError } from './site.ts'
-import { checkTwice, countRows, judge, SCHEMA, some, unsettledOf, type Verdict } from './verdict.ts'
+import { checkTwice, countRows, judge, SCHEMA, some, type TableVerdict, unsettledOf } from './verdict.ts'
 
 export interface RunOptions {
   readonly directory: string
@@ -22,7 +22,7 @@ export interface RunOptions {
   readonly say: (line: string) => void
 }
 
-export interface RunResult extends Verdict {
+export interface RunResult extends TableVerdict {
   readonly lanes: readonly Pick<Lane, 'client' | 'kills' | 'freezes'>[]
 }
 
@@ -96,7 +96,7 @@ async function work(
 }
 
 /** A value that is there twice ends the drill at once, while the logs are short. */
-async function whenDoubled(site: Site): Promise<Verdict> {
+async function whenDoubled(site: Site): Promise<TableVerdict> {
   for (;;) {
     await delay(limits.watchMs, undefined, { signal: site.signal })
     // PostgreSQL may be restarting. The verdict asks the same at the end.

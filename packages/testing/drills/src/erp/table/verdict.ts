@@ -19,7 +19,7 @@ export interface Check {
   readonly broken: readonly string[]
 }
 
-export interface Verdict {
+export interface TableVerdict {
   readonly clients: readonly {
     readonly client: string
     readonly invoices: number
@@ -32,7 +32,7 @@ export interface Verdict {
 }
 
 /** Judges the ERP's tables, after all workers have ended. What the cluster says is copied into a table beside them. */
-export async function judge(site: Site): Promise<Verdict> {
+export async function judge(site: Site): Promise<TableVerdict> {
   const { postgres } = site
   const state = await counterOf(site)
   await copyUnused(site, Number(state.last ?? 0))
@@ -71,7 +71,7 @@ export async function checkTwice(site: Site): Promise<Check[]> {
   ]
 }
 
-export async function countRows(site: Site): Promise<Pick<Verdict, 'clients' | 'closings'>> {
+export async function countRows(site: Site): Promise<Pick<TableVerdict, 'clients' | 'closings'>> {
   return {
     clients: await site.postgres.query(`SELECT client, count(*)::int AS invoices,
       count(*) FILTER (WHERE is_emergency)::int AS emergency FROM invoice GROUP BY 1`),
