@@ -1,6 +1,6 @@
 import type { AdminName, CommandName, LocalName, ReadName, ServerEvent } from '@tranca/protocol'
 import { askNode, greetNode, type Principal } from './ask.ts'
-import { callTrouble } from './call-options.ts'
+import { checkCallOptions } from './call-options.ts'
 import type { CallOptions } from './caller.ts'
 import {
   AbortedError,
@@ -25,7 +25,7 @@ import {
   type ResultOf,
 } from './operations.ts'
 import { type ConnectOptions, type ConnectSettings, resolveConnectOptions, within } from './options.ts'
-import { Pending, type Settle, unheard } from './requests.ts'
+import { ignoreOutcome, Pending, type Settle } from './requests.ts'
 import { traced } from './tracing.ts'
 import { Watch, type WatchHost, type WatchOptions, watchRequest } from './watch.ts'
 
@@ -137,7 +137,7 @@ export class Admin {
         },
         operationOf: (id) => this.#outstanding.get(id)?.operation,
         isWaiting: () => this.#outstanding.size > 0,
-        isBound: () => this.#isBound(),
+        isBound: () => this.#hasAdminCommandInFlight(),
       },
       { ...this.#settings, keepAliveMs },
     )
@@ -220,7 +220,7 @@ export class Admin {
     const { outstandingMax } = this.#settings.limits
     const op = operation?.name ?? request.op
     if (this.#closed !== undefined) return Promise.reject(this.#closed)
-    const trouble = callTrouble(op, options)
+    const trouble = checkCallOptions(op, options)
     if (trouble !== undefined) return Promise.reject(trouble)
     if (signal?.aborted) return Promise.reject(new AbortedError(op, signal.reason))
     if (this.#outstanding.size >= outstandingMax)
@@ -239,7 +239,7 @@ export class Admin {
     op: N | RequestOf<N>,
     options: CallOptions = {},
   ): Promise<ResultOf<N>> {
-    const { deadlineMs = this.#nodeMs } = options
+    const { deadlineMs = this.#nodeTimeoutMs } = options
     const request = (typeof op === 'string' ? { op } : op) as RequestOf<N>
     return askNode(this.#settings, address, request, { ...options, deadlineMs })
   }
@@ -253,7 +253,7 @@ export class Admin {
    */
   async principal(options: CallOptions = {}): Promise<Principal | undefined> {
     const { addresses } = this.#settings
-    const { deadlineMs = this.#nodeMs } = options
+    const { deadlineMs = this.#nodeTimeoutMs } = options
     const asked = addresses.map((address) => greetNode(this.#settings, address, { ...options, deadlineMs }))
     try {
       return await Promise.any(asked)
@@ -289,7 +289,7 @@ export class Admin {
     while (addresses.length > 0) {
       const found = await Promise.all(addresses.map((address) => this.#report(address, options)))
       for (const report of found) reports.set(report.address, report)
-      addresses = unasked(reports)
+      addresses = unqueriedAddresses(reports)
     }
     return distinct([...reports.values()])
   }
@@ -302,7 +302,7 @@ export class Admin {
    */
   watch(options: WatchOptions): Watch {
     if (this.#closed !== undefined) throw this.#closed
-    const trouble = callTrouble('watch.start', options)
+    const trouble = checkCallOptions('watch.start', options)
     if (trouble !== undefined) throw trouble
     checkEncodable(watchRequest(options, options.fromRevision))
     return new Watch(this.#host, options)
@@ -323,7 +323,7 @@ export class Admin {
    * The default time limit for a request to one single node. It is short, so that a hung node does not delay a query of
    * all nodes. It grows with the general `deadlineMs`, which users raise for a busy cluster.
    */
-  get #nodeMs(): number {
+  get #nodeTimeoutMs(): number {
     return Math.max(this.#settings.limits.dialTimeoutMs * 2, this.#deadlineMs / 5)
   }
 
@@ -368,7 +368,7 @@ export class Admin {
   readonly #onGiveUp = (pending: Pending, error: Error): void => {
     this.#outstanding.delete(pending.id)
     pending.reject(error)
-    this.#maybeLeave()
+    this.#maybeLeaveDeposedLeader()
   }
 
   /**
@@ -380,9 +380,9 @@ export class Admin {
     for (const watch of [...this.#watches]) watch.fail(refusal)
   }
 
-  #maybeLeave(): void {
+  #maybeLeaveDeposedLeader(): void {
     const deposed = this.#deposed
-    if (deposed === undefined || this.#isBound()) return
+    if (deposed === undefined || this.#hasAdminCommandInFlight()) return
     this.#deposed = undefined
     this.#search.depose(deposed.link, deposed.hint)
   }
@@ -391,7 +391,7 @@ export class Admin {
    * Returns true while an administrative command has been sent and has no response. The client must then stay on this
    * connection, because such a command is never sent again to another node.
    */
-  #isBound(): boolean {
+  #hasAdminCommandInFlight(): boolean {
     for (const { operation, sentMs } of this.#outstanding.values()) {
       if (operation.kind === 'admin' && sentMs >= 0) return true
     }
@@ -446,7 +446,7 @@ export class Admin {
         // The refused request was not executed, or it is a read. Mark it as unsent, so that it is sent again to the
         // next leader.
         pending.sentMs = -1
-        this.#maybeLeave()
+        this.#maybeLeaveDeposedLeader()
         return
       }
     }
@@ -456,7 +456,7 @@ export class Admin {
     else if (answer.kind === 'refused') {
       pending.reject(new RefusedError(pending.operation.name, answer.cause, answer.detail))
     } else pending.reject(new BadAnswerError(pending.operation.name, answer.detail))
-    this.#maybeLeave()
+    this.#maybeLeaveDeposedLeader()
   }
 
   #onEvent(event: ServerEvent): void {
@@ -498,7 +498,7 @@ export class Admin {
     for (const [number, one] of this.#watchNumbers) {
       if (one !== watch) continue
       this.#watchNumbers.delete(number)
-      if (this.#link !== undefined) this.#add({ op: 'watch.stop', watch: number }, unheard)
+      if (this.#link !== undefined) this.#add({ op: 'watch.stop', watch: number }, ignoreOutcome)
     }
   }
 
@@ -508,7 +508,7 @@ export class Admin {
   }
 }
 
-function unasked(reports: ReadonlyMap<string, NodeReport>): string[] {
+function unqueriedAddresses(reports: ReadonlyMap<string, NodeReport>): string[] {
   const found = new Set<string>()
   const answered = new Set<number>()
   for (const report of reports.values()) if (report.ok) answered.add(report.status.node)

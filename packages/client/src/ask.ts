@@ -1,5 +1,5 @@
 import type { OperationName } from '@tranca/protocol'
-import { callTrouble } from './call-options.ts'
+import { checkCallOptions } from './call-options.ts'
 import type { CallOptions } from './caller.ts'
 import { AbortedError, ConnectionError, DeadlineError, RefusedError } from './errors.ts'
 import type { Link } from './link.ts'
@@ -64,7 +64,7 @@ function withNode<T>(
   const { clock } = settings
   const { signal, deadlineMs } = options
   return new Promise((resolve, reject) => {
-    const trouble = callTrouble(op, options)
+    const trouble = checkCallOptions(op, options)
     if (trouble !== undefined) {
       reject(trouble)
       return

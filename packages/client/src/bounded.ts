@@ -1,4 +1,4 @@
-import { callTrouble } from './call-options.ts'
+import { checkCallOptions } from './call-options.ts'
 import type { CallOptions } from './caller.ts'
 import type { Clock } from './clock.ts'
 import { AbortedError, DeadlineError } from './errors.ts'
@@ -17,7 +17,7 @@ export function bounded<T>(
   clock: Clock,
   describe: () => string,
 ): Promise<T> {
-  const trouble = callTrouble(what, options)
+  const trouble = checkCallOptions(what, options)
   if (trouble !== undefined) {
     // The promise will not be awaited. Ignore a later rejection, so that it does not crash the program as an unhandled
     // rejection.

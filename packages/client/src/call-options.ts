@@ -7,7 +7,7 @@ import type { AnyRequest } from './operations.ts'
  * Checks the options of a call before the call starts. Returns an error if the deadline has already passed or an option
  * is invalid, and undefined otherwise.
  */
-export function callTrouble(
+export function checkCallOptions(
   operation: string,
   { deadlineMs, signal }: CallOptions,
 ): DeadlineError | InvalidRequestError | undefined {
@@ -28,7 +28,7 @@ export function callTrouble(
  * a deadline is negative once the deadline has passed. The value -1 is kept, because in the protocol it means an
  * unlimited wait.
  */
-export function withoutPastWait(request: AnyRequest): AnyRequest {
+export function withNormalizedWait(request: AnyRequest): AnyRequest {
   const { waitMs } = request as { readonly waitMs?: unknown }
   if (typeof waitMs !== 'number' || waitMs === -1) return request
   const whole = Math.max(0, Math.ceil(waitMs))

@@ -11,11 +11,11 @@ import { refusalOfLost } from './holding/loss.ts'
  * The pending calls of {@link takeCode}, which reserve record codes (keys of new ERP records). They are grouped by
  * session, and then by owner and code.
  */
-const asking = new WeakMap<Holdings, Map<string, Set<Promise<Code>>>>()
+const pendingReservations = new WeakMap<Holdings, Map<string, Set<Promise<Code>>>>()
 
 export function takeCode(caller: Caller, owner: string, code: string, options: CallOptions): Promise<Code> {
   const holdings = holdingsOf(caller)
-  const byKey = asking.get(holdings) ?? new Map<string, Set<Promise<Code>>>()
+  const byKey = pendingReservations.get(holdings) ?? new Map<string, Set<Promise<Code>>>()
   const key = keyOf(owner, code)
   const calls = byKey.get(key) ?? new Set()
   const call: Promise<Code> = caller
@@ -24,7 +24,7 @@ export function takeCode(caller: Caller, owner: string, code: string, options: C
       calls.delete(call)
       if (calls.size === 0) byKey.delete(key)
     })
-  asking.set(holdings, byKey.set(key, calls.add(call)))
+  pendingReservations.set(holdings, byKey.set(key, calls.add(call)))
   return call
 }
 
@@ -63,7 +63,7 @@ export class Code extends Held {
       const holdings = holdingsOf(this.#caller)
       // First wait for this owner's pending reservations of the same code. The cluster keeps no count for a code, so
       // this release would also end a reservation that is still in flight.
-      const calls = () => asking.get(holdings)?.get(keyOf(owner, code))
+      const calls = () => pendingReservations.get(holdings)?.get(keyOf(owner, code))
       for (let open = calls(); open !== undefined; open = calls()) await Promise.allSettled(open)
       const { error } = this.#holding
       if (error !== undefined) throw refusalOfLost('code.release', error)

@@ -101,7 +101,7 @@ export class Confirmations {
     const sinceMs = clock.now()
     const answers = Promise.all([...this.#entries].map(({ done }) => done))
     return within(answers, request.op, options).then(() =>
-      call(request, this.#rest(options, sinceMs), finish),
+      call(request, this.#remainingOptions(options, sinceMs), finish),
     )
   }
 
@@ -138,7 +138,7 @@ export class Confirmations {
       for (const entry of carried) this.#send(entry)
       if (!(error instanceof RefusedError && error.code === 'levelTooLow')) throw error
       this.#pausedUntilMs = clock.now() + PAUSE_MS
-      return call(request as AnyRequest, this.#rest(options, sinceMs), finish)
+      return call(request as AnyRequest, this.#remainingOptions(options, sinceMs), finish)
     })
   }
 
@@ -167,7 +167,7 @@ export class Confirmations {
     entry.resolve()
   }
 
-  #rest(options: CallOptions, sinceMs: number): CallOptions {
+  #remainingOptions(options: CallOptions, sinceMs: number): CallOptions {
     if (options.deadlineMs === undefined) return options
     return {
       ...options,

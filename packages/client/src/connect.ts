@@ -2,7 +2,7 @@ import { Admin, type AdminOptions } from './admin.ts'
 import type { CallOptions } from './caller.ts'
 import { type EmergencyOptions, emergencyAfterMs } from './emergency/emergency.ts'
 import { EmergencyAwareSession } from './emergency/emergency-aware-session.ts'
-import { isOfRole } from './needing.ts'
+import { isRoleTooLow } from './needing.ts'
 import type { SessionOptions } from './options.ts'
 import { Session } from './session.ts'
 
@@ -50,7 +50,7 @@ export async function withSession<T>(
   const { deadlineMs = 30_000, signal } = options
   const session = new Session(options)
   const opened = session.opened({ signal, deadlineMs }).catch((error: unknown) => {
-    if (!isOfRole(error)) throw error
+    if (!isRoleTooLow(error)) throw error
   })
   await whenReady(session, opened)
   try {

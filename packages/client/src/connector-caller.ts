@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { anySignal } from './any-signal.ts'
-import { callTrouble } from './call-options.ts'
+import { checkCallOptions } from './call-options.ts'
 import type { Caller, CallOptions, Committed } from './caller.ts'
 import type { Clock } from './clock.ts'
 import type { EmergencyMode } from './emergency/mode.ts'
@@ -148,7 +148,7 @@ export class ConnectorCaller implements Caller {
    */
   async #whenOpen(session: Session, what: string, options: CallOptions, waitedMs = 0): Promise<CallOptions> {
     const { clock, patienceMs, waitingMax, mode } = this.#settings
-    const trouble = callTrouble(what, options)
+    const trouble = checkCallOptions(what, options)
     if (trouble !== undefined) throw trouble
     if (mode?.phase === 'emergency') throw new RefusedError(what, 'emergencyOnly', {})
     if (this.#waiting.size >= waitingMax) throw new QueueFullError(what, waitingMax)

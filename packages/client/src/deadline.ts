@@ -1,7 +1,7 @@
 import type { Clock, Timer } from './clock.ts'
 import { Sleep } from './sleep.ts'
 
-const sleepLookMs = 250
+const sleepCheckMs = 250
 /**
  * The grace period after the machine wakes from a sleep that was longer than the session's remaining time. Within this
  * period, a response from the cluster can still show that the session is alive.
@@ -44,11 +44,11 @@ export class Deadline {
   readonly #stagesMs: readonly [number, number, number]
   #provenMs: number
   /**
-   * The time of the last proof that the session is alive, as the timer last read it. `#passed` counts the stages
+   * The time of the last proof that the session is alive, as the timer last read it. `#stagesPassed` counts the stages
    * (stale, at risk, lost) that have passed since this time.
    */
   #watchedMs: number
-  #passed = 0
+  #stagesPassed = 0
   #timer: Timer | undefined
   readonly #sleep: Sleep
   #sleepTimer: Timer | undefined
@@ -123,31 +123,31 @@ export class Deadline {
       if (this.#woke === undefined) return
       if (this.isOverAt(clock.now())) onLost()
       else onStale()
-    }, sleepLookMs)
+    }, sleepCheckMs)
   }
 
   #arm(): void {
     const { clock } = this.#options
-    const dueMs = this.#watchedMs + (this.#stagesMs[this.#passed] ?? 0)
-    this.#timer = clock.setTimer(() => this.#look(), Math.max(1, Math.ceil(dueMs - clock.now())))
+    const dueMs = this.#watchedMs + (this.#stagesMs[this.#stagesPassed] ?? 0)
+    this.#timer = clock.setTimer(() => this.#checkStages(), Math.max(1, Math.ceil(dueMs - clock.now())))
   }
 
-  #look(): void {
+  #checkStages(): void {
     this.#timer = undefined
     const { clock, onStale, onRisk, onLost } = this.#options
     if (this.#watchedMs !== this.#provenMs) {
       this.#watchedMs = this.#provenMs
-      this.#passed = 0
+      this.#stagesPassed = 0
     }
     const ageMs = clock.now() - this.#provenMs
-    const before = this.#passed
-    while (this.#passed < 3 && ageMs >= this.#stagesMs[this.#passed]!) this.#passed++
-    if (this.#passed === 3) {
+    const before = this.#stagesPassed
+    while (this.#stagesPassed < 3 && ageMs >= this.#stagesMs[this.#stagesPassed]!) this.#stagesPassed++
+    if (this.#stagesPassed === 3) {
       onLost()
       return
     }
     this.#arm()
-    if (before < 1 && this.#passed >= 1) onStale()
-    if (before < 2 && this.#passed >= 2) onRisk(this.remainingMs)
+    if (before < 1 && this.#stagesPassed >= 1) onStale()
+    if (before < 2 && this.#stagesPassed >= 2) onRisk(this.remainingMs)
   }
 }

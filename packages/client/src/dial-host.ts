@@ -33,7 +33,7 @@ class NameWire implements Wire {
   readonly #open = new Set<Wire>()
   readonly #failures: { readonly ip: string; readonly error: Error | undefined }[] = []
   #greeting: Buffer[] | undefined
-  #left: string[] = []
+  #remainingIps: string[] = []
   #chosen: Wire | undefined
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
@@ -48,7 +48,7 @@ class NameWire implements Wire {
       if (error) return this.#end(error)
       const ips = [...new Set(found.map(({ address }) => address))].slice(0, addressesMax)
       const first = attempt % ips.length
-      this.#left = [...ips.slice(first), ...ips.slice(0, first)]
+      this.#remainingIps = [...ips.slice(first), ...ips.slice(0, first)]
       this.#dialNext()
     })
   }
@@ -76,7 +76,7 @@ class NameWire implements Wire {
 
   #dialNext(): void {
     clearTimeout(this.#timer)
-    const ip = this.#left.shift()
+    const ip = this.#remainingIps.shift()
     if (ip === undefined) {
       if (this.#dialed.size === 0) this.#end(this.#failure())
       return

@@ -6,7 +6,7 @@ import { TrancaError } from './errors.ts'
  * are pending, a field is invalid, a number in doubt needs evidence, or a number of a chained sequence needs the hash
  * of its document.
  */
-const unchanged: ReadonlySet<string> = new Set<Cause>([
+const retryableCodes: ReadonlySet<string> = new Set<Cause>([
   'outstandingExceeded',
   'tooManyOutstanding',
   'invalid',
@@ -27,7 +27,7 @@ export class Ending<T> {
 
   once(send: () => Promise<T>): Promise<T> {
     this.#sent ??= send().catch((error: unknown) => {
-      if (error instanceof TrancaError && unchanged.has(error.code)) this.#sent = undefined
+      if (error instanceof TrancaError && retryableCodes.has(error.code)) this.#sent = undefined
       throw error
     })
     return this.#sent

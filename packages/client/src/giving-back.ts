@@ -8,11 +8,11 @@ type CheckedIn = ResultOf<'license.checkin'>
  * requests are in flight, and the rest wait in order. So the releases cannot fill the session's table of pending
  * requests, and a full table does not make them fail.
  */
-export class GivingBack {
+export class LicenseReleaseQueue {
   readonly #atOnceMax: number
   readonly #send: (request: Checkin) => Promise<CheckedIn>
   readonly #onFailure: (error: unknown, request: Checkin) => void
-  #underWay = 0
+  #inFlight = 0
   readonly #waiting: (() => void)[] = []
 
   constructor(options: {
@@ -36,14 +36,14 @@ export class GivingBack {
   }
 
   async #inTurn(request: Checkin): Promise<CheckedIn> {
-    if (this.#underWay < this.#atOnceMax) this.#underWay++
+    if (this.#inFlight < this.#atOnceMax) this.#inFlight++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
     try {
       return await this.#send(request)
     } finally {
       // Pass the slot of the finished request to the next waiting license release, if there is one.
       const next = this.#waiting.shift()
-      if (next === undefined) this.#underWay--
+      if (next === undefined) this.#inFlight--
       else next()
     }
   }

@@ -8,7 +8,7 @@ import { Pacer } from './pacer.ts'
  * A safety factor. After a failover, an idle session delays its resume only if the time until its `atRisk` warning is
  * at least this many times `limits.idleResumeMs`.
  */
-const reserve = 10
+const safetyFactor = 10
 /**
  * The longest time that an idle session waits for its turn to resume after a failover, as a multiple of
  * `limits.idleResumeMs`.
@@ -50,7 +50,7 @@ export class IdleResume {
    */
   takeTurn(remainingMs: number): void {
     const { clock, limits, riskMs } = this.#settings
-    if (remainingMs - riskMs < reserve * limits.idleResumeMs) return
+    if (remainingMs - riskMs < safetyFactor * limits.idleResumeMs) return
     const waitMs = turns.reserve(clock, turnPausesMax * limits.idleResumeMs)
     if (waitMs > 0) this.#turnAtMs = clock.now() + waitMs
   }
@@ -77,7 +77,7 @@ export class IdleResume {
     const untilTurnMs = this.#turnAtMs === undefined ? 0 : Math.max(0, this.#turnAtMs - clock.now())
     this.#turnAtMs = undefined
     const hasStoodBy = link.dialedMs < this.#lostMs
-    if (!hasStoodBy || remainingMs - riskMs < reserve * idleResumeMs) return this.#resume(link)
+    if (!hasStoodBy || remainingMs - riskMs < safetyFactor * idleResumeMs) return this.#resume(link)
     const pauseMs = untilTurnMs + pauseBefore(0, idleResumeMs, idleResumeMs, random)
     this.#waiting = { link, timer: clock.setTimer(() => this.hurry(), pauseMs) }
   }

@@ -102,9 +102,9 @@ export class LeaderSearch implements LinkOwner {
   #status: 'seeking' | 'following' | 'suspecting' | 'closed' = 'seeking'
   #hint: LeaderHint | undefined
   #hintUntilMs = Number.POSITIVE_INFINITY
-  #scoutsUntilMs = Number.POSITIVE_INFINITY
+  #spareLinksUntilMs = Number.POSITIVE_INFINITY
   /** The time at which the current search for a leader started. */
-  #soughtMs: number
+  #searchStartMs: number
   #wasPassive = false
   /**
    * The time from which followers are asked to relay the client's connection to the leader, if no leader has been
@@ -114,7 +114,7 @@ export class LeaderSearch implements LinkOwner {
   readonly #standbys: Standbys
   #pingAtMs = Number.POSITIVE_INFINITY
   /** The address of the next leader, as the current leader announced it before a planned hand-over. */
-  #next: string | undefined
+  #nextLeaderAddress: string | undefined
   /**
    * The time of the next attempt to connect directly to the leader, while the connection is relayed through a follower.
    */
@@ -126,8 +126,8 @@ export class LeaderSearch implements LinkOwner {
     this.#options = options
     this.#clock = options.clock
     this.#limits = options.limits
-    this.#soughtMs = options.clock.now()
-    this.#relayAtMs = this.#soughtMs + options.limits.relayAfterMs
+    this.#searchStartMs = options.clock.now()
+    this.#relayAtMs = this.#searchStartMs + options.limits.relayAfterMs
     this.#book = new AddressBook(options.addresses, options.limits.addressesMax, () => this.#leader?.address)
     this.#endpoints = this.#book.entries
     this.#silence = new LeaderSilence(options.limits, options.keepAliveMs, () => owner.isWaiting())
@@ -257,7 +257,7 @@ export class LeaderSearch implements LinkOwner {
   onEvent(link: Link, event: ServerEvent): void {
     if (event.event === 'members') this.#onMembers(link, event.members)
     else if (event.event === 'mark') this.#onMark(event.mark)
-    else if (event.event === 'handOver') this.#expect(link, event)
+    else if (event.event === 'handOver') this.#prepareHandOver(link, event)
     else if (link === this.#leader) this.#owner.onEvent(event)
   }
 
@@ -270,7 +270,7 @@ export class LeaderSearch implements LinkOwner {
     if (this.#status !== 'suspecting' || link !== this.#leader) return
     this.#status = 'following'
     this.#silence.noteFalseAlarm(this.#clock.now())
-    this.#scoutsUntilMs = this.#clock.now() + this.#limits.scoutMs
+    this.#spareLinksUntilMs = this.#clock.now() + this.#limits.scoutMs
   }
 
   onClosed(link: Link, error: Error): void {
@@ -284,12 +284,12 @@ export class LeaderSearch implements LinkOwner {
    * Handles the leader's announcement of a hand-over. Connects to the announced next leader now, so that the connection
    * is ready when it is needed.
    */
-  #expect(link: Link, { node, address }: { readonly node: number; readonly address: string }): void {
+  #prepareHandOver(link: Link, { node, address }: { readonly node: number; readonly address: string }): void {
     if (link !== this.#leader || address === link.address) return
     const endpoint = this.#book.ready().find((one) => one.link.node === node) ?? this.#book.learn(address)
     if (endpoint === undefined) return
-    this.#next = endpoint.address
-    this.#scoutsUntilMs = this.#clock.now() + this.#limits.scoutMs
+    this.#nextLeaderAddress = endpoint.address
+    this.#spareLinksUntilMs = this.#clock.now() + this.#limits.scoutMs
     if (endpoint.link === undefined) this.#dial(endpoint)
     this.#pump()
   }
@@ -304,10 +304,11 @@ export class LeaderSearch implements LinkOwner {
    * Without TLS a connection is cheap, so the lost leader is dialed immediately.
    */
   #waitForNext(lost: string, isRefused: boolean): void {
-    const next = this.#next === undefined ? undefined : this.#endpoints.get(this.#next)
-    this.#next = undefined
+    const next =
+      this.#nextLeaderAddress === undefined ? undefined : this.#endpoints.get(this.#nextLeaderAddress)
+    this.#nextLeaderAddress = undefined
     const isExpected = next?.link !== undefined
-    if (!isExpected && !this.#isStoodBy()) return
+    if (!isExpected && !this.#hasStandby()) return
     const { handOverMs, electionMs } = this.#limits
     for (const endpoint of this.#endpoints.values()) {
       const isLost = !isExpected && endpoint.address === lost
@@ -320,7 +321,7 @@ export class LeaderSearch implements LinkOwner {
    * Returns true if a standby connection is ready to a node other than the leader. A second connection to the leader is
    * not enough: it fails together with the first, and cannot report the next leader.
    */
-  #isStoodBy(): boolean {
+  #hasStandby(): boolean {
     return this.#options.standby && this.#book.ready().some(({ link }) => link.node !== this.#leader?.node)
   }
 
@@ -368,14 +369,14 @@ export class LeaderSearch implements LinkOwner {
     this.#leader = link
     // After a failover with standby connections, give the new leader more time to respond. If the client suspected it
     // and dialed again, the TLS handshake would add to the load that makes the new leader slow.
-    if (this.#clusterId !== undefined && this.#isStoodBy()) this.#silence.noteNewLeader(this.#clock.now())
+    if (this.#clusterId !== undefined && this.#hasStandby()) this.#silence.noteNewLeader(this.#clock.now())
     this.#clusterId = link.welcome?.cluster
     this.#standbys.members = new Set(link.welcome?.members)
     this.#status = 'following'
-    this.#next = undefined
+    this.#nextLeaderAddress = undefined
     this.#hint = { node: link.node, address: link.leader?.address ?? link.address }
     this.#hintUntilMs = Number.POSITIVE_INFINITY
-    this.#scoutsUntilMs = this.#clock.now() + this.#limits.scoutMs
+    this.#spareLinksUntilMs = this.#clock.now() + this.#limits.scoutMs
     this.#directAtMs = this.#clock.now() + this.#limits.directMs
     this.#dropDials()
     this.#standbys.begin()
@@ -421,10 +422,10 @@ export class LeaderSearch implements LinkOwner {
   #loseLeader(link: Link, error: Error, refused: boolean): void {
     this.#leader = undefined
     this.#dialer.expectMove(link)
-    if (this.#status !== 'suspecting' || this.#soughtMs > this.#clock.now()) this.#beginSearch()
+    if (this.#status !== 'suspecting' || this.#searchStartMs > this.#clock.now()) this.#beginSearch()
     this.#status = 'seeking'
     this.#hintUntilMs = Number.POSITIVE_INFINITY
-    this.#scoutsUntilMs = Number.POSITIVE_INFINITY
+    this.#spareLinksUntilMs = Number.POSITIVE_INFINITY
     if (this.#hint?.node === link.node) this.#hint = undefined
     for (const endpoint of this.#endpoints.values()) {
       if (endpoint.address !== link.address) {
@@ -456,7 +457,7 @@ export class LeaderSearch implements LinkOwner {
     const now = this.#clock.now()
     // With standby connections, the other nodes report the next leader immediately. So delay the next attempt at the
     // failed address, because fast retries would only take CPU time from those nodes.
-    if (this.#isStoodBy()) endpoint.dueMs = Math.max(endpoint.dueMs, now + this.#limits.handOverMs)
+    if (this.#hasStandby()) endpoint.dueMs = Math.max(endpoint.dueMs, now + this.#limits.handOverMs)
     // If the node has refused `hello`, wait longer before the next attempt, because an immediate retry would most
     // likely be refused too.
     if (!(error.cause instanceof RefusedError)) return
@@ -492,13 +493,13 @@ export class LeaderSearch implements LinkOwner {
     let dueMs = Number.POSITIVE_INFINITY
     if (this.#leader !== undefined) dueMs = this.#watchLeader(this.#leader, now)
     if (this.#leader === undefined || this.#status === 'suspecting') {
-      if (this.#adoptScout()) return this.#pump()
+      if (this.#adoptClaimant()) return this.#pump()
       dueMs = Math.min(dueMs, this.#listenOrSeek(now))
     } else {
       const directMs = this.#tryDirectly(this.#leader, now)
       const othersMs = this.#options.standby
-        ? this.#standbys.keep(this.#leader, { nowMs: now, scoutsUntilMs: this.#scoutsUntilMs })
-        : this.#dismissScouts(now)
+        ? this.#standbys.keep(this.#leader, { nowMs: now, scoutsUntilMs: this.#spareLinksUntilMs })
+        : this.#closeSpareLinks(now)
       dueMs = Math.min(dueMs, directMs, othersMs)
     }
     this.#timer.set(dueMs)
@@ -506,7 +507,7 @@ export class LeaderSearch implements LinkOwner {
 
   #listenOrSeek(nowMs: number): number {
     const untilMs = this.#owner.passiveUntilMs?.() ?? nowMs
-    if (nowMs < untilMs && this.#isStoodBy()) {
+    if (nowMs < untilMs && this.#hasStandby()) {
       this.#wasPassive = true
       return untilMs
     }
@@ -520,7 +521,7 @@ export class LeaderSearch implements LinkOwner {
    * Switches to a connected node that has claimed leadership earlier, while the previous leader was still responding.
    * If there are several, the highest term is chosen. Returns false if no switch was made.
    */
-  #adoptScout(): boolean {
+  #adoptClaimant(): boolean {
     const silent = this.#leader?.node
     const claims = this.#book.ready().filter(({ link }) => link.leads && link.node !== silent)
     const [next] = claims.sort((one, other) => compareTerms(other.link, one.link))
@@ -545,9 +546,9 @@ export class LeaderSearch implements LinkOwner {
 
   #beginSearch(afterMs = 0): void {
     this.#wasPassive = false
-    this.#soughtMs = this.#clock.now() + afterMs
-    this.#relayAtMs = this.#soughtMs + this.#limits.relayAfterMs
-    if (this.#options.standby) this.#pingAtMs = this.#soughtMs + this.#limits.electionMs
+    this.#searchStartMs = this.#clock.now() + afterMs
+    this.#relayAtMs = this.#searchStartMs + this.#limits.relayAfterMs
+    if (this.#options.standby) this.#pingAtMs = this.#searchStartMs + this.#limits.electionMs
   }
 
   /**
@@ -569,10 +570,10 @@ export class LeaderSearch implements LinkOwner {
   #suspect(leader: Link): void {
     this.#dialer.expectMove(leader)
     this.#status = 'suspecting'
-    this.#beginSearch(this.#isStoodBy() ? this.#limits.busyLeaderMs * this.#silence.patience : 0)
+    this.#beginSearch(this.#hasStandby() ? this.#limits.busyLeaderMs * this.#silence.patience : 0)
     for (const endpoint of this.#endpoints.values()) {
       endpoint.failures = 0
-      endpoint.dueMs = this.#soughtMs
+      endpoint.dueMs = this.#searchStartMs
     }
   }
 
@@ -592,7 +593,7 @@ export class LeaderSearch implements LinkOwner {
       const misled = ready && hintDue && link.node === this.#hint?.node
       // Measure the idle time of a connection from its last received bytes or the start of the search, not from its
       // dial. Otherwise a connection with a slow handshake would be closed as soon as it is ready.
-      const quietMs = Math.max(link.heardMs, this.#soughtMs)
+      const quietMs = Math.max(link.heardMs, this.#searchStartMs)
       const untilMs = ready ? quietMs + scoutMs : this.#dialer.deadlineOf(endpoint, link)
       // If this follower reports a leader that the client cannot reach, the follower may be able to relay the
       // connection to that leader.
@@ -634,18 +635,18 @@ export class LeaderSearch implements LinkOwner {
       this.#directAtMs = nowMs + this.#limits.directMs
       const endpoint = this.#hint?.address === undefined ? undefined : this.#book.learn(this.#hint.address)
       if (endpoint !== undefined && endpoint.link === undefined) {
-        this.#scoutsUntilMs = nowMs + this.#limits.scoutMs
+        this.#spareLinksUntilMs = nowMs + this.#limits.scoutMs
         this.#dial(endpoint)
       }
     }
     return this.#directAtMs
   }
 
-  #dismissScouts(nowMs: number): number {
+  #closeSpareLinks(nowMs: number): number {
     let some = false
     for (const endpoint of this.#endpoints.values()) if (endpoint.link !== undefined) some = true
     if (!some) return Number.POSITIVE_INFINITY
-    if (nowMs < this.#scoutsUntilMs) return this.#scoutsUntilMs
+    if (nowMs < this.#spareLinksUntilMs) return this.#spareLinksUntilMs
     for (const endpoint of this.#endpoints.values()) {
       this.#dialer.drop(endpoint)
     }

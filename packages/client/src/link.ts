@@ -198,7 +198,7 @@ export class Link {
   send(id: number, acks: readonly number[], request: AnyRequest): number {
     if (this.#markDue !== undefined) this.showMark(this.#markDue)
     writeRequest(this.#writer, id, acks, request)
-    return this.#sent()
+    return this.#scheduleWrite()
   }
 
   /**
@@ -207,7 +207,7 @@ export class Link {
    */
   beforeWrite(send: () => void): void {
     this.#beforeWrite = send
-    this.#sent()
+    this.#scheduleWrite()
   }
 
   /**
@@ -225,7 +225,7 @@ export class Link {
 
   ping(): void {
     encodePing(this.#writer, ++this.#nonce)
-    this.pingedMs = this.#sent(true)
+    this.pingedMs = this.#scheduleWrite(true)
   }
 
   /**
@@ -265,7 +265,7 @@ export class Link {
    * @param isUrgent true for a ping: the node's response time is measured, so the write must not wait for the program's
    *   other events
    */
-  #sent(isUrgent = false): number {
+  #scheduleWrite(isUrgent = false): number {
     if (!this.#flushing) {
       this.#flushing = true
       this.#turnMs = this.#clock.now()
@@ -335,7 +335,7 @@ export class Link {
       const needsTls = chunk[0] === TLS_ALERT && chunk[1] === TLS_MAJOR ? this.#whyClosed() : undefined
       if (needsTls !== undefined) this.#fail(needsTls.message, needsTls)
       else if (error instanceof ProtocolError) this.#fail(`not of this protocol: ${error.message}`, error)
-      else this.#failOurselves(error)
+      else this.#failOnInternalError(error)
     }
   }
 
@@ -343,7 +343,7 @@ export class Link {
    * Closes the connection after an internal error of the client, and passes the error to `onClosed` as the cause. If
    * the error were rethrown from a socket callback, the application could not catch it and would crash.
    */
-  #failOurselves(error: unknown): void {
+  #failOnInternalError(error: unknown): void {
     this.#fail('the client failed', error)
   }
 
@@ -351,7 +351,7 @@ export class Link {
     try {
       step()
     } catch (error) {
-      this.#failOurselves(error)
+      this.#failOnInternalError(error)
     }
   }
 
@@ -387,7 +387,7 @@ export class Link {
         return
       case 'ping':
         this.#pongDue = frame.nonce
-        this.#sent()
+        this.#scheduleWrite()
         this.awaitedMs = undefined
         return
       case 'pong':

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@tranca/protocol'
-import { callTrouble, withoutPastWait } from './call-options.ts'
+import { checkCallOptions, withNormalizedWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import type { Clock } from './clock.ts'
 import { InvalidRequestError, RefusedError } from './errors.ts'
@@ -105,11 +105,11 @@ export class LockLease {
         locks,
         waitMs: Math.min(waitMs, waitLeft()),
       } as const
-      const request = withoutPastWait(wanted) as RequestOf<'lock.acquire'>
+      const request = withNormalizedWait(wanted) as RequestOf<'lock.acquire'>
       checkEncodable(request)
       const session = await this.#begin(optionsLeft())
       try {
-        await this.#whileAlive(session, this.#call(session, request, optionsLeft()))
+        await this.#awaitWithHeartbeat(session, this.#call(session, request, optionsLeft()))
         // Send the request that sets the lease's duration without the caller's signal and deadline. An abort at this
         // point would report an error while the lease might be held for hours.
         this.#token = (await this.#call(session, lease, {})).token
@@ -204,7 +204,7 @@ export class LockLease {
    * Waits for the response to a lock request, and meanwhile sends heartbeats for the lease's session. The request keeps
    * its place in the queue only while that session is alive.
    */
-  async #whileAlive(session: number, answer: Promise<unknown>): Promise<void> {
+  async #awaitWithHeartbeat(session: number, answer: Promise<unknown>): Promise<void> {
     let isWaiting = true
     const next = (): void => {
       if (isWaiting) timer = this.#clock.setTimer(beat, HEARTBEAT_MS)
@@ -226,7 +226,7 @@ export class LockLease {
    */
   #countDown(operation: string, options: CallOptions): () => CallOptions {
     checkOptions(operation, options, '{ signal }')
-    const trouble = callTrouble(operation, options)
+    const trouble = checkCallOptions(operation, options)
     if (trouble !== undefined) throw trouble
     const { signal, deadlineMs } = options
     const endMs = this.#clock.now() + (deadlineMs ?? 0)

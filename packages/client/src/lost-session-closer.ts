@@ -30,12 +30,12 @@ export class LostSessionCloser {
   readonly #closeAtMs: number
   readonly #lastsMs: number
   #attempt: Attempt | undefined
-  #asked: AnyRequest['op'] = 'session.resume'
+  #pendingOperation: AnyRequest['op'] = 'session.resume'
   /**
    * The id of the pending resume or close request. Responses with other ids, such as the response to `mark.show`, are
    * ignored.
    */
-  #askedId: number | undefined
+  #pendingId: number | undefined
 
   /**
    * @param times `beginsMs` is the delay before the lost session is closed. An attempt to close it stops after a
@@ -77,14 +77,14 @@ export class LostSessionCloser {
       {
         onLeader: (link) => {
           const { id: session, key } = this.#session
-          this.#asked = 'session.resume'
-          this.#askedId = link.nextId()
-          link.send(this.#askedId, [], { op: 'session.resume', session, key, outstanding: [] })
+          this.#pendingOperation = 'session.resume'
+          this.#pendingId = link.nextId()
+          link.send(this.#pendingId, [], { op: 'session.resume', session, key, outstanding: [] })
         },
         onLeaderGone: () => undefined,
         onAnswer: (link, answer) => this.#onAnswer(search, link, answer),
         onEvent: () => undefined,
-        operationOf: (id) => (id === this.#askedId ? operationNamed(this.#asked) : undefined),
+        operationOf: (id) => (id === this.#pendingId ? operationNamed(this.#pendingOperation) : undefined),
         isWaiting: () => true,
         isBound: () => false,
       },
@@ -102,12 +102,12 @@ export class LostSessionCloser {
   }
 
   #onAnswer(search: LeaderSearch, link: Link, answer: NodeAnswer): void {
-    if (answer.id !== this.#askedId) return
-    if (answer.kind === 'refused' && moved.has(answer.cause)) {
+    if (answer.id !== this.#pendingId) return
+    if (answer.kind === 'refused' && retryElsewhereCauses.has(answer.cause)) {
       search.depose(link, hintOf(answer.detail.leader))
-    } else if (answer.kind === 'refused' && unbound.has(answer.cause)) {
+    } else if (answer.kind === 'refused' && unboundCauses.has(answer.cause)) {
       search.renew(link, 'another connection took the session over')
-    } else if (answer.kind === 'ok' && this.#asked === 'session.resume') {
+    } else if (answer.kind === 'ok' && this.#pendingOperation === 'session.resume') {
       const close = () => search.leader === link && this.#close(link)
       if (this.#untilCloseMs === 0) close()
       else this.#attempt?.timers.push(this.#settings.clock.setTimer(close, this.#untilCloseMs))
@@ -118,11 +118,11 @@ export class LostSessionCloser {
   }
 
   #close(link: Link): void {
-    this.#asked = 'session.close'
+    this.#pendingOperation = 'session.close'
     // The id of the close request must be larger than every request id that the session has used. Otherwise the cluster
     // would refuse the request as stale.
-    this.#askedId = Number.MAX_SAFE_INTEGER
-    link.send(this.#askedId, [], { op: 'session.close' })
+    this.#pendingId = Number.MAX_SAFE_INTEGER
+    link.send(this.#pendingId, [], { op: 'session.close' })
   }
 }
 
@@ -143,9 +143,15 @@ export async function endLostSession(
   return lostSessionCloser.isDone
 }
 
-const moved: ReadonlySet<string> = new Set<Cause>(['notLeader', 'noLeader', 'uncertain', 'draining', 'busy'])
+const retryElsewhereCauses: ReadonlySet<string> = new Set<Cause>([
+  'notLeader',
+  'noLeader',
+  'uncertain',
+  'draining',
+  'busy',
+])
 /**
  * The refusal causes which mean that the session is no longer bound to this connection. This can happen when a gateway
  * is closing the same session at the same time.
  */
-const unbound: ReadonlySet<string> = new Set<Cause>(['staleGeneration', 'noSession'])
+const unboundCauses: ReadonlySet<string> = new Set<Cause>(['staleGeneration', 'noSession'])

@@ -5,7 +5,7 @@ import { type OperationName, operationNamed } from './operations.ts'
  * Returns true if the error is a refusal because the client's role is too low. Returns false for other denials, such as
  * unknown credentials or a missing right to a namespace or name.
  */
-export function isOfRole(error: unknown): error is RefusedError {
+export function isRoleTooLow(error: unknown): error is RefusedError {
   if (!(error instanceof RefusedError) || error.code !== 'denied') return false
   const { needs, role } = error.detail
   return needs !== undefined && needs !== role
@@ -18,6 +18,6 @@ export function isOfRole(error: unknown): error is RefusedError {
  */
 export function needing<E>(op: OperationName, error: E): E | RefusedError {
   const needs = operationNamed(op)?.role
-  if (needs === undefined || !isOfRole(error)) return error
+  if (needs === undefined || !isRoleTooLow(error)) return error
   return new RefusedError(op, error.code, { ...error.detail, needs })
 }

@@ -6,10 +6,10 @@ import type { Link } from './link.ts'
 import { needing } from './needing.ts'
 import { type AnyRequest, answeredAs, checkEncodable, operationNamed } from './operations.ts'
 import type { SessionSettings } from './options.ts'
-import { NO_ID, Pending, type Settle, unheard } from './requests.ts'
+import { ignoreOutcome, NO_ID, Pending, type Settle } from './requests.ts'
 import { endsOthers, isForSessions } from './session-operations.ts'
 import { isSingleDraw, SharedDraws } from './shared-draws.ts'
-import { isFinal, mayWait, undoOf } from './undo.ts'
+import { isIrreversible, mayWait, undoOf } from './undo.ts'
 
 interface Parts {
   readonly settings: SessionSettings
@@ -158,7 +158,7 @@ export class RequestTable {
    * undone. A command that was already sent stays in the table, so that a grant that is in flight can be released.
    */
   readonly giveUp = (pending: Pending, error: Error): void => {
-    if (pending.abandoned || (pending.sentMs >= 0 && isFinal(pending.request))) return
+    if (pending.abandoned || (pending.sentMs >= 0 && isIrreversible(pending.request))) return
     pending.abandoned = true
     pending.reject(error)
     if (pending.sentMs < 0) {
@@ -167,7 +167,7 @@ export class RequestTable {
     }
     if (pending.operation.kind !== 'command' || pending.isDetached) this.#requests.delete(pending.id)
     else if (mayWait(pending.request)) {
-      this.add({ op: 'request.cancel', request: pending.id }, unheard)
+      this.add({ op: 'request.cancel', request: pending.id }, ignoreOutcome)
     }
   }
 
@@ -182,7 +182,7 @@ export class RequestTable {
 
   undo(pending: Pending, result: unknown): void {
     if (this.isClosing) return
-    for (const undo of undoOf(pending.request, result)) this.add(undo, unheard)
+    for (const undo of undoOf(pending.request, result)) this.add(undo, ignoreOutcome)
   }
 
   /**

@@ -107,4 +107,4 @@ export interface Settle {
 }
 
 /** Callbacks that ignore both the result and the error, for requests that no caller waits for. */
-export const unheard: Settle = { resolve: () => undefined, reject: () => undefined }
+export const ignoreOutcome: Settle = { resolve: () => undefined, reject: () => undefined }

@@ -256,10 +256,10 @@ export class Sequence {
   /** @internal The application's function that checks whether a stored document already has a given number. */
   readonly hasDocument: SequenceTerms['hasDocument']
   readonly #caller: Caller
-  /** The fields that identify this sequence's counter in commands. Read requests use `#read` instead. */
-  readonly #own: Pick<Sequence, 'owner' | 'name' | 'scope'>
-  readonly #read: Pick<Sequence, 'name' | 'scope'> & { readonly namespace: string }
-  readonly #absent: { readonly spec?: SequenceSpec; readonly seedIfAbsent?: string }
+  /** The fields that identify this sequence's counter in commands. Read requests use `#readFields` instead. */
+  readonly #commandFields: Pick<Sequence, 'owner' | 'name' | 'scope'>
+  readonly #readFields: Pick<Sequence, 'name' | 'scope'> & { readonly namespace: string }
+  readonly #creationFields: { readonly spec?: SequenceSpec; readonly seedIfAbsent?: string }
 
   constructor(caller: Caller, owner: string, name: string, options: SequenceTerms) {
     const { company = '', branch = '', period, spec, seedIfAbsent } = options
@@ -268,9 +268,9 @@ export class Sequence {
     this.name = name
     this.hasDocument = options.hasDocument
     this.scope = period === undefined ? { company, branch } : { company, branch, period }
-    this.#own = { owner, name, scope: this.scope }
-    this.#read = { namespace: caller.namespace, name, scope: this.scope }
-    this.#absent = {
+    this.#commandFields = { owner, name, scope: this.scope }
+    this.#readFields = { namespace: caller.namespace, name, scope: this.scope }
+    this.#creationFields = {
       ...(spec === undefined ? {} : { spec: withDefaults(spec) }),
       ...(seedIfAbsent === undefined ? {} : { seedIfAbsent }),
     }
@@ -281,7 +281,7 @@ export class Sequence {
    *   cluster.
    */
   get counter(): SequenceOptions & { readonly namespace: string; readonly name: string } {
-    return { namespace: this.#caller.namespace, name: this.name, ...this.scope, ...this.#absent }
+    return { namespace: this.#caller.namespace, name: this.name, ...this.scope, ...this.#creationFields }
   }
 
   /**
@@ -290,7 +290,7 @@ export class Sequence {
    */
   next(options: CallOptions = {}): Promise<SequenceNumber> {
     return this.#caller.call(
-      { op: 'sequence.next', ...this.#own, count: 1, ...this.#absent },
+      { op: 'sequence.next', ...this.#commandFields, count: 1, ...this.#creationFields },
       options,
       numberOf,
     )
@@ -298,7 +298,10 @@ export class Sequence {
 
   /** Takes the next `count` numbers of a `fast` sequence (one that allows gaps) in one step. */
   block(count: number, options: CallOptions = {}): Promise<ResultOf<'sequence.next'>> {
-    return this.#caller.call({ op: 'sequence.next', ...this.#own, count, ...this.#absent }, options)
+    return this.#caller.call(
+      { op: 'sequence.next', ...this.#commandFields, count, ...this.#creationFields },
+      options,
+    )
   }
 
   /**
@@ -341,10 +344,10 @@ export class Sequence {
   #reserving({ ttlMs, database }: Terms): RequestOf<'sequence.reserve'> {
     return {
       op: 'sequence.reserve',
-      ...this.#own,
+      ...this.#commandFields,
       ...(ttlMs === undefined ? {} : { ttlMs }),
       ...(database === undefined ? {} : { database }),
-      ...this.#absent,
+      ...this.#creationFields,
     }
   }
 
@@ -378,7 +381,7 @@ export class Sequence {
    * stores this.
    */
   lookup(value: string, options: CallOptions = {}): Promise<ResultOf<'sequence.lookup'>> {
-    return this.#caller.call({ op: 'sequence.lookup', ...this.#read, value }, options)
+    return this.#caller.call({ op: 'sequence.lookup', ...this.#readFields, value }, options)
   }
 
   /**
@@ -390,9 +393,15 @@ export class Sequence {
     reason: string,
     options: CallOptions = {},
   ): Promise<ResultOf<'sequence.ensureAtLeast'>> {
-    const { spec } = this.#absent
+    const { spec } = this.#creationFields
     return this.#caller.call(
-      { op: 'sequence.ensureAtLeast', ...this.#own, value, ...(spec === undefined ? {} : { spec }), reason },
+      {
+        op: 'sequence.ensureAtLeast',
+        ...this.#commandFields,
+        value,
+        ...(spec === undefined ? {} : { spec }),
+        reason,
+      },
       options,
     )
   }
@@ -402,9 +411,9 @@ export class Sequence {
    * `value`.
    */
   set(value: string, reason: string, options: CallOptions = {}): Promise<ResultOf<'sequence.set'>> {
-    const { spec } = this.#absent
+    const { spec } = this.#creationFields
     return this.#caller.call(
-      { op: 'sequence.set', ...this.#own, value, ...(spec === undefined ? {} : { spec }), reason },
+      { op: 'sequence.set', ...this.#commandFields, value, ...(spec === undefined ? {} : { spec }), reason },
       options,
     )
   }
@@ -415,7 +424,7 @@ export class Sequence {
    */
   gap(from: string, to: string, reason: string, options: CallOptions = {}): Promise<number> {
     return this.#caller.call(
-      { op: 'sequence.gap', ...this.#own, from, to, reason },
+      { op: 'sequence.gap', ...this.#commandFields, from, to, reason },
       options,
       (result) => result.count,
     )
@@ -437,7 +446,7 @@ export class Sequence {
    * Returns the state of the sequence's counter: the last and the next value, and the free and the reserved numbers.
    */
   get(options: CallOptions = {}): Promise<ResultOf<'sequence.get'>> {
-    return this.#caller.call({ op: 'sequence.get', ...this.#read }, options)
+    return this.#caller.call({ op: 'sequence.get', ...this.#readFields }, options)
   }
 }
 

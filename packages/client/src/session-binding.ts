@@ -9,7 +9,7 @@ import { LostSessionCloser } from './lost-session-closer.ts'
 import { type AnyOperation, type AnyRequest, operationNamed, type ResultOf } from './operations.ts'
 import type { SessionSettings } from './options.ts'
 import { RequestTable } from './request-table.ts'
-import { type Pending, unheard } from './requests.ts'
+import { ignoreOutcome, type Pending } from './requests.ts'
 import type { SessionEvents, SessionStatus, Taken } from './session-events.ts'
 
 const REVOKED = "an administrator has revoked this client's certificate or token"
@@ -47,7 +47,7 @@ export class SessionBinding {
   readonly #listener: Listener
   readonly #idleResume: IdleResume
   readonly #key: Uint8Array
-  #openedSettle = unheard
+  #openedSettle = ignoreOutcome
   /** The pending `session.open` or `session.resume` request, if there is one. */
   #binding: { readonly id: number; readonly sentMs: number; readonly operation: AnyOperation } | undefined
   #takeovers = 0
@@ -108,7 +108,7 @@ export class SessionBinding {
   }
 
   #bind(link: Link): void {
-    if (this.lostSessionCloser === undefined) this.#ask(link)
+    if (this.lostSessionCloser === undefined) this.#sendOpenOrResume(link)
     else void this.#openAfter(this.lostSessionCloser, link)
   }
 
@@ -122,10 +122,10 @@ export class SessionBinding {
     // The previous session is gone even if its close request got no response, because this leader has had enough time
     // to expire it.
     this.lostSessionCloser = undefined
-    this.#ask(link)
+    this.#sendOpenOrResume(link)
   }
 
-  #ask(link: Link): void {
+  #sendOpenOrResume(link: Link): void {
     const opening = this.session === 0
     const { namespace, client, installation, ttlMs, lockDelayMs, codesMax } = this.#settings
     const key = this.#key

@@ -1,13 +1,13 @@
 import { EventEmitter, setMaxListeners } from 'node:events'
 import { closeAfterTasks } from './before-close.ts'
 import { bounded } from './bounded.ts'
-import { callTrouble, withoutPastWait } from './call-options.ts'
+import { checkCallOptions, withNormalizedWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import { Confirmations } from './confirmations.ts'
 import type { HandleOf } from './database/drivers.ts'
 import { Numbers, type NumbersOptions } from './database/numbers.ts'
 import { AbortedError, ClosedError, DeadlineError, QueueFullError, TrancaError } from './errors.ts'
-import { GivingBack } from './giving-back.ts'
+import { LicenseReleaseQueue } from './giving-back.ts'
 import { Holdings } from './holding/holdings.ts'
 import type { LeaderHint } from './link.ts'
 import { LockLease, type LockLeaseOptions } from './lock-lease.ts'
@@ -37,7 +37,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   readonly #holdings: Holdings
   readonly #keepRunning: KeepRunning | undefined
   readonly #requests: RequestTable
-  readonly #givingBack: GivingBack
+  readonly #givingBack: LicenseReleaseQueue
   #closing: Promise<void> | undefined
 
   /**
@@ -60,19 +60,19 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
       signal: this.#abort.signal,
       queuedMax: settings.limits.outstandingMax,
       isGuaranteed: () => this.remainingMs > 0,
-      ask: (held) => this.#own({ op: 'session.get', session: this.#binding.session, held }),
+      ask: (held) => this.#sendInternal({ op: 'session.get', session: this.#binding.session, held }),
     })
     this.confirmations = new Confirmations({
       clock: settings.clock,
       call: (request, options, finish) => this.#call(request, options, finish),
       within: (promise, what, options) => this.within(promise, what, options),
-      keep: (work) => void this.#kept(work),
+      keep: (work) => void this.#keepProcessRunning(work),
     })
     this.#settings = settings
     this.namespace = settings.namespace
-    this.#givingBack = new GivingBack({
+    this.#givingBack = new LicenseReleaseQueue({
       atOnceMax: settings.limits.givingBackMax,
-      send: (request) => this.#kept(this.#own(request)),
+      send: (request) => this.#keepProcessRunning(this.#sendInternal(request)),
       onFailure: (error, { owner, grant }) => {
         // Report a failed license release only while the session is open. The end of the session releases all licenses,
         // and has its own event.
@@ -228,7 +228,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     if (this.#binding.deadline?.isOverAt(this.#settings.clock.now())) this.#binding.loseByDeadline()
     if (this.#binding.end !== undefined) return Promise.reject(needing(request.op, this.#binding.end))
     if (this.#requests.isClosing) return Promise.reject(new ClosedError('the session is being closed'))
-    const trouble = callTrouble(request.op, options)
+    const trouble = checkCallOptions(request.op, options)
     if (trouble !== undefined) return Promise.reject(trouble)
     if (signal?.aborted) return Promise.reject(new AbortedError(request.op, signal.reason))
     if (this.#requests.size >= outstandingMax + this.confirmations.size) {
@@ -240,13 +240,13 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
         resolve,
         reject,
       })
-      const pending = this.#requests.add(withoutPastWait(request), settle, finish)
+      const pending = this.#requests.add(withNormalizedWait(request), settle, finish)
       if (pending === undefined) return
       if (signal !== undefined || options.deadlineMs !== undefined) {
         pending.watch(options, this.#settings.clock, this.#requests.giveUp, this.#describe)
       }
     })
-    return this.#kept(answer)
+    return this.#keepProcessRunning(answer)
   }
 
   /**
@@ -254,14 +254,14 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
    * the error message.
    */
   within<T>(promise: Promise<T>, what: string, options: CallOptions): Promise<T> {
-    return this.#kept(bounded(promise, what, options, this.#settings.clock, this.#describe))
+    return this.#keepProcessRunning(bounded(promise, what, options, this.#settings.clock, this.#describe))
   }
 
   /**
    * Keeps the Node.js process running until the promise settles. This has an effect only for a session with the option
    * `unref`.
    */
-  #kept<T>(promise: Promise<T>): Promise<T> {
+  #keepProcessRunning<T>(promise: Promise<T>): Promise<T> {
     return this.#keepRunning?.during(promise) ?? promise
   }
 
@@ -280,7 +280,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   /**
    * Sends an internal request of the client library. The limit on pending requests is not checked for such a request.
    */
-  #own<N extends OperationName>(request: RequestOf<N>): Promise<ResultOf<N>> {
+  #sendInternal<N extends OperationName>(request: RequestOf<N>): Promise<ResultOf<N>> {
     if (this.#binding.end !== undefined) return Promise.reject(this.#binding.end)
     if (this.#requests.isClosing) return Promise.reject(new ClosedError('the session is being closed'))
     return new Promise((resolve, reject) => {

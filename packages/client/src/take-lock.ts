@@ -1,4 +1,4 @@
-import { callTrouble, withoutPastWait } from './call-options.ts'
+import { checkCallOptions, withNormalizedWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import { RefusedError } from './errors.ts'
 import { type Holdings, holdingsOf } from './holding/holdings.ts'
@@ -86,8 +86,8 @@ async function lockInTurn(
   form: LockForm,
   beganMs: number,
 ): Promise<Lock> {
-  const request = withoutPastWait(given) as Request
-  const trouble = callTrouble(request.op, options)
+  const request = withNormalizedWait(given) as Request
+  const trouble = checkCallOptions(request.op, options)
   if (trouble !== undefined) throw trouble
   checkEncodable(request)
   const holdings = holdingsOf(caller)

@@ -122,7 +122,7 @@ function contextOf({ ca, cert, key }: TlsOptions): SecureContext {
  */
 function explained(error: Error): Error {
   const { code } = error as NodeJS.ErrnoException
-  const meaning = code === undefined ? undefined : (meanings[code] ?? timely(code))
+  const meaning = code === undefined ? undefined : (meanings[code] ?? validityMessage(code))
   return meaning === undefined ? error : new Error(meaning, { cause: error })
 }
 
@@ -130,7 +130,7 @@ function explained(error: Error): Error {
  * Returns the message for a certificate that was rejected because of its validity dates, or undefined for other error
  * codes. The message includes this machine's time, because the certificate may be correct and a clock wrong.
  */
-function timely(code: string): string | undefined {
+function validityMessage(code: string): string | undefined {
   const what = { CERT_NOT_YET_VALID: 'is not valid yet', CERT_HAS_EXPIRED: 'has ended' }[code]
   if (what === undefined) return undefined
   return `the node's certificate ${what}, or a clock is wrong: here it is ${new Date().toISOString()}`

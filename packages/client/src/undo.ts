@@ -91,7 +91,7 @@ export const givesBack: ReadonlySet<string> = new Set<OperationName>([
 ])
 
 /** The operations whose effect the client cannot undo after the caller has aborted. */
-const final: ReadonlySet<string> = new Set<OperationName>([
+const irreversibleOperations: ReadonlySet<string> = new Set<OperationName>([
   'code.reserve',
   'license.leaseTake',
   'lock.downgrade',
@@ -110,8 +110,10 @@ const final: ReadonlySet<string> = new Set<OperationName>([
  * Returns true if the request cannot be undone. Once such a request is sent, the caller must wait for the response,
  * because an abort error would hide the request's effect.
  */
-export function isFinal(request: AnyRequest): boolean {
-  return request.op === 'bundle' ? request.parts.some(({ op }) => final.has(op)) : final.has(request.op)
+export function isIrreversible(request: AnyRequest): boolean {
+  return request.op === 'bundle'
+    ? request.parts.some(({ op }) => irreversibleOperations.has(op))
+    : irreversibleOperations.has(request.op)
 }
 
 /**

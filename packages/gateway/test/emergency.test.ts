@@ -7,7 +7,7 @@ import { connect, DeadlineError, openAdmin, QueueFullError, RefusedError, system
 import { dayOf, formatKeyFile, generateKeyPair, type KeyBody, signKey } from '@tranca/license-key'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import t from 'tap'
-import { type Asked, Emergency } from '../src/emergency/emergency.ts'
+import { type CallerCommand, Emergency } from '../src/emergency/emergency.ts'
 import { startPlace } from './kit.ts'
 
 t.setTimeout(800_000)
@@ -133,7 +133,7 @@ await t.test('only licenses that are in use count for the limit', async (t) => {
   const answer = async (op: string, request: string, more: object) => {
     const command = { op, owner: 'u', ...more }
     const asked = { caller: { owed: 0 }, session: undefined, request: Buffer.from(request), command }
-    const answered = await emergency.answer(asked as never as Asked)
+    const answered = await emergency.answer(asked as never as CallerCommand)
     return 'own' in answered ? answered.own : undefined
   }
   const checkOut = async (request: string) =>
@@ -210,7 +210,7 @@ await t.test('nothing is taken twice or forgotten if the cluster goes away again
       session,
       request,
       command: { op, owner, ...more },
-    } as never as Asked)
+    } as never as CallerCommand)
   }
   const checkOut = async (owner: string) => {
     const given = await answer('license.checkout', owner, { product: 10 })

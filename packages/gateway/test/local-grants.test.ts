@@ -1,12 +1,12 @@
 import t from 'tap'
 import { LocalGrants } from '../src/emergency/local-grants.ts'
-import type { Asked } from '../src/emergency/replay.ts'
+import type { CallerCommand } from '../src/emergency/replay.ts'
 
 t.test('in an emergency, no credential gets or returns the grant of another one', async (t) => {
   const written: string[] = []
   const journal = { write: ({ what }: { what: string }) => written.push(what) }
   const grants = new LocalGrants({ journal, max: 10, wallMs: () => 0 } as never)
-  const ask = (name: string, command: Asked['command']) =>
+  const ask = (name: string, command: CallerCommand['command']) =>
     grants.answer({
       caller: { name, owed: 0 } as never,
       session: undefined,

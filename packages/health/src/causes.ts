@@ -27,18 +27,22 @@ interface Family {
   belongs?(finding: Finding, head: Finding): boolean
 }
 
-const AWAY = ['memberSilent', 'memberDiskFull'] as const
+const MEMBER_DOWN_CODES = ['memberSilent', 'memberDiskFull'] as const
 const WITHOUT_LEADER = ['noLeader', 'notServed', 'serviceInterrupted', 'addressNowhere'] as const
 
 /** The rules for grouping health findings by cause. A finding goes to the first family in this list that matches it. */
 const families: readonly Family[] = [
   {
     heads: ['noMajority'],
-    details: AWAY,
+    details: MEMBER_DOWN_CODES,
     implied: [...WITHOUT_LEADER, 'othersMayServe'],
     applies: isMajorityDown,
   },
-  { heads: ['othersMayServe', 'noMajority', 'noLeader'], details: AWAY, implied: WITHOUT_LEADER },
+  {
+    heads: ['othersMayServe', 'noMajority', 'noLeader'],
+    details: MEMBER_DOWN_CODES,
+    implied: WITHOUT_LEADER,
+  },
   { heads: ['disksHang'], implied: WITHOUT_LEADER },
   {
     heads: ['lineCut'],
@@ -46,7 +50,11 @@ const families: readonly Family[] = [
     belongs: ({ values: { from, to } }, { values }) =>
       from === undefined || [from, to].every((end) => end === values.from || end === values.to),
   },
-  { heads: AWAY, details: ['votesNone'], applies: (all) => all.some(({ code }) => code === 'votesNone') },
+  {
+    heads: MEMBER_DOWN_CODES,
+    details: ['votesNone'],
+    applies: (all) => all.some(({ code }) => code === 'votesNone'),
+  },
   {
     heads: ['noHardlock'],
     details: ['cannotLead', 'complaint'],

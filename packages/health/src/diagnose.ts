@@ -117,7 +117,7 @@ export function diagnose(facts: Facts): TopicFinding[] {
   )
 }
 
-const OF_ONE_CLIENT: ReadonlySet<FindingCode> = new Set([
+const SINGLE_CLIENT_OUTAGES: ReadonlySet<FindingCode> = new Set([
   'clientRefused',
   'clientCertificateEnded',
   'counterMissing',
@@ -136,7 +136,7 @@ export function isServing(facts: Facts): boolean {
   const outages = diagnose(facts).filter(({ outage }) => outage)
   return (
     isSeenServing(facts) &&
-    outages.every(({ code }) => OF_ONE_CLIENT.has(code) && hasProductionSessions(facts))
+    outages.every(({ code }) => SINGLE_CLIENT_OUTAGES.has(code) && hasProductionSessions(facts))
   )
 }
 

@@ -7,7 +7,7 @@ import { silenceProblem } from './silence.ts'
 export type Examination = ResultOf<'node.examine'>['examination']
 
 /** The reports that one member gave about itself during a health check. */
-export interface Patient {
+export interface MemberReports {
   readonly status: NodeStatus
   readonly health?: NodeHealth | undefined
   /**
@@ -23,12 +23,12 @@ export interface Patient {
 }
 
 /** The reports that the members gave in addition to their status, by member id. */
-export type MemberFacts = ReadonlyMap<number, Omit<Patient, 'status'>>
+export type MemberFacts = ReadonlyMap<number, Omit<MemberReports, 'status'>>
 
 /** All the data about a cluster that the health rules evaluate. */
 export interface Facts {
   /** The reports of the members that answered, sorted by member id. */
-  readonly patients: readonly Patient[]
+  readonly patients: readonly MemberReports[]
   /** The member addresses that did not answer, each with the reason. */
   readonly silent: readonly {
     readonly address: string
@@ -149,7 +149,7 @@ export function factsOf(
  * Returns the self-examinations (reports on machine and configuration) of the members that sent one, each with the
  * member's name.
  */
-export function examined({ patients }: Facts): (Examination & { readonly name: string })[] {
+export function examinationsOf({ patients }: Facts): (Examination & { readonly name: string })[] {
   return patients.flatMap(({ status, examination }) =>
     examination ? [{ name: status.name, ...examination }] : [],
   )

@@ -17,7 +17,7 @@ export const BLOCKED = ['usersWaiting', 'usersRefused']
 const SUBJECTS = ['name', 'by', 'serial', 'address', 'path', 'file']
 
 /** Maps a problem code to another code for the same problem, so that both get the same alarm key. */
-const SAME: ReadonlyMap<string, string> = new Map([
+const CODE_ALIASES: ReadonlyMap<string, string> = new Map([
   ['relaysOne', 'relays'],
   ['refreshFails', 'notRefreshed'],
 ])
@@ -32,7 +32,7 @@ function subjectsOf({ values }: SentenceData): string[] {
 export function headOf(problem: SentenceData): string {
   const { code, text } = problem
   const subjects = code === 'unknown' ? [withoutFigures(text)] : subjectsOf(problem)
-  return [`#${SAME.get(code) ?? code}`, ...subjects].join(' ')
+  return [`#${CODE_ALIASES.get(code) ?? code}`, ...subjects].join(' ')
 }
 
 /** Returns the key that identifies a problem reported by a member: its code and its subjects, such as `#fork n2`. */
@@ -47,11 +47,11 @@ function problemKey(problem: SentenceData): string {
  * The number of leading words of an alarm key that identify the problem, by finding code. For these codes, keys stored
  * by older releases continue with the text of a network error.
  */
-const WORDS_OF_KEY: Readonly<Record<string, number>> = { memberSilent: 2, unreached: 3, pathBroken: 4 }
+const KEY_WORD_COUNTS: Readonly<Record<string, number>> = { memberSilent: 2, unreached: 3, pathBroken: 4 }
 
 export function withoutCauses(key: string): string {
   const words = key.split(' ')
-  return words.slice(0, WORDS_OF_KEY[words[0]!]).join(' ')
+  return words.slice(0, KEY_WORD_COUNTS[words[0]!]).join(' ')
 }
 
 /**

@@ -58,6 +58,6 @@ export function outage(code: FindingCode, values: Values = {}): Finding {
  * Returns the finding with `problem` attached, which is the structured form of its `values.reason`. Returns the finding
  * unchanged if `problem` is undefined.
  */
-export function because(problem: SentenceData | undefined, finding: Finding): Finding {
+export function withProblem(problem: SentenceData | undefined, finding: Finding): Finding {
   return problem === undefined ? finding : { ...finding, problem }
 }

@@ -8,7 +8,7 @@ import {
 } from '@tranca/node/internal/evaluator'
 import { collectFacts } from './collect.ts'
 import { diagnose, type Topic } from './diagnose.ts'
-import { examined, type Facts } from './facts.ts'
+import { examinationsOf, type Facts } from './facts.ts'
 import type { Finding } from './finding.ts'
 import { keyOf } from './finding-key.ts'
 import { occasionOf } from './rules/past.ts'
@@ -55,9 +55,9 @@ function roundOf(facts: Facts): FindingRound {
       ...(needsPerson(finding) && { needsPerson: true }),
     })
   }
-  const seen = (facts.isOneAsked ? facts.best.members.filter(({ alive }) => alive) : examined(facts)).map(
-    ({ name }) => name,
-  )
+  const seen = (
+    facts.isOneAsked ? facts.best.members.filter(({ alive }) => alive) : examinationsOf(facts)
+  ).map(({ name }) => name)
   return {
     findings: [...findings.values()],
     unknownTopics: [...unknownTopics],
@@ -85,5 +85,5 @@ function isRead(topic: Topic, facts: Facts): boolean {
     locks: [],
     numbers: [numbering, !numbering?.unread, sites],
   }
-  return isLed && examined(facts).some(({ name }) => name === best.name) && needed[topic].every(Boolean)
+  return isLed && examinationsOf(facts).some(({ name }) => name === best.name) && needed[topic].every(Boolean)
 }

@@ -63,7 +63,7 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
     .filter((line) => !repeatsSilence(line, silences))
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
     .map((entry) => withOutage(withRestore(entry, restores), outages))
-    .map((entry): TimelineEntry => (standsForOutage(entry, outages) ? { ...entry, severity: 'bad' } : entry))
+    .map((entry): TimelineEntry => (representsOutage(entry, outages) ? { ...entry, severity: 'bad' } : entry))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
       if (onlyFaults && severity === undefined) return false
       // Show a warning only if it began or ended within the time range. A warning that merely lasted through the whole
@@ -71,7 +71,7 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
       if (kind.startsWith('finding.') && severity === 'warn') return isWithin(atMs) || isWithin(untilMs)
       return atMs < toMs && untilMs >= fromMs
     })
-  return folded(entries).sort((a, b) => b.atMs - a.atMs)
+  return mergeRepeats(entries).sort((a, b) => b.atMs - a.atMs)
 }
 
 /**
@@ -148,7 +148,7 @@ function withOutage(entry: TimelineEntry, outages: readonly Line[]): TimelineEnt
  * Returns true if the history line is an election that ended an outage which has no line of its own. That happens below
  * feature level 8, for example during an upgrade. The election then represents the outage in the timeline.
  */
-function standsForOutage({ kind, reason, atMs, value }: Line, outages: readonly Line[]): boolean {
+function representsOutage({ kind, reason, atMs, value }: Line, outages: readonly Line[]): boolean {
   return (
     kind === 'leader.changed' &&
     reason === 'noMajority' &&
@@ -177,7 +177,7 @@ function severityOf({ kind, reason, incident }: Line): TimelineEntry['severity']
   return isFault ? 'warn' : undefined
 }
 
-function folded(entries: readonly TimelineEntry[]): TimelineEntry[] {
+function mergeRepeats(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const runs = new Map<string, TimelineEntry[]>()
   const runOf = new Map<TimelineEntry, TimelineEntry[]>()
   for (const entry of entries.filter(isMemberChurn)) {

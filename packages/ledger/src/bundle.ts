@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import type { BundlePart, SequenceSpec } from './contract.ts'
 import type { Core } from './core.ts'
 import { BUNDLE_LEVEL, CAPACITY_LEVEL, LOCK_LINES_LEVEL } from './levels.ts'
-import type { Asked } from './license/asked.ts'
+import type { LicenseRequest } from './license/asked.ts'
 import { licenseCheckout } from './license/checkout.ts'
 import { PARTS_PER_BUNDLE_MAX } from './limits.ts'
 import { lockAcquire } from './lock/acquire.ts'
@@ -45,15 +45,15 @@ export const bundle: SessionCommand<'bundle'> = {
     const unknown = parts.find(({ op }) => !Object.hasOwn(operations, op))
     if (unknown !== undefined) return invalid('parts.op', unknown.op, expect('bundlePart'))
     const bad =
-      checkLines(state.core, parts) ??
+      checkLockCount(state.core, parts) ??
       checkDistinct(state.core, parts) ??
-      checkRoom(state, session.namespace, parts)
+      checkNameLimit(state, session.namespace, parts)
     if (bad !== undefined) return bad
     for (let part = 0; part < parts.length; part += 1) {
       const found = operationOf(parts[part]!).look(state, session, requestOf(parts[part]!, owner))
-      if (!found.ok) return ofPart(found, part)
+      if (!found.ok) return refusalOfPart(found, part)
     }
-    return (state.core.level < BUNDLE_LEVEL ? undefined : checkForms(parts)) ?? READY
+    return (state.core.level < BUNDLE_LEVEL ? undefined : checkSequenceFormats(parts)) ?? READY
   },
 
   take(state, session, { owner, parts }) {
@@ -70,11 +70,12 @@ export const bundle: SessionCommand<'bundle'> = {
         // it may have changed the result of the check.
         const found = operation.look(state, session, request)
         const isCheckout = part.op === 'license.checkout'
-        const kept = found.ok && isCheckout ? state.licenses.grants.keptBefore(found as Asked) : undefined
+        const kept =
+          found.ok && isCheckout ? state.licenses.grants.keptBefore(found as LicenseRequest) : undefined
         const result = found.ok ? operation.take(state, session, request, found, 0)! : found
         if (!result.ok) {
           for (const undo of undos.reverse()) undo()
-          return ofPart(result, at)
+          return refusalOfPart(result, at)
         }
         results[at] = result.value as Results[number]
         const { grant } = result.value
@@ -106,7 +107,7 @@ function rank(part: BundlePart): number {
  * Checks that the lock names of all parts of a bundle (several operations executed as one) together stay within the
  * limit for one lock request.
  */
-function checkLines(core: Core, parts: readonly BundlePart[]): Refusal | undefined {
+function checkLockCount(core: Core, parts: readonly BundlePart[]): Refusal | undefined {
   if (core.level < LOCK_LINES_LEVEL) return undefined
   let lines = 0
   for (const part of parts) if (part.op === 'lock.acquire') lines += part.locks.length
@@ -131,7 +132,7 @@ function checkDistinct({ level }: Core, parts: readonly BundlePart[]): Refusal |
  * Checks that the locks, semaphores and counters of all parts of a bundle (several operations executed as one) together
  * fit within the limit `namesMax`. The check of a single part counts only its own names.
  */
-function checkRoom(
+function checkNameLimit(
   { locks, semaphores, sequences, core }: State,
   namespace: string,
   parts: readonly BundlePart[],
@@ -148,14 +149,14 @@ function checkRoom(
  * Checks that all parts of a bundle (several operations executed as one) that name the same sequence ask for the same
  * number format. The first of these parts defines the sequence if it is new.
  */
-function checkForms(parts: readonly BundlePart[]): Refusal | undefined {
+function checkSequenceFormats(parts: readonly BundlePart[]): Refusal | undefined {
   const specs = new Map<string, SequenceSpec>()
   for (const [at, part] of parts.entries()) {
     if (!('spec' in part) || part.spec === undefined) continue
     const first = specs.get(part.name) ?? part.spec
     specs.set(part.name, first)
     const bad = checkSameForm(first, part.spec)
-    if (bad !== undefined) return ofPart(bad, at)
+    if (bad !== undefined) return refusalOfPart(bad, at)
   }
   return undefined
 }
@@ -171,6 +172,6 @@ function counterOf({ name, scope }: Extract<BundlePart, { readonly scope: unknow
   return `sequence\0${name}\0${withoutBlankEnds(scope.company)}\0${withoutBlankEnds(scope.branch)}`
 }
 
-function ofPart({ cause, detail }: Refusal, part: number): Refusal {
+function refusalOfPart({ cause, detail }: Refusal, part: number): Refusal {
   return { ok: false, cause, detail: { ...detail, part } }
 }

@@ -79,7 +79,7 @@ export type Floor = NewCounter & { readonly value: string }
  * Returns true if no new counter may begin in the namespace, because a restore may have lost numbers and no
  * administrator has accepted that yet.
  */
-export function isClosed(loss: Loss | undefined, namespace: string): boolean {
+export function blocksNewCounters(loss: Loss | undefined, namespace: string): boolean {
   return loss !== undefined && loss.isAccepted !== true && !loss.accepted.includes(namespace)
 }
 

@@ -23,7 +23,7 @@ import {
   licenseTokenIssued,
   licenseValidated,
 } from './license/duties.ts'
-import { countAnew, keyInstalled } from './license/install.ts'
+import { keyInstalled, recountForLevel } from './license/install.ts'
 import { siteLent } from './license/site.ts'
 import {
   leaderPlanned,
@@ -39,7 +39,7 @@ import type { Duties, Duty } from './operation.ts'
 import { clusterCopyUsed } from './recovery/copies.ts'
 import { sequencesHeld } from './recovery/hold.ts'
 import { firstIncarnation } from './recovery/incarnation.ts'
-import { beginService, clusterCutOff, noteInterruption } from './recovery/interruptions.ts'
+import { beginServiceRecord, clusterCutOff, noteInterruption } from './recovery/interruptions.ts'
 import { marksBegun, noteTerm } from './recovery/lineage.ts'
 import { clusterSetBack } from './recovery/set-back.ts'
 import { DONE } from './result.ts'
@@ -67,10 +67,10 @@ const levelRaised: Duty<'level.raised'> = (state, { level }) => {
   if (level > core.level) {
     const before = core.level
     core.level = level
-    beginService(core)
+    beginServiceRecord(core)
     if (hardlocks.needsProofs) hardlocks.dropOld()
     if (licenses.validity.asksForHardlock) hardlocks.excuse()
-    countAnew(licenses)
+    recountForLevel(licenses)
     licenses.loans.settleAll()
     if (licenses.validity.hasSchedule && licenses.validity.key !== undefined) licenses.validity.refresh()
     upgradeCounters(state, before)

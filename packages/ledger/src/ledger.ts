@@ -20,7 +20,7 @@ import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
 import { UNKNOWN_BODY } from './format1.ts'
 import type { Session, Waiter } from './graph.ts'
-import { gives, type HardlocksView } from './hardlock/duties.ts'
+import { grantingOperations, type HardlocksView } from './hardlock/duties.ts'
 import type { HistoryView } from './history/history.ts'
 import type { IncidentsView } from './history/incidents.ts'
 import { BLOCK_SIZE } from './id-map.ts'
@@ -69,7 +69,7 @@ import { type Stop, stopsOf } from './stops/stops.ts'
 import { resultAtLevel } from './stored-result.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
-import { isRepeatable } from './wait/waiters.ts'
+import { isBusyRefusal } from './wait/waiters.ts'
 
 const {
   'session.open': open,
@@ -274,7 +274,7 @@ export class Ledger {
   apply(given: ClientCommand | FormerClientCommand): Result | undefined {
     const command = 'body' in given ? given : ({ ...given, body: UNKNOWN_BODY } as ClientCommand)
     const { sessions, waiters } = this.#state
-    if (command.session === 0) return this.#applyUnbound(command)
+    if (command.session === 0) return this.#applyWithoutSession(command)
     if (command.call !== undefined) return this.#applyCall(command, command.call)
     const session = sessions.table.get(command.session)
     if (session === undefined) return refuse('sessionUnknown', { session: command.session })
@@ -353,7 +353,7 @@ export class Ledger {
       waiter.body = body
       waiter.request = request
       session.requests.set(request, id)
-    } else if (session.alive && request !== '' && !isRepeatable(result)) {
+    } else if (session.alive && request !== '' && !isBusyRefusal(result)) {
       waiters.remember(session, id, body, result, request)
     }
     return result
@@ -783,7 +783,7 @@ export class Ledger {
     releaseOwner(this.#state, this.#state.sessions.table.get(lease.session)!, lease.owner)
   }
 
-  #applyUnbound({ operation }: ClientCommand): Result {
+  #applyWithoutSession({ operation }: ClientCommand): Result {
     if (operation.op === 'session.open') return open(this.#state, operation)
     if (operation.op === 'session.begin') return beginSession(this.#state, operation)
     if (operation.op === 'session.resume') return resume(this.#state, operation)
@@ -805,7 +805,7 @@ export class Ledger {
   #run(session: Session, id: number, operation: CommandRequest): Result | undefined {
     const command = commandOf.get(operation.op)
     if (command === undefined) return unknownOperation(operation)
-    if (this.#state.hardlocks.isOver && gives.has(operation.op)) return refuse('noHardlock')
+    if (this.#state.hardlocks.isOver && grantingOperations.has(operation.op)) return refuse('noHardlock')
     const busy =
       this.#core.jobs.queue.length > 0 ? checkIdle(this.#state, session.namespace, operation) : undefined
     if (busy !== undefined) return busy

@@ -1,6 +1,6 @@
 import { isFormat1Core, upgradedValue } from './format1.ts'
 import { LevelError } from './level-error.ts'
-import { complain, complaintAbout, isRecord } from './row-shape.ts'
+import { isRecord, throwInvalidRow, toLedgerError } from './row-shape.ts'
 import type { Prefix, RowEntry } from './rows.ts'
 import type { State } from './state.ts'
 import type { Restoring, Stored, Table } from './table.ts'
@@ -22,7 +22,7 @@ export function restoreRows(
   rows: Iterable<RowEntry>,
   levelMax = Number.POSITIVE_INFINITY,
 ): void {
-  const { stored, isFormat1 } = sorted(rows, levelMax)
+  const { stored, isFormat1 } = groupAndValidateRows(rows, levelMax)
   /** The row that is being restored, so that an error can name it. */
   let at: RowEntry | undefined
   const entriesOf = function* (prefix: string): Generator<Stored<unknown>> {
@@ -54,7 +54,7 @@ export function restoreRows(
       finish()
     }
   } catch (error) {
-    throw complaintAbout(at ?? { key: '', value: undefined }, error)
+    throw toLedgerError(at ?? { key: '', value: undefined }, error)
   }
   // If the rows are from the first release, mark all of them as changed, so that the next checkpoint writes them in the
   // current format.
@@ -62,7 +62,7 @@ export function restoreRows(
 }
 
 /** Groups the stored rows by table, and validates each row. */
-function sorted(
+function groupAndValidateRows(
   rows: Iterable<RowEntry>,
   levelMax: number,
 ): { stored: ReadonlyMap<string, Stored<unknown>[]>; isFormat1: boolean } {
@@ -76,7 +76,7 @@ function sorted(
   // Check the feature level before anything else, so that the rows of a later version are not reported as damaged.
   const level = levelOf(stored.get(CORE)![0]?.value)
   if (level > levelMax) throw new LevelError(level, levelMax)
-  for (const key of strange) complain(key, '', key, 'the key of a known table')
+  for (const key of strange) throwInvalidRow(key, '', key, 'the key of a known table')
   const isFormat1 = isFormat1Core(stored.get(CORE)![0]?.value)
   if (isFormat1) {
     for (const [prefix, entries] of stored) {

@@ -30,13 +30,13 @@ export interface RowComplaint {
 const quotedMax = 80
 
 /** Wraps any error that occurred while a stored row was restored in a `LedgerError` that names the row. */
-export function complaintAbout({ key, value }: RowEntry, cause: unknown): LedgerError {
+export function toLedgerError({ key, value }: RowEntry, cause: unknown): LedgerError {
   if (cause instanceof LedgerError) return cause
   const expected = `a row that fits the others (${(cause as Error).message})`
   return new LedgerError({ key, field: '', value: quoted(value), expected }, { cause })
 }
 
-export function complain(key: string, field: string, value: unknown, expected: string): never {
+export function throwInvalidRow(key: string, field: string, value: unknown, expected: string): never {
   throw new LedgerError({ key, field, value: quoted(value), expected })
 }
 
@@ -153,10 +153,10 @@ export function rowOf<F extends Fields>(fields: F): Shape<RecordOf<F>> {
   const names = Object.keys(fields)
   const checks = Object.values(fields)
   return (key, value) => {
-    if (!isRecord(value)) complain(key, '', value, 'a record')
+    if (!isRecord(value)) throwInvalidRow(key, '', value, 'a record')
     for (let at = 0; at < names.length; at++) {
       const field = value[names[at]!]
-      if (!checks[at]!.is(field)) complain(key, names[at]!, field, checks[at]!.expected)
+      if (!checks[at]!.is(field)) throwInvalidRow(key, names[at]!, field, checks[at]!.expected)
     }
     return value as RecordOf<F>
   }
@@ -167,7 +167,7 @@ export function numbered<R extends { readonly id: number }>(shape: Shape<R>): Sh
   return (key, value) => {
     const row = shape(key, value)
     const { id } = row
-    if (String(id) !== key.slice(2)) complain(key, 'id', id, 'the number in its key')
+    if (String(id) !== key.slice(2)) throwInvalidRow(key, 'id', id, 'the number in its key')
     return row
   }
 }
@@ -175,7 +175,7 @@ export function numbered<R extends { readonly id: number }>(shape: Shape<R>): Sh
 /** Returns the validator for a row that is checked as one value, such as a tuple, and not field by field. */
 export function rowIs<T>({ is, expected }: Field<T>): Shape<T> {
   return (key, value) => {
-    if (!is(value)) complain(key, '', value, expected)
+    if (!is(value)) throwInvalidRow(key, '', value, expected)
     return value
   }
 }

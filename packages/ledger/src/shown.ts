@@ -31,7 +31,7 @@ export function refusalHolders(resource: Resource | undefined, { level, limits }
  * Returns the holders of a lock or semaphore for a read that may filter them by `owner`, or page through them with
  * `holdersFrom`.
  */
-export function holdersAsked(resource: Resource, limits: Limits, { holdersFrom, owner }: HoldersAsked) {
+export function filteredHolders(resource: Resource, limits: Limits, { holdersFrom, owner }: HoldersAsked) {
   if (holdersFrom === undefined && owner === undefined) return holdersOf(resource, limits)
   const holders: Holder[] = []
   let holderCount = 0

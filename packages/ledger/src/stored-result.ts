@@ -36,7 +36,7 @@ export function resultToStore(result: Result, level: number): Result {
  * Returns a stored result in the form that the client gets: a refusal that was stored with only a code gets its English
  * text back.
  */
-export function withWords(result: Result): Result {
+export function withExpectedText(result: Result): Result {
   if (result.ok || result.detail.expectation === undefined || 'expected' in result.detail) return result
   const expectation = result.detail.expectation as Expectation
   const expected = wordsOf(expectation, current) ?? expectation.code

@@ -22,7 +22,7 @@ import { AddressBook } from './parts/address-book.ts'
 import type { NodeContext } from './parts/context.ts'
 import { Metrics } from './parts/metrics.ts'
 import { namedLog } from './parts/named-log.ts'
-import type { Parts, Patiently } from './parts/part.ts'
+import type { ListenWithRetry, Parts } from './parts/part.ts'
 import type { Probe } from './parts/probe.ts'
 import { Checkpointer } from './replica/checkpointer.ts'
 import { newCore } from './replica/core.ts'
@@ -59,7 +59,7 @@ export class Node {
    * The ledger with which the member will start Raft, if the other members admitted it before it listened on all its
    * addresses. `start` uses this ledger when all listeners are open.
    */
-  #early: Ledger | undefined
+  #pendingLedger: Ledger | undefined
   #resolveStopped: (error: Error | undefined) => void = () => {}
 
   constructor(options: {
@@ -120,7 +120,7 @@ export class Node {
       sink,
       parts: () => this.#parts,
       isOpen: () => this.#status === 'open',
-      enter: (begins) => this.#enter(begins),
+      enter: (begins) => this.#startReplica(begins),
       replaceLedger: (now) => {
         this.#ledger = now
       },
@@ -153,7 +153,7 @@ export class Node {
   async start(patience?: AbortSignal): Promise<void> {
     const { config, environment, logger, storage } = this.#context
     const { clock } = environment
-    const patiently: Patiently = (address, open) =>
+    const patiently: ListenWithRetry = (address, open) =>
       listenPatiently({ address, open, patience, clock, logger })
     try {
       for (const part of this.#parts.with('listen')) await part.listen(patiently)
@@ -185,7 +185,7 @@ export class Node {
     const ticksUntilDue = (): number =>
       config.reads.mode === 'lease' ? 1 : (this.#replica?.raft.ticksUntilDue ?? 1)
     this.#ticker = new Ticker(clock, tickMs, tick, ticksUntilDue)
-    if (this.#early) this.#enter(this.#early)
+    if (this.#pendingLedger) this.#startReplica(this.#pendingLedger)
   }
 
   /**
@@ -232,7 +232,7 @@ export class Node {
     for (const part of this.#parts.with('stop')) {
       const stopped = part.stop()
       const message = `${part.constructor.name} does not stop in time: the node stops without it`
-      await (stopped && this.#inTime(stopped, limits.partStopMs, message))
+      await (stopped && this.#waitWithTimeout(stopped, limits.partStopMs, message))
     }
     const settled =
       error === undefined
@@ -243,7 +243,7 @@ export class Node {
     // It is safe to stop without waiting for a hung disk, because no write was acknowledged before the disk confirmed
     // it.
     const closed = settled.then(() => storage.close())
-    await this.#inTime(closed, limits.closeMs, 'the disk does not answer: the node stops without it')
+    await this.#waitWithTimeout(closed, limits.closeMs, 'the disk does not answer: the node stops without it')
     this.#status = 'closed'
     logger.info('node stopped')
     this.#resolveStopped(error)
@@ -253,7 +253,7 @@ export class Node {
    * Waits for `closed`, but at most for `limitMs`, and logs `message` on a timeout. A hung disk or device must not
    * prevent the process from exiting.
    */
-  async #inTime(closed: Promise<void>, limitMs: number, message: string): Promise<void> {
+  async #waitWithTimeout(closed: Promise<void>, limitMs: number, message: string): Promise<void> {
     let cancel: Cancel | undefined
     const late = new Promise<void>((resolve) => {
       cancel = this.#context.environment.clock.after(limitMs, () => {
@@ -287,8 +287,8 @@ export class Node {
   }
 
   /** Starts Raft with the given ledger, so that the member takes part in its cluster. */
-  #enter(ledger: Ledger): void {
-    if (this.#status === 'opening') this.#early = ledger
+  #startReplica(ledger: Ledger): void {
+    if (this.#status === 'opening') this.#pendingLedger = ledger
     if (this.#status !== 'open') return
     const { config, environment, probe, storage } = this.#context
     const { clock, random } = environment

@@ -1,6 +1,6 @@
 import { operations } from '@tranca/protocol'
 import t from 'tap'
-import { rested } from '../src/admin/rested.ts'
+import { cachedWhenSlow } from '../src/admin/rested.ts'
 import { Restriction } from '../src/security/rights.ts'
 import { visible } from '../src/security/visible.ts'
 import { examinationFor } from './examination-kit.ts'
@@ -42,7 +42,7 @@ t.test('a tenant does not learn which client has shown that the cluster was set 
 
 t.test('only a walk that is slow twice is followed by a rest', async (t) => {
   let [nowMs, costMs, walks] = [0, 1, 0]
-  const walk = rested({ nowMs: () => nowMs }, () => {
+  const walk = cachedWhenSlow({ nowMs: () => nowMs }, () => {
     nowMs += costMs
     return ++walks
   })

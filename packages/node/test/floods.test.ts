@@ -5,7 +5,7 @@ import { pino } from 'pino'
 import t from 'tap'
 import { startAdminServer } from '../src/admin/http.ts'
 import { SessionQuota } from '../src/clients/session-quota.ts'
-import { RareLog } from '../src/environment/rare-log.ts'
+import { RateLimitedLog } from '../src/environment/rare-log.ts'
 import { limits } from '../src/limits.ts'
 import { Access } from '../src/security/access.ts'
 import { until } from './cluster-kit.ts'
@@ -142,7 +142,7 @@ t.test('a principal has a bounded number of sessions, those that are being opene
 t.test('a line that others can cause is written once in a while, with how often', async (t) => {
   const lines: { msg: string; times?: number; n: number }[] = []
   const clock = new VirtualClock()
-  const log = new RareLog(pino({}, { write: (line: string) => lines.push(JSON.parse(line)) }), clock)
+  const log = new RateLimitedLog(pino({}, { write: (line: string) => lines.push(JSON.parse(line)) }), clock)
   for (let n = 1; n <= 100_000; n++) log.warn('refused', { n }, 'refused')
   log.error('other', { n: 0 }, 'another')
   t.match(lines, [{ msg: 'refused', n: 1 }, { msg: 'another' }])

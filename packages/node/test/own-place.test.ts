@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import t from 'tap'
-import { OwnPlace } from '../src/members/own-place.ts'
+import { OwnIdentityCheck } from '../src/members/own-place.ts'
 import type { PeerAnswer } from '../src/peers/ask.ts'
 import { helloOf, memoryOf } from './hello-kit.ts'
 import { VirtualClock } from './virtual-clock.ts'
@@ -14,7 +14,7 @@ const other = {
 /** Member 2, whom the ledger has at `recorded`; its configuration says `n2:1`. */
 function place(recorded: string | undefined = 'n2:1') {
   const stops: (string | undefined)[] = []
-  const one = new OwnPlace({
+  const one = new OwnIdentityCheck({
     clock: new VirtualClock(),
     logger: pino({ level: 'silent' }),
     hello: () => own,

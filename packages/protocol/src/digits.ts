@@ -24,15 +24,15 @@ export function successor(value: string, digits: Digits): string | undefined {
   let at = value.length - 1
   if (isDecimal) {
     while (at >= 0 && value.charCodeAt(at) === NINE) at -= 1
-    if (at >= 0) return carried(value, at)
+    if (at >= 0) return incrementedAt(value, at)
     if (digits === 'decimal') return undefined
     return `${value.slice(0, -1)}A`
   }
   while (at >= 0 && value[at] === 'Z') at -= 1
-  return at < 0 ? undefined : carried(value, at)
+  return at < 0 ? undefined : incrementedAt(value, at)
 }
 
-function carried(value: string, at: number): string {
+function incrementedAt(value: string, at: number): string {
   const code = value.charCodeAt(at)
   const next = code === NINE ? 'A' : String.fromCharCode(code + 1)
   const zeros = value.length - 1 - at

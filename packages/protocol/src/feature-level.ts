@@ -2,7 +2,7 @@ import type { CommandRequest, DutyRequest } from './contract.ts'
 import { duties } from './duties/index.ts'
 import type { Message } from './operation.ts'
 import { operationList, operations } from './operations/index.ts'
-import { fits } from './schema/containers.ts'
+import { fitsFormerBounds } from './schema/containers.ts'
 import type { FieldNode, SchemaNode } from './schema/schema.ts'
 
 const messages = [...operationList, ...Object.values(duties)] as readonly Message[]
@@ -21,7 +21,7 @@ const RULES_LEVEL = 9
  */
 export const featureLevel = Math.max(
   RULES_LEVEL,
-  ...messages.map(({ level, request }) => Math.max(level, highest(request.fields))),
+  ...messages.map(({ level, request }) => Math.max(level, highestFieldLevel(request.fields))),
 )
 
 /**
@@ -30,7 +30,7 @@ export const featureLevel = Math.max(
  */
 const withLaterFields = new Set(
   messages
-    .filter(({ request }) => highest(request.fields.filter(({ isHint }) => !isHint)) > 1)
+    .filter(({ request }) => highestFieldLevel(request.fields.filter(({ isHint }) => !isHint)) > 1)
     .map(({ name }) => name),
 )
 
@@ -50,45 +50,47 @@ export function levelOf(request: CommandRequest | DutyRequest): number {
  * inspects every field.
  */
 export function levelWithFields({ level, request }: Message, value: object): number {
-  return Math.max(level, used(request.fields, value))
+  return Math.max(level, levelOfUsedFields(request.fields, value))
 }
 
-function highest(fields: readonly FieldNode[]): number {
-  return Math.max(1, ...fields.map(({ level = 1, node }) => Math.max(level, highestIn(node))))
+function highestFieldLevel(fields: readonly FieldNode[]): number {
+  return Math.max(1, ...fields.map(({ level = 1, node }) => Math.max(level, highestNodeLevel(node))))
 }
 
-function highestIn(node: SchemaNode): number {
-  if (node.kind === 'struct' || node.kind === 'map') return highest(node.fields)
-  if (node.kind === 'list') return Math.max(node.below?.level ?? 1, highestIn(node.item))
-  if (node.kind === 'dictionary') return highestIn(node.item)
-  return node.kind === 'choice' ? Math.max(...node.variants.map(({ fields }) => highest(fields))) : 1
+function highestNodeLevel(node: SchemaNode): number {
+  if (node.kind === 'struct' || node.kind === 'map') return highestFieldLevel(node.fields)
+  if (node.kind === 'list') return Math.max(node.below?.level ?? 1, highestNodeLevel(node.item))
+  if (node.kind === 'dictionary') return highestNodeLevel(node.item)
+  return node.kind === 'choice'
+    ? Math.max(...node.variants.map(({ fields }) => highestFieldLevel(fields)))
+    : 1
 }
 
 /**
  * Returns the highest feature level among the fields that `value` uses. A field with its default value does not count,
  * because an older member that ignores the field loses no information.
  */
-function used(fields: readonly FieldNode[], value: object): number {
+function levelOfUsedFields(fields: readonly FieldNode[], value: object): number {
   let most = 1
   for (const { name, fallback, level = 1, isHint, node } of fields) {
     if (isHint) continue
     const item = (value as Record<string, unknown>)[name]
-    if (item !== undefined && item !== fallback) most = Math.max(most, level, usedIn(node, item))
+    if (item !== undefined && item !== fallback) most = Math.max(most, level, levelOfUsedNode(node, item))
   }
   return most
 }
 
-function usedIn(node: SchemaNode, value: unknown): number {
-  if (node.kind === 'struct' || node.kind === 'map') return used(node.fields, value as object)
+function levelOfUsedNode(node: SchemaNode, value: unknown): number {
+  if (node.kind === 'struct' || node.kind === 'map') return levelOfUsedFields(node.fields, value as object)
   if (node.kind === 'list') {
     const items = value as unknown[]
-    const own = node.below === undefined || fits(items, node.below) ? 1 : node.below.level
-    return Math.max(own, ...items.map((item) => usedIn(node.item, item)))
+    const own = node.below === undefined || fitsFormerBounds(items, node.below) ? 1 : node.below.level
+    return Math.max(own, ...items.map((item) => levelOfUsedNode(node.item, item)))
   }
   if (node.kind === 'dictionary') {
-    return Math.max(1, ...Object.values(value as object).map((item) => usedIn(node.item, item)))
+    return Math.max(1, ...Object.values(value as object).map((item) => levelOfUsedNode(node.item, item)))
   }
   if (node.kind !== 'choice') return 1
   const { op } = value as { readonly op: string }
-  return used(node.variants.find(({ name }) => name === op)!.fields, value as object)
+  return levelOfUsedFields(node.variants.find(({ name }) => name === op)!.fields, value as object)
 }

@@ -1,4 +1,4 @@
-import { type Eligibility, everybody } from './eligibility.ts'
+import { alwaysEligible, type Eligibility } from './eligibility.ts'
 import { ConfigError } from './errors.ts'
 import { limits, NO_LIMIT } from './limits.ts'
 import type { Storage } from './storage.ts'
@@ -124,8 +124,8 @@ export type ResolvedConfig = Required<Config>
  */
 export function resolveConfig(config: Config): ResolvedConfig {
   const { id, electionTick, heartbeatTick, storage, random } = config
-  count('id', id, 1)
-  count('heartbeatTick', heartbeatTick, 1)
+  requireInteger('id', id, 1)
+  requireInteger('heartbeatTick', heartbeatTick, 1)
   if (!Number.isSafeInteger(electionTick) || electionTick <= heartbeatTick)
     throw new ConfigError('electionTick', electionTick, `an integer above heartbeatTick (${heartbeatTick})`)
   if (typeof storage !== 'object' || storage === null) throw new ConfigError('storage', storage, 'a Storage')
@@ -138,9 +138,9 @@ export function resolveConfig(config: Config): ResolvedConfig {
   if (maxInflightBytes < maxSizePerMsg)
     throw new ConfigError('maxInflightBytes', maxInflightBytes, `at least maxSizePerMsg (${maxSizePerMsg})`)
   const maxInflightMsgs = config.maxInflightMsgs ?? limits.inflightMsgsMax
-  count('maxInflightMsgs', maxInflightMsgs, 1)
+  requireInteger('maxInflightMsgs', maxInflightMsgs, 1)
   const applied = config.applied ?? 0
-  count('applied', applied, 0)
+  requireInteger('applied', applied, 0)
   const readOnly = config.readOnly ?? 'safe'
   if (readOnly !== 'safe' && readOnly !== 'lease')
     throw new ConfigError('readOnly', readOnly, "'safe' or 'lease'")
@@ -171,7 +171,7 @@ export function resolveConfig(config: Config): ResolvedConfig {
     disableConfChangeValidation: config.disableConfChangeValidation ?? false,
     random,
     mayCampaign: config.mayCampaign ?? always,
-    eligibility: config.eligibility ?? everybody,
+    eligibility: config.eligibility ?? alwaysEligible,
   }
 }
 
@@ -179,7 +179,7 @@ function always(): boolean {
   return true
 }
 
-function count(field: string, value: number, least: number): void {
+function requireInteger(field: string, value: number, least: number): void {
   if (!Number.isSafeInteger(value) || value < least)
     throw new ConfigError(field, value, `an integer of at least ${least}`)
 }

@@ -17,19 +17,21 @@ export function contradiction(raft: Raft, m: Message): string | undefined {
   if (m.term < raft.term) return undefined
   switch (m.type) {
     case 'append':
-      return leaderOf(raft, m) ?? ofEntries(m)
+      return leaderContradiction(raft, m) ?? entriesContradiction(m)
     case 'heartbeat': {
       const last = raft.log.lastIndex()
       const beyond =
         m.commit > last ? `a heartbeat commits ${m.commit}, but this log ends at ${last}` : undefined
-      return leaderOf(raft, m) ?? beyond
+      return leaderContradiction(raft, m) ?? beyond
     }
     case 'snapshot':
       if (m.snapshot.term > m.term)
         return `a snapshot of term ${m.snapshot.term} from a leader of term ${m.term}`
-      return leaderOf(raft, m) ?? ofMembers(raft, m.snapshot.index, m.snapshot.confState)
+      return (
+        leaderContradiction(raft, m) ?? membersContradiction(raft, m.snapshot.index, m.snapshot.confState)
+      )
     case 'timeoutNow':
-      return leaderOf(raft, m)
+      return leaderContradiction(raft, m)
     case 'appendResponse':
       if (m.term > raft.term || raft.role !== 'leader' || m.reject) return undefined
       return m.index > raft.log.lastIndex()
@@ -47,7 +49,7 @@ export function contradiction(raft: Raft, m: Message): string | undefined {
  * Returns an error text if the sender acts as the leader of a term for which this node has recorded another leader.
  * Returns undefined otherwise.
  */
-function leaderOf(raft: Raft, { from, term }: Message): string | undefined {
+function leaderContradiction(raft: Raft, { from, term }: Message): string | undefined {
   if (term > raft.term || raft.leader === NONE || raft.leader === from) return undefined
   return `${from} leads in term ${term}, but ${raft.leader} does`
 }
@@ -56,7 +58,7 @@ function leaderOf(raft: Raft, { from, term }: Message): string | undefined {
  * Returns an error text if the terms of the entries in an append message decrease, or exceed the term of the sending
  * leader. Returns undefined otherwise.
  */
-function ofEntries({ entries, logTerm, term }: Append): string | undefined {
+function entriesContradiction({ entries, logTerm, term }: Append): string | undefined {
   let before = logTerm
   for (const entry of entries) {
     if (entry.term < before) return `entry ${entry.index} of term ${entry.term} after one of term ${before}`
@@ -65,7 +67,7 @@ function ofEntries({ entries, logTerm, term }: Append): string | undefined {
   return before > term ? `an entry of term ${before} from a leader of term ${term}` : undefined
 }
 
-function ofMembers(raft: Raft, index: number, confState: ConfState): string | undefined {
+function membersContradiction(raft: Raft, index: number, confState: ConfState): string | undefined {
   if (confState.voters.length === 0) return 'a snapshot without voters'
   try {
     restoreConfig(raft.newTracker(), index, confState)

@@ -6,7 +6,7 @@ import { EMPTY_DATA, type EntryId, type Index, NONE, type VoteRequest, type Vote
 export type CampaignKind = 'preElection' | 'election' | 'transfer'
 
 /** Starts an election, unless this node already leads or may not be elected at the moment. */
-export function hup(raft: Raft, kind: CampaignKind): void {
+export function campaignIfAllowed(raft: Raft, kind: CampaignKind): void {
   if (raft.role === 'leader' || !raft.promotable) return
   // Start no election while a committed configuration change is not applied yet. The change may have removed this node,
   // or changed the set of voters.

@@ -23,7 +23,7 @@ export interface Eligibility {
   readonly mayTakeOver: (member: NodeId) => boolean
 }
 
-export const everybody: Eligibility = {
+export const alwaysEligible: Eligibility = {
   prove: () => undefined,
   judge: () => undefined,
   refused: () => {},

@@ -1,5 +1,5 @@
 import { restoreConfig } from './confchange/restore.ts'
-import { hup } from './election.ts'
+import { campaignIfAllowed } from './election.ts'
 import type { Raft } from './raft.ts'
 import {
   type Append,
@@ -16,15 +16,15 @@ import {
 export function stepFollower(raft: Raft, m: Message): void {
   switch (m.type) {
     case 'append':
-      heard(raft, m.from)
+      recordLeaderContact(raft, m.from)
       handleAppend(raft, m)
       return
     case 'heartbeat':
-      heard(raft, m.from)
+      recordLeaderContact(raft, m.from)
       handleHeartbeat(raft, m)
       return
     case 'snapshot':
-      heard(raft, m.from)
+      recordLeaderContact(raft, m.from)
       handleSnapshot(raft, m)
       return
     case 'transferLeader':
@@ -33,7 +33,7 @@ export function stepFollower(raft: Raft, m: Message): void {
     case 'timeoutNow':
       // Start the election that the leader has requested for a leadership transfer. The leader has checked that this
       // node's log is complete, so no pre-vote is needed, and voters ignore the leader's lease.
-      hup(raft, 'transfer')
+      campaignIfAllowed(raft, 'transfer')
       return
     case 'readIndexResponse':
       raft.readStates.push({ index: m.index, context: m.context })
@@ -42,7 +42,7 @@ export function stepFollower(raft: Raft, m: Message): void {
   }
 }
 
-function heard(raft: Raft, leader: NodeId): void {
+function recordLeaderContact(raft: Raft, leader: NodeId): void {
   raft.electionElapsed = 0
   raft.leader = leader
 }
@@ -65,12 +65,12 @@ export function handleAppend(raft: Raft, m: Append): void {
   if (m.index < log.committed) {
     // The append message is outdated: it starts before this node's commit index. Committed entries always match the
     // leader's log, so acknowledge the log up to the commit index.
-    respond(raft, m.from, log.committed)
+    acknowledgeAppend(raft, m.from, log.committed)
     return
   }
   const last = log.maybeAppend(m.index, m.logTerm, m.entries, m.commit)
   if (last !== undefined) {
-    respond(raft, m.from, last)
+    acknowledgeAppend(raft, m.from, last)
     return
   }
   // Find the last index at which this log may still match the leader's log, as a hint for the leader. The entries after
@@ -100,14 +100,14 @@ export function handleHeartbeat(raft: Raft, m: Heartbeat): void {
 }
 
 export function handleSnapshot(raft: Raft, m: InstallSnapshot): void {
-  respond(raft, m.from, restore(raft, m.snapshot) ? raft.log.lastIndex() : raft.log.committed)
+  acknowledgeAppend(raft, m.from, restore(raft, m.snapshot) ? raft.log.lastIndex() : raft.log.committed)
 }
 
 /**
  * Queues the response that acknowledges an append or a snapshot up to `index`. The response is sent only after the log
  * is durable up to `index`.
  */
-export function respond(raft: Raft, to: NodeId, index: Index): void {
+export function acknowledgeAppend(raft: Raft, to: NodeId, index: Index): void {
   raft.messagesAfterAppend.push({
     type: 'appendResponse',
     from: raft.id,

@@ -77,7 +77,7 @@ function acknowledge(raft: Raft, m: AppendResponse, progress: Progress): void {
   const before = raft.log.committed
   if (maybeCommit(raft)) {
     releaseReads(raft)
-    if (tellsCommit(raft, before)) broadcastAppend(raft)
+    if (mustSendCommitNow(raft, before)) broadcastAppend(raft)
   } else if (!raft.config.lazyCommit && m.from !== raft.id && progress.canBumpCommit(raft.log.committed)) {
     sendAppend(raft, m.from)
   }
@@ -91,7 +91,7 @@ function acknowledge(raft: Raft, m: AppendResponse, progress: Progress): void {
  * Returns true if the leader must send a new commit index to the followers at once. With `lazyCommit`, this is true
  * only when a membership change has just been committed, because a removed member receives no later message.
  */
-function tellsCommit(raft: Raft, before: Index): boolean {
+function mustSendCommitNow(raft: Raft, before: Index): boolean {
   if (!raft.config.lazyCommit) return true
   return before < raft.pendingConfIndex && raft.pendingConfIndex <= raft.log.committed
 }
@@ -162,7 +162,7 @@ function checkQuorum(raft: Raft): void {
  * Handles the report that a message to member `id` could not be delivered. The leader goes back to probing the member,
  * because the messages in flight are probably lost.
  */
-export function unreachable(raft: Raft, id: NodeId): void {
+export function handleUnreachable(raft: Raft, id: NodeId): void {
   if (raft.role !== 'leader') return
   const progress = raft.tracker.get(id)
   if (progress?.state === 'replicate') progress.becomeProbe()

@@ -15,7 +15,7 @@ export function applyConfChange(raft: Raft, change: ConfChange): ConfState {
   const result = changeConfig(tracker, raft.log.lastIndex(), asV2(change))
   if (!result.ok) throw new ConfChangeError(`configuration change refused: ${result.reason}`)
   tracker.replace(result.config, result.progress)
-  followUp(raft)
+  reactToConfChange(raft)
   return tracker.confState()
 }
 
@@ -23,7 +23,7 @@ export function applyConfChange(raft: Raft, change: ConfChange): ConfState {
  * Updates this node after a configuration change. A leader may have to step down, commit entries, probe new members or
  * abort a leadership transfer.
  */
-function followUp(raft: Raft): void {
+function reactToConfChange(raft: Raft): void {
   const self = raft.tracker.get(raft.id)
   raft.isLearner = self?.isLearner ?? false
   if (raft.role !== 'leader') return

@@ -7,7 +7,7 @@ import { UsageError } from './errors.ts'
 import { forwardTransfer } from './follower.ts'
 import { inspect } from './inspect.ts'
 import { checkInvariants, type HighWater } from './invariants.ts'
-import { snapshotReported, transferLeader, unreachable } from './leader.ts'
+import { handleUnreachable, snapshotReported, transferLeader } from './leader.ts'
 import { applyConfChange } from './membership.ts'
 import { propose } from './proposal.ts'
 import { Raft } from './raft.ts'
@@ -24,7 +24,7 @@ import {
 import { probeAgain, sendAppend, tellCommit } from './replication.ts'
 import { entriesSize } from './size.ts'
 import { type BasicStatus, basicStatusOf, type Status, statusOf } from './status.ts'
-import { stand, step, tick } from './step.ts'
+import { startElection, step, tick } from './step.ts'
 import { tailFor, takeTail } from './tail.ts'
 import {
   type Append,
@@ -77,7 +77,7 @@ export class RawNode {
    */
   #onAdvance: Message[] = []
   #applyOnAdvance: readonly Entry[] = []
-  #accepted = false
+  #awaitsAdvance = false
   readonly #highWater: HighWater = { term: 0, commit: 0, applied: 0 }
 
   /**
@@ -184,7 +184,7 @@ export class RawNode {
    * be elected.
    */
   campaign(): void {
-    stand(this.#raft)
+    startElection(this.#raft)
   }
 
   /**
@@ -314,7 +314,7 @@ export class RawNode {
 
   /** Reports to Raft that the last message to member `id` could not be delivered. */
   reportUnreachable(id: NodeId): void {
-    unreachable(this.#raft, id)
+    handleUnreachable(this.#raft, id)
   }
 
   /**
@@ -365,7 +365,7 @@ export class RawNode {
    * after doing the work.
    */
   ready(): Ready {
-    if (this.#accepted) throw new UsageError('ready: the last Ready was not advanced')
+    if (this.#awaitsAdvance) throw new UsageError('ready: the last Ready was not advanced')
     const raft = this.#raft
     const { log } = raft
     const hardChanged = this.#hardStateChanged()
@@ -398,13 +398,13 @@ export class RawNode {
    */
   advance(): void {
     if (this.#async) throw new UsageError('advance: with asyncStorageWrites, step the responses instead')
-    if (!this.#accepted) throw new UsageError('advance: there is no Ready to advance')
+    if (!this.#awaitsAdvance) throw new UsageError('advance: there is no Ready to advance')
     const raft = this.#raft
     const steps = this.#onAdvance
     const applied = this.#applyOnAdvance
     this.#onAdvance = []
     this.#applyOnAdvance = []
-    this.#accepted = false
+    this.#awaitsAdvance = false
     for (let i = 0; i < steps.length; i++) step(raft, steps[i]!)
     entriesApplied(raft, applied)
   }
@@ -440,7 +440,11 @@ export class RawNode {
   inspect(): object {
     const { term, vote, commit } = this.#previousHardState
     const { leader, role } = this.#previousSoftState
-    return { ...inspect(this.#raft), previous: [term, vote, commit, leader, role], accepted: this.#accepted }
+    return {
+      ...inspect(this.#raft),
+      previous: [term, vote, commit, leader, role],
+      accepted: this.#awaitsAdvance,
+    }
   }
 
   /**
@@ -457,7 +461,7 @@ export class RawNode {
     for (const m of raft.messagesAfterAppend) if (m.to === raft.id) steps.push(m)
     if (needsStorageAppendResponse(raft, ready)) steps.push(storageAppendResponse(raft, ready))
     this.#applyOnAdvance = ready.committedEntries
-    this.#accepted = true
+    this.#awaitsAdvance = true
   }
 
   #accept(ready: Ready): void {

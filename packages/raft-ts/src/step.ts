@@ -1,7 +1,7 @@
 import { entriesApplied, snapshotApplied } from './apply.ts'
 import { stepCandidate } from './candidate.ts'
-import { handleVoteRequest, hup, inLease, isEligible, learnCommit } from './election.ts'
-import { respond, stepFollower } from './follower.ts'
+import { campaignIfAllowed, handleVoteRequest, inLease, isEligible, learnCommit } from './election.ts'
+import { acknowledgeAppend, stepFollower } from './follower.ts'
 import { stepLeader, tickLeader } from './leader.ts'
 import { proposeForwarded } from './proposal.ts'
 import type { Raft } from './raft.ts'
@@ -15,9 +15,9 @@ import { type Message, NONE, OK, type Result } from './types.ts'
 export function step(raft: Raft, m: Message): Result {
   if (m.type === 'voteResponse' || m.type === 'preVoteResponse') learnCommit(raft, m)
   if (m.term > raft.term) {
-    if (!meetHigherTerm(raft, m)) return OK
+    if (!handleHigherTerm(raft, m)) return OK
   } else if (m.term < raft.term && m.term !== 0) {
-    meetLowerTerm(raft, m)
+    handleLowerTerm(raft, m)
     return OK
   } else if ((m.type === 'vote' || m.type === 'preVote') && !isEligible(raft, m)) {
     return OK
@@ -65,7 +65,7 @@ function stepByRole(raft: Raft, m: Message): void {
  * Handles a message whose term is higher than this node's term; in most cases the node becomes a follower in that term.
  * Returns false if the message must be ignored.
  */
-function meetHigherTerm(raft: Raft, m: Message): boolean {
+function handleHigherTerm(raft: Raft, m: Message): boolean {
   switch (m.type) {
     case 'vote':
       if ((!m.transfer && inLease(raft)) || !isEligible(raft, m)) return false
@@ -91,14 +91,14 @@ function meetHigherTerm(raft: Raft, m: Message): boolean {
   }
 }
 
-function meetLowerTerm(raft: Raft, m: Message): void {
+function handleLowerTerm(raft: Raft, m: Message): void {
   switch (m.type) {
     case 'append':
     case 'heartbeat':
       // Respond to a leader of an earlier term, so that it learns the current term and steps down. Without
       // `checkQuorum` and `preVote`, this node's vote requests would have that effect. With these options, the old
       // leader might never learn the term, because it ignores the vote requests or refuses the pre-votes.
-      if (raft.config.checkQuorum || raft.config.preVote) respond(raft, m.from, 0)
+      if (raft.config.checkQuorum || raft.config.preVote) acknowledgeAppend(raft, m.from, 0)
       return
     case 'preVote':
       // Refuse a pre-vote request of an earlier term explicitly, so that the outdated candidate does not wait for a
@@ -133,7 +133,7 @@ export function tick(raft: Raft): void {
   raft.electionElapsed++
   if (raft.promotable && raft.electionElapsed >= raft.randomizedElectionTimeout) {
     raft.electionElapsed = 0
-    stand(raft)
+    startElection(raft)
     // If this node was not allowed to start an election, it still forgets its unresponsive leader. Other candidates
     // need its vote, and must not have to wait for another election timeout.
     if (raft.role === 'follower') raft.leader = NONE
@@ -141,6 +141,6 @@ export function tick(raft: Raft): void {
 }
 
 /** Starts an election, with a pre-vote first if `preVote` is configured. */
-export function stand(raft: Raft): void {
-  hup(raft, raft.config.preVote ? 'preElection' : 'election')
+export function startElection(raft: Raft): void {
+  campaignIfAllowed(raft, raft.config.preVote ? 'preElection' : 'election')
 }

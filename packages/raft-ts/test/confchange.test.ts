@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type ChangeResult, enterJoint, leaveJoint, simple } from '../src/confchange/changer.ts'
+import { type ChangeResult, enterJoint, leaveJoint, simpleChange } from '../src/confchange/changer.ts'
 import { restoreConfig } from '../src/confchange/restore.ts'
 import {
   type ConfChange,
@@ -98,7 +98,7 @@ await t.test(
         const want = wanted(start, changes)
         const isVoter = (roles: ReadonlyMap<number, string>, id: number) => roles.get(id) === 'voter'
         const changed = [1, 2, 3].filter((id) => isVoter(start, id) !== isVoter(want, id)).length
-        const result = simple(tracker, 10, changes)
+        const result = simpleChange(tracker, 10, changes)
         const reason = !possible(want) ? 'removedAllVoters' : changed > 1 ? 'manyVotersChanged' : undefined
         if ((result.ok ? undefined : result.reason) !== reason) wrong++
         if (!result.ok) continue
@@ -131,7 +131,10 @@ await t.test('a configuration that is stored and restored is the same, joint one
 await t.test('a refused change leaves the configuration untouched', async (t) => {
   const tracker = trackerOf(new Map([[1, 'voter']]))
   const before = JSON.stringify(tracker.confState())
-  t.same(simple(tracker, 10, [{ type: 'removeNode', nodeId: 1 }]), { ok: false, reason: 'removedAllVoters' })
+  t.same(simpleChange(tracker, 10, [{ type: 'removeNode', nodeId: 1 }]), {
+    ok: false,
+    reason: 'removedAllVoters',
+  })
   t.same(leaveJoint(tracker), { ok: false, reason: 'notJoint' })
   t.equal(JSON.stringify(tracker.confState()), before)
 })

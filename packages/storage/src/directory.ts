@@ -36,7 +36,7 @@ export interface Context {
 }
 
 /** The start position of a log that was never used: index 0, term 0 and no members. */
-export const nothing: CheckpointMeta & LogPoint = {
+export const emptyLogStart: CheckpointMeta & LogPoint = {
   index: 0,
   term: 0,
   sum: 0,
@@ -68,7 +68,7 @@ export async function createDirectory(
       })
     }
   }
-  await mustHaveRoom(context)
+  await requireFreeSpace(context)
   const folder = 'ledger-1'
   const ledger = await LedgerStore.create(stores, `${directory}/${folder}`, limits, initial)
   try {
@@ -111,7 +111,7 @@ export async function createDirectory(
  * Throws DISK_FULL unless the disk has space for two log segments plus `freeSpaceMin`. A node that cannot preallocate
  * its second segment would stop after a few minutes of work.
  */
-async function mustHaveRoom({ directory, disk, limits }: Context): Promise<void> {
+async function requireFreeSpace({ directory, disk, limits }: Context): Promise<void> {
   const free = await disk.freeSpace(directory)
   const needed = 2 * limits.segmentSize + limits.freeSpaceMin
   if (free >= needed) return

@@ -32,7 +32,7 @@ export interface LogEnd {
   readonly term: number
 }
 
-interface Waiting {
+interface PendingAppend {
   readonly pieces: WalPiece[]
   readonly done: () => void
   readonly failed: (error: StorageError) => void
@@ -60,9 +60,9 @@ export class DurableLog implements Storage {
   #snapshot: RaftSnapshot | undefined
   #status: 'open' | 'failed' | 'closed' = 'open'
   #failure: StorageError | undefined
-  #queue: Waiting[] = []
+  #queue: PendingAppend[] = []
   #queueBytes = 0
-  #writing: Waiting[] = []
+  #writing: PendingAppend[] = []
   #flushing: Promise<void> | undefined
   #durableIndex: number
   #durableEnd: LogEnd
@@ -381,7 +381,7 @@ export class DurableLog implements Storage {
     }
   }
 
-  #take(): { batch: Waiting[]; pieces: WalPiece[][] } {
+  #take(): { batch: PendingAppend[]; pieces: WalPiece[][] } {
     const first = this.#queue[0]!
     let count = 1
     if (first.pieces.length > 1) {

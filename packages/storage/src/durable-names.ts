@@ -60,4 +60,4 @@ export const windowsNames: NameRules = {
   passing: ['EBUSY', 'EPERM', 'EACCES', 'ENOTEMPTY'],
 }
 
-export const ownNames = process.platform === 'win32' ? windowsNames : posixNames
+export const platformNames = process.platform === 'win32' ? windowsNames : posixNames

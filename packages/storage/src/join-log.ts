@@ -8,7 +8,7 @@ import type { LogState } from './wal/read-log.ts'
  * Returns true if a crash interrupted the installation of a snapshot, so that the log must still be reset to the
  * snapshot's position.
  */
-export function joinLog(
+export function checkLogAgainstLedger(
   log: LogState,
   superblock: SuperblockState,
   ledger: LedgerMeta,

@@ -8,7 +8,7 @@ import { refuseDamagedTables } from './level-tables.ts'
 import type { Store, StoreOperation, Stores, StoreView } from './stores.ts'
 import { systemDisk } from './system-disk.ts'
 
-const piece = 500
+const batchSize = 500
 
 type Database = Level<string, Buffer>
 
@@ -92,7 +92,7 @@ async function write(database: Database, operations: readonly StoreOperation[]):
     const operation = operations[i]!
     if (operation.type === 'put') batch.put(operation.key, operation.value)
     else batch.del(operation.key)
-    if (i % piece === piece - 1) await setImmediate()
+    if (i % batchSize === batchSize - 1) await setImmediate()
   }
   await batch.write({ sync: true })
 }
@@ -105,7 +105,7 @@ function viewOf(database: Database, location: string): StoreView {
       const iterator = database.iterator({ gte: from, lt: to, snapshot, highWaterMarkBytes: 256 * 1024 })
       try {
         for (;;) {
-          const entries = await guarded(location, () => iterator.nextv(piece))
+          const entries = await guarded(location, () => iterator.nextv(batchSize))
           if (entries.length === 0) return
           yield entries
         }

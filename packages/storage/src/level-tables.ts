@@ -35,20 +35,20 @@ export async function refuseDamagedTables(location: string): Promise<void> {
 function problemOf(bytes: Buffer): string | undefined {
   const end = bytes.length - footerSize
   if (end < 0 || !bytes.subarray(bytes.length - magic.length).equals(magic)) return 'the table has no end'
-  const [filters, afterFilters] = handle(bytes, end)
-  const [index] = handle(bytes, afterFilters)
-  for (const block of [filters, index]) if (!isWhole(bytes, block)) return wrong(block)
+  const [filters, afterFilters] = readBlockHandle(bytes, end)
+  const [index] = readBlockHandle(bytes, afterFilters)
+  for (const block of [filters, index]) if (!hasValidChecksum(bytes, block)) return checksumProblem(block)
   for (const block of [...blocksIn(bytes, filters), ...blocksIn(bytes, index)]) {
-    if (!isWhole(bytes, block)) return wrong(block)
+    if (!hasValidChecksum(bytes, block)) return checksumProblem(block)
   }
   return undefined
 }
 
-function wrong({ offset }: Block): string {
+function checksumProblem({ offset }: Block): string {
   return `the block at ${offset} does not match its checksum`
 }
 
-function isWhole(bytes: Buffer, { offset, length }: Block): boolean {
+function hasValidChecksum(bytes: Buffer, { offset, length }: Block): boolean {
   const end = offset + length + 1
   if (end + trailerSize - 1 > bytes.length - footerSize) return false
   return masked(crc32c(bytes.subarray(offset, end))) === bytes.readUInt32LE(end)
@@ -67,7 +67,7 @@ function blocksIn(bytes: Buffer, { offset, length }: Block): Block[] {
     const [, afterShared] = varint(entries, at)
     const [keySize, afterKeySize] = varint(entries, afterShared)
     const [valueSize, start] = varint(entries, afterKeySize)
-    blocks.push(handle(entries, start + keySize)[0])
+    blocks.push(readBlockHandle(entries, start + keySize)[0])
     at = start + keySize + valueSize
   }
   return blocks
@@ -111,7 +111,7 @@ function unpack(packed: Buffer): Buffer {
   return out
 }
 
-function handle(bytes: Buffer, from: number): [block: Block, next: number] {
+function readBlockHandle(bytes: Buffer, from: number): [block: Block, next: number] {
   const [offset, afterOffset] = varint(bytes, from)
   const [length, next] = varint(bytes, afterOffset)
   return [{ offset, length }, next]

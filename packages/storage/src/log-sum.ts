@@ -7,7 +7,7 @@ import { entryTypes } from './types.ts'
  * The multiplier in the running checksum of the log. It is odd, so that multiplication modulo 2^32 is reversible: two
  * different checksums stay different when the same entries are appended.
  */
-const spread = 0x9e3779b1
+const sumMultiplier = 0x9e3779b1
 
 /**
  * Returns the running checksum of a log after `entry`, computed from the previous checksum `sum` and the entry's term,
@@ -18,7 +18,7 @@ const spread = 0x9e3779b1
 export function sumAfter(sum: number, entry: Pick<Entry, 'term' | 'type' | 'data'>): number {
   if (sum === unknownSum && keepsSumUnknown(entry)) return sum
   const head = entry.term * entryTypes.length + entryTypes.indexOf(entry.type)
-  const before = Math.imul(sum ^ Math.imul(head >>> 0, spread), spread) >>> 0
+  const before = Math.imul(sum ^ Math.imul(head >>> 0, sumMultiplier), sumMultiplier) >>> 0
   return entry.data.length === 0 ? before : crc32(entry.data, before)
 }
 

@@ -153,7 +153,7 @@ export class NodeStorage {
     return {
       meta: prepared.meta,
       digest: prepared.digest,
-      write: () => this.#alone(() => this.#writeCheckpoint(ledger, prepared)),
+      write: () => this.#runExclusive(() => this.#writeCheckpoint(ledger, prepared)),
     }
   }
 
@@ -235,7 +235,7 @@ export class NodeStorage {
         try {
           const rows: Row[] = []
           const onRow = options.onRow ?? ((row: Row) => rows.push(row))
-          await this.#alone(async () => {
+          await this.#runExclusive(async () => {
             const store = await complete(onRow)
             await this.#context.disk.syncDirectory(directory)
             await this.#switchTo(store, folder, options.hardState)
@@ -336,7 +336,7 @@ export class NodeStorage {
     const next = await LedgerStore.create(stores, `${directory}/${folder}`, limits, empty)
     await (await next.prepare(changes, { ...meta, sum: 0 })).write()
     await disk.syncDirectory(directory)
-    await this.#alone(() => this.#switchTo(next, folder, hardState))
+    await this.#runExclusive(() => this.#switchTo(next, folder, hardState))
     return this.#ledger.meta
   }
 
@@ -412,7 +412,7 @@ export class NodeStorage {
     }
   }
 
-  #alone<T>(work: () => Promise<T>): Promise<T> {
+  #runExclusive<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#exclusive.then(work)
     this.#exclusive = done.catch(() => {})
     return done

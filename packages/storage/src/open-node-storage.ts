@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer'
 import type { Context } from './directory.ts'
-import { createDirectory, ledgerNumber, logFolder, nothing } from './directory.ts'
+import { createDirectory, emptyLogStart, ledgerNumber, logFolder } from './directory.ts'
 import type { Disk } from './disk.ts'
 import { DurableLog } from './durable-log.ts'
 import { StorageRefusal } from './errors.ts'
 import { currentFormat } from './format.ts'
-import { joinLog } from './join-log.ts'
+import { checkLogAgainstLedger } from './join-log.ts'
 import { LedgerStore } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
 import type { StorageLimits } from './limits.ts'
@@ -92,7 +92,7 @@ async function openOrCreate(context: Context, options: OpenNodeStorageOptions): 
   const created = isNew
     ? await createDirectory(
         context,
-        { sum: 0, ...(options.initial ?? nothing) },
+        { sum: 0, ...(options.initial ?? emptyLogStart) },
         { starts: 0, rejoining: false },
       )
     : undefined
@@ -138,7 +138,7 @@ async function openExisting(
     const log = `${directory}/${logFolder}`
     const owner = ownerOf(context.clusterId, context.nodeId)
     const read = await readLog({ disk, directory: log, owner, evidence: found.state.log })
-    const behind = joinLog(read, found.state, ledger.meta, log, ledgerPath)
+    const behind = checkLogAgainstLedger(read, found.state, ledger.meta, log, ledgerPath)
 
     superblock = await Superblock.open(disk, directory, found)
     await superblock.update({

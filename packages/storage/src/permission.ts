@@ -50,7 +50,7 @@ export function permissionRefusal(
  * It is meant for commands that replace a data directory: run as root, they give the new directory to the owner of the
  * old one.
  */
-export function asRootOnly(error: unknown, directory: string): unknown {
+export function withRunAsRootAdvice(error: unknown, directory: string): unknown {
   return permissionRefusal(error, directory, say('runAsRoot')) ?? error
 }
 

@@ -2,7 +2,7 @@ import { logFolder } from './directory.ts'
 import type { Disk } from './disk.ts'
 import { StorageRefusal } from './errors.ts'
 import { type Format, unknownSum } from './format.ts'
-import { joinLog } from './join-log.ts'
+import { checkLogAgainstLedger } from './join-log.ts'
 import { readLedger } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
 import type { Stores } from './stores.ts'
@@ -61,7 +61,7 @@ export async function readDirectory(
   const log = await readLog({ disk, directory: logPath, owner: ownerOf(clusterId, nodeId), evidence, format })
   const rows: Row[] = []
   const checkpoint = await readRows(stores, ledgerPath, rows)
-  const behind = joinLog(log, found.state, checkpoint, logPath, ledgerPath)
+  const behind = checkLogAgainstLedger(log, found.state, checkpoint, logPath, ledgerPath)
   const after = await readSuperblock(disk, directory)
   if (after?.sequence !== found.sequence) {
     throw new StorageRefusal('LOCKED', say('beingUsed'), { file: directory })

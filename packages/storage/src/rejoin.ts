@@ -1,9 +1,9 @@
-import { createDirectory, nothing } from './directory.ts'
+import { createDirectory, emptyLogStart } from './directory.ts'
 import { errorCode } from './errors.ts'
 import { levelStores } from './level-stores.ts'
 import { resolveLimits } from './limits.ts'
 import type { OpenNodeStorageOptions } from './open-node-storage.ts'
-import { asRootOnly, permissionRefusal } from './permission.ts'
+import { permissionRefusal, withRunAsRootAdvice } from './permission.ts'
 import {
   discard,
   finishReplacement,
@@ -34,7 +34,7 @@ export async function resetForRejoin(options: ResetOptions): Promise<{ setAside?
   try {
     return await reset(options)
   } catch (error) {
-    throw asRootOnly(error, options.directory)
+    throw withRunAsRootAdvice(error, options.directory)
   }
 }
 
@@ -68,7 +68,7 @@ async function reset(options: ResetOptions): Promise<{ setAside?: string; starts
   }
   try {
     await disk.makeDirectory(fresh)
-    const ledger = await createDirectory(context, nothing, { starts, rejoining: true })
+    const ledger = await createDirectory(context, emptyLogStart, { starts, rejoining: true })
     await ledger.close()
   } catch (error) {
     await discard(disk, stores, replacement).catch(() => {})

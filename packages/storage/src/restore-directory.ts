@@ -1,7 +1,7 @@
 import { levelStores } from './level-stores.ts'
 import type { OpenNodeStorageOptions } from './open-node-storage.ts'
 import { openNodeStorage } from './open-node-storage.ts'
-import { asRootOnly, permissionRefusal } from './permission.ts'
+import { permissionRefusal, withRunAsRootAdvice } from './permission.ts'
 import {
   discard,
   finishReplacement,
@@ -28,7 +28,7 @@ export async function restoreDirectory(options: RestoreOptions): Promise<{ setAs
   try {
     return await restore(options)
   } catch (error) {
-    throw asRootOnly(error, options.directory)
+    throw withRunAsRootAdvice(error, options.directory)
   }
 }
 

@@ -91,7 +91,7 @@ export class Superblock {
   readonly #file: DiskFile
   #state: SuperblockState
   #sequence: number
-  #tail: Promise<void> = Promise.resolve()
+  #lastWrite: Promise<void> = Promise.resolve()
   #failure: StorageError | undefined
 
   private constructor(file: DiskFile, state: SuperblockState, sequence: number) {
@@ -150,13 +150,13 @@ export class Superblock {
     }
     this.#state = state
     this.#sequence++
-    const done = this.#tail.then(() => this.#write(slot))
-    this.#tail = done.catch(() => {})
+    const done = this.#lastWrite.then(() => this.#write(slot))
+    this.#lastWrite = done.catch(() => {})
     return done
   }
 
   async close(): Promise<void> {
-    await this.#tail
+    await this.#lastWrite
     this.#failure ??= new StorageError('CLOSED', 'the superblock is closed')
     await this.#file.close()
   }

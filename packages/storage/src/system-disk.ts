@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { MODE_SECRET, protectNewFile } from '@tranca/tool/internal/secret-file'
 import type { Disk, DiskFile } from './disk.ts'
-import { type NameRules, ownNames } from './durable-names.ts'
+import { type NameRules, platformNames } from './durable-names.ts'
 import { errorCode, StorageError } from './errors.ts'
 import { say } from './texts.ts'
 
@@ -22,7 +22,7 @@ const blockingSizeMax = 64 * 1024
 const zeros = Buffer.alloc(1024 * 1024)
 
 /** Returns the `Disk` that uses the machine's real file system. Relative paths are resolved against `root`. */
-export function systemDisk(root = '.', names: NameRules = ownNames): Disk {
+export function systemDisk(root = '.', names: NameRules = platformNames): Disk {
   const at = (path: string) => resolve(root, path)
   const { syncFolder } = names
   return {
@@ -74,7 +74,7 @@ class NodeFile implements DiskFile {
   readonly #descriptor: number
   readonly #syncEach: boolean
   /** The number of writes that must still use the thread pool, because a recent synchronous write was slow. */
-  #unblocked = 0
+  #threadWritesLeft = 0
 
   constructor(path: string, descriptor: number, syncEach: boolean) {
     this.#path = path
@@ -86,8 +86,8 @@ class NodeFile implements DiskFile {
   // request waits for.
   write(data: Uint8Array, position: number, mayBlock = false): Promise<void> {
     if (mayBlock && !this.#syncEach && data.length <= blockingSizeMax) {
-      if (this.#unblocked === 0) return this.#writeHere(data, position)
-      this.#unblocked--
+      if (this.#threadWritesLeft === 0) return this.#writeSync(data, position)
+      this.#threadWritesLeft--
     }
     return new Promise((done, failed) => {
       const step = (from: number) => {
@@ -107,7 +107,7 @@ class NodeFile implements DiskFile {
    * Writes synchronously, blocking the event loop. This avoids the round trip to the thread pool, which is a large part
    * of the write time on a fast disk.
    */
-  #writeHere(data: Uint8Array, position: number): Promise<void> {
+  #writeSync(data: Uint8Array, position: number): Promise<void> {
     const startedMs = performance.now()
     try {
       for (let from = 0; from < data.length; ) {
@@ -118,7 +118,7 @@ class NodeFile implements DiskFile {
     } catch (error) {
       return Promise.reject(error instanceof StorageError ? error : wrap(error, this.#path))
     }
-    if (performance.now() - startedMs > blockedMsMax) this.#unblocked = slowWrites
+    if (performance.now() - startedMs > blockedMsMax) this.#threadWritesLeft = slowWrites
     return Promise.resolve()
   }
 

@@ -2,10 +2,10 @@ import { ledgerNumber, logFolder } from './directory.ts'
 import type { Disk } from './disk.ts'
 import { errorCode, StorageRefusal } from './errors.ts'
 import { currentFormat, type Format } from './format.ts'
-import { joinLog } from './join-log.ts'
+import { checkLogAgainstLedger } from './join-log.ts'
 import { readLedger } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
-import { asRootOnly, permissionRefusal } from './permission.ts'
+import { permissionRefusal, withRunAsRootAdvice } from './permission.ts'
 import type { Stores } from './stores.ts'
 import type { SuperblockState } from './superblock.ts'
 import { readSuperblock, superblockName } from './superblock.ts'
@@ -73,7 +73,7 @@ export async function verifyDirectory(
 ): Promise<VerifyReport> {
   const findings: Finding[] = []
   const tell = (error: unknown, file: string) => {
-    mustBeAboutData(error, directory)
+    throwUnlessDataError(error, directory)
     findings.push(findingOf(error, file))
   }
 
@@ -109,7 +109,13 @@ export async function verifyDirectory(
     folder === undefined ? undefined : await verifyLedger(stores, `${directory}/${folder}`, findings)
   if (superblock !== undefined && log !== undefined && ledger !== undefined) {
     try {
-      const behind = joinLog(log, superblock, ledger, `${directory}/${logFolder}`, `${directory}/${folder}`)
+      const behind = checkLogAgainstLedger(
+        log,
+        superblock,
+        ledger,
+        `${directory}/${logFolder}`,
+        `${directory}/${folder}`,
+      )
       if (behind) {
         const text = `the snapshot at ${ledger.index} is installed, but the log is not cut yet: the next start cuts it`
         findings.push({ severity: 'note', file: `${directory}/${logFolder}`, text })
@@ -150,7 +156,7 @@ async function verifyLog(
     }
     return state
   } catch (error) {
-    mustBeAboutData(error, directory)
+    throwUnlessDataError(error, directory)
     findings.push(findingOf(error, directory))
     return undefined
   }
@@ -169,7 +175,7 @@ async function verifyLedger(
       await store.close()
     }
   } catch (error) {
-    mustBeAboutData(error, path)
+    throwUnlessDataError(error, path)
     findings.push(findingOf(error, path))
     return undefined
   }
@@ -198,9 +204,9 @@ async function newestLedger(disk: Disk, directory: string): Promise<string | und
  * Throws if the error is caused by missing permissions, or by a lack of disk space for the temporary copy. Such an
  * error must not be reported as damage, because an administrator might then replace a directory that has good data.
  */
-function mustBeAboutData(error: unknown, directory: string): void {
+function throwUnlessDataError(error: unknown, directory: string): void {
   if (['ENOSPC', 'EDQUOT', 'DISK_FULL'].includes(errorCode(error) ?? '')) throw error
-  if (permissionRefusal(error, directory) !== undefined) throw asRootOnly(error, directory)
+  if (permissionRefusal(error, directory) !== undefined) throw withRunAsRootAdvice(error, directory)
 }
 
 function findingOf(error: unknown, file: string): Finding {

@@ -3,7 +3,7 @@ import { TrancaError } from '../errors.ts'
 // The promises of number draws that the program has read as if they were the result, because it forgot `await`. Such a
 // program would store "undefined" in its document and use up the number, so the read throws an error.
 
-const misread = new WeakSet<Promise<unknown>>()
+const readWithoutAwait = new WeakSet<Promise<unknown>>()
 
 function notAwaited(): TrancaError {
   return new TrancaError(
@@ -15,7 +15,7 @@ function notAwaited(): TrancaError {
 const refusal: PropertyDescriptor = {
   configurable: true,
   get(this: Promise<unknown>): never {
-    misread.add(this)
+    readWithoutAwait.add(this)
     // Prevent an unhandled rejection. The draw of the number continues, and fails together with its transaction. The
     // error thrown below already reports the cause, a missing `await`.
     this.catch(() => undefined)
@@ -27,7 +27,7 @@ const refusal: PropertyDescriptor = {
  * Makes the promise of one drawn number throw an error if the program forgets `await` and reads `text` or `value` from
  * the promise.
  */
-export function toAwait<T>(promise: Promise<T>): Promise<T> {
+export function requireAwait<T>(promise: Promise<T>): Promise<T> {
   return Object.defineProperty(Object.defineProperty(promise, 'text', refusal), 'value', refusal)
 }
 
@@ -35,7 +35,7 @@ export function toAwait<T>(promise: Promise<T>): Promise<T> {
  * Makes the promise of many drawn numbers throw an error if the program forgets `await` and uses the promise as the
  * result.
  */
-export function toAwaitMany<T>(promise: Promise<T>): Promise<T> {
+export function requireAwaitMany<T>(promise: Promise<T>): Promise<T> {
   return Object.defineProperties(promise, { numbers: refusal, map: refusal, forEach: refusal, 0: refusal })
 }
 
@@ -43,6 +43,6 @@ export function toAwaitMany<T>(promise: Promise<T>): Promise<T> {
  * Throws if the program has read the promise of a draw without `await`. That read has thrown, so the application has
  * rolled back, and its connection may already serve another transaction. The draw must not insert its row there.
  */
-export function mustBeUnread(promise: Promise<unknown>): void {
-  if (misread.has(promise)) throw notAwaited()
+export function throwIfReadWithoutAwait(promise: Promise<unknown>): void {
+  if (readWithoutAwait.has(promise)) throw notAwaited()
 }

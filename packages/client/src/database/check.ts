@@ -16,7 +16,7 @@ class Rollback extends Error {}
  * The fixture for one run of `checkDatabase`. It makes the temporary test rows, and has the steps that the test cases
  * share.
  */
-class Bench {
+class CheckFixture {
   readonly source: Source
   readonly table: NumberTable
   readonly counter = `#check-${randomId(systemRandom)}`
@@ -84,7 +84,7 @@ interface Case {
    * True if the test case needs a known database engine, because standard SQL cannot query the state of a transaction.
    */
   readonly needsDialect?: boolean
-  run(bench: Bench, row: NumberRow): Promise<unknown>
+  run(bench: CheckFixture, row: NumberRow): Promise<unknown>
 }
 
 function expect(found: unknown, expected: unknown): void {
@@ -216,7 +216,7 @@ export async function checkDatabase(
   const table = await inTime(source.background((lease) => NumberTable.open(lease, systemRandom)))
   const { place } = await table.state(source.statements)
   print(`${table.dialect.name}: ${place.join(', ')}; id ${table.id}`)
-  const bench = new Bench(source, table)
+  const bench = new CheckFixture(source, table)
   let isSound = true
   for (const { name, holds, needsDialect, run } of cases) {
     const isUnknown = needsDialect && table.dialect.detect === ''

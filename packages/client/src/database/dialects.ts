@@ -386,7 +386,7 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       use: `${INSERT} VALUES (${USED}) ON CONFLICT DO NOTHING`,
       useMany: `${INSERT} VALUES {rows} ON CONFLICT DO NOTHING`,
       keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found, ${transaction} AS place_transaction`,
-      tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
+      tombstone: `${INSERT} SELECT ${withParameterCasts(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
       isPlain: `SELECT COUNT(*) AS found ${table} AND relkind = 'r'`,
       // When one of its processes crashes, PostgreSQL recovers and keeps its start time. Each recovery resets the
       // statistics, so use the time of that reset to detect a crash.
@@ -537,14 +537,14 @@ const sqlite = dialect(
  */
 function useUnlessTaken(from: string, hint = ''): string {
   const taken = `SELECT 1 FROM tranca_numbers${hint} WHERE ${NUMBER} AND aborted IN (0, :reservation)`
-  return `${INSERT} SELECT ${typed(USED)}${from} ${from === ID_ROW ? 'AND' : 'WHERE'} NOT EXISTS (${taken})`
+  return `${INSERT} SELECT ${withParameterCasts(USED)}${from} ${from === ID_ROW ? 'AND' : 'WHERE'} NOT EXISTS (${taken})`
 }
 
 /**
  * Wraps each `:name` parameter of a statement in a CAST, because parameters in the column list of a SELECT have no
  * type.
  */
-function typed(sql: string): string {
+function withParameterCasts(sql: string): string {
   const [counter, value] = ['VARCHAR(100)', 'VARCHAR(64)']
   const types: Record<string, string> = { counter, marks: counter, value, last: value, mark: value }
   return sql.replace(
@@ -560,7 +560,7 @@ function typed(sql: string): string {
 function withTypes(source: Dialect): Dialect {
   const entries = Object.entries(source).map(([key, sql]) => [
     key,
-    typeof sql === 'string' ? typed(sql) : sql,
+    typeof sql === 'string' ? withParameterCasts(sql) : sql,
   ])
   return Object.fromEntries(entries) as Dialect
 }
@@ -652,7 +652,7 @@ export const dialects: readonly Dialect[] = [
  * data. Writing would do harm, because it makes every transaction on another connection fail if that transaction has
  * already read.
  */
-export function isFile({ name }: Dialect): boolean {
+export function isSqlite({ name }: Dialect): boolean {
   return name === 'sqlite'
 }
 

@@ -405,7 +405,7 @@ function mssql(pool: Foreign): Driver {
     async transaction(work) {
       const transaction = pool.transaction()
       await transaction.begin()
-      return ended(transaction, work, () => rollBackMssql(pool, transaction))
+      return commitOrRollBack(transaction, work, () => rollBackMssql(pool, transaction))
     },
     release: () => undefined,
   }
@@ -447,7 +447,7 @@ function oracledb(pool: Foreign): Driver {
           // Close the connection if the rollback fails. The library's next statement uses autocommit, and would commit
           // the transaction that is still open.
           const rollBack = () => connection.rollback().catch(() => connection.close({ drop: true }))
-          return ended(connection, guardedWork, rollBack)
+          return commitOrRollBack(connection, guardedWork, rollBack)
         },
         release: (drop) => connection.close({ drop }),
       }
@@ -455,7 +455,7 @@ function oracledb(pool: Foreign): Driver {
   )
 }
 
-async function ended<T>(
+async function commitOrRollBack<T>(
   transaction: Foreign,
   work: (handle: unknown) => Promise<T>,
   rollBack: () => Promise<void>,

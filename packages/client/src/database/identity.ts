@@ -22,7 +22,7 @@ export interface Identity {
   readonly allowed: readonly (readonly string[])[]
 }
 
-export interface State {
+export interface ConnectionState {
   /** The server, catalog and schema that the database connection reaches, in this order. */
   readonly place: readonly string[]
   /** True if the connection is inside a transaction. Undefined if the database engine cannot report that. */
@@ -43,7 +43,7 @@ export async function stateOf(
   connection: Connection,
   dialect: Dialect,
   known?: readonly string[],
-): Promise<State> {
+): Promise<ConnectionState> {
   const row = known ?? (await select(connection, dialect.place))[0] ?? []
   const [place, transaction = 'unknown'] = [row.slice(0, PARTS.length), row[PARTS.length]]
   if (transaction !== 'unknown') return { place, transaction, isInside: transaction !== 'none' }

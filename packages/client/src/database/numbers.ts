@@ -5,9 +5,9 @@ import type { Random } from '../random.ts'
 import type { NameScope } from '../scoped-name.ts'
 import type { Reservation, Sequence, SequenceNumber } from '../sequence.ts'
 import { inBackground } from '../tracing.ts'
-import { mustBeUnread, toAwait, toAwaitMany } from './awaited.ts'
+import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './awaited.ts'
 import { gatherAborted } from './blocks.ts'
-import { isFile } from './dialects.ts'
+import { isSqlite } from './dialects.ts'
 import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
 import { isTableMissing, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
@@ -22,7 +22,7 @@ import { Source } from './source.ts'
 import type { Connection, Query } from './sql.ts'
 import type { NumberRow, NumberTable, WrittenInEpoch } from './table.ts'
 import { TableCheck } from './table-check.ts'
-import { type End, inTransaction, type Transaction } from './transaction.ts'
+import { inTransaction, type Transaction, type TransactionOutcome } from './transaction.ts'
 
 export type { SettleOptions }
 
@@ -147,7 +147,7 @@ export class Numbers<Handle = unknown> {
     this.#table = table
     this.#check = check
     this.#source = source
-    this.#onError = harmless(onError)
+    this.#onError = safeErrorHandler(onError)
     const parts = { caller: inBackground(caller), clock, table, check, source, onError: this.#onError }
     this.#queue = new SettleQueue(parts)
     this.#settler = new Settler({ ...parts, queue: this.#queue })
@@ -167,7 +167,7 @@ export class Numbers<Handle = unknown> {
   ): Promise<Numbers<Handle>> {
     const source = new Source(database, 'query')
     const check = new TableCheck({ caller: inBackground(ports.caller), clock: ports.clock })
-    const parts = { check, random: ports.random, onError: harmless(onError) }
+    const parts = { check, random: ports.random, onError: safeErrorHandler(onError) }
     const table = await source.background((lease) => openTable(lease, parts))
     const emergency = await ports.emergencyOf?.(table)
     const numbers = new Numbers<Handle>(ports, table, source, onError, check)
@@ -213,13 +213,13 @@ export class Numbers<Handle = unknown> {
       const fromCluster = (rest = options) => this.drawIn(transaction, sequence, rest)
       const asked = { transaction, sequence, count: 1, options }
       const step = () => emergency?.draw(asked, fromCluster, ([one]) => one!) ?? fromCluster()
-      return toAwait(transaction.step('draw', step))
+      return requireAwait(transaction.step('draw', step))
     }
     const many: Draws['many'] = (sequence, count, options = {}) => {
       const fromCluster = (rest = options) => this.#drawManyIn(transaction, sequence, count, rest)
       const asked = { transaction, sequence, count, options }
       const step = () => emergency?.draw(asked, fromCluster, (all) => all) ?? fromCluster()
-      return toAwaitMany(transaction.step('draw', step))
+      return requireAwaitMany(transaction.step('draw', step))
     }
     const lock: Draws['lock'] = async (name, scope = {}) => {
       if (emergency !== undefined)
@@ -260,7 +260,7 @@ export class Numbers<Handle = unknown> {
       const connection = this.#source.connectionOfDraw(transaction)
       let written: WrittenInEpoch
       const use = async (row: NumberRow): Promise<boolean> => {
-        mustBeUnread(drawing)
+        throwIfReadWithoutAwait(drawing)
         written = await this.#table.useInEpoch(connection, [row])
         return written.id !== undefined
       }
@@ -268,14 +268,14 @@ export class Numbers<Handle = unknown> {
         const number = await this.#draw(sequence, rest, use, (unused) => void this.#queue.add(unused, true))
         return {
           numbers: [viewOf(number)],
-          ...this.#endsOf(transaction, connection, [{ number, ...written }]),
+          ...this.#verifyAndSettleOf(transaction, connection, [{ number, ...written }]),
         }
       }
       const asked = { handle: transaction, connection, sequence, count: 1, options }
-      const { numbers, ...ends } = await this.#drawOwn(asked, fromCluster, () => drawing)
+      const { numbers, ...ends } = await this.#drawInAppTransaction(asked, fromCluster, () => drawing)
       return { ...numbers[0]!, ...ends }
     })()
-    return toAwait(drawing)
+    return requireAwait(drawing)
   }
 
   /**
@@ -291,7 +291,7 @@ export class Numbers<Handle = unknown> {
     const drawing: Promise<DrawnNumbers> = (async () => {
       const [table, connection] = [this.#table, this.#source.connectionOfDraw(transaction)]
       const use = (rows: readonly NumberRow[]) => {
-        mustBeUnread(drawing)
+        throwIfReadWithoutAwait(drawing)
         return table.useInEpoch(connection, rows)
       }
       const onUnused = (unused: Reservation) => void this.#queue.add(unused, true)
@@ -299,12 +299,12 @@ export class Numbers<Handle = unknown> {
       const fromCluster = async (rest: CallOptions): Promise<DrawnNumbers> => {
         await this.#queue.whenReturned(sequence)
         const blocks = await drawMany(parts, sequence, count, rest).catch(this.#failDraw)
-        return { numbers: viewsOf(blocks), ...this.#endsOf(transaction, connection, blocks) }
+        return { numbers: viewsOf(blocks), ...this.#verifyAndSettleOf(transaction, connection, blocks) }
       }
       const asked = { handle: transaction, connection, sequence, count, options }
-      return this.#drawOwn(asked, fromCluster, () => drawing)
+      return this.#drawInAppTransaction(asked, fromCluster, () => drawing)
     })()
-    return toAwaitMany(drawing)
+    return requireAwaitMany(drawing)
   }
 
   /**
@@ -329,7 +329,7 @@ export class Numbers<Handle = unknown> {
    * Draws in a transaction that the application has begun: from the cluster, or in emergency mode from the database. A
    * number from emergency mode has only its table row and no reservation in the cluster, so it needs no settling.
    */
-  #drawOwn(
+  #drawInAppTransaction(
     asked: {
       handle: object
       connection: Connection
@@ -344,7 +344,7 @@ export class Numbers<Handle = unknown> {
     if (emergency === undefined) return fromCluster(asked.options)
     let first: WrittenInEpoch | undefined
     const use = async (row: NumberRow): Promise<boolean> => {
-      mustBeUnread(drawing())
+      throwIfReadWithoutAwait(drawing())
       const written = await table.useInEpoch(connection, [row])
       if (written.id !== undefined) first ??= written
       return written.id !== undefined
@@ -378,7 +378,11 @@ export class Numbers<Handle = unknown> {
     return viewsOf(blocks)
   }
 
-  #endsOf(handle: object, connection: Connection, blocks: readonly Block[]): Omit<DrawnNumbers, 'numbers'> {
+  #verifyAndSettleOf(
+    handle: object,
+    connection: Connection,
+    blocks: readonly Block[],
+  ): Omit<DrawnNumbers, 'numbers'> {
     const parts = { caller: this.#caller, table: this.#table, queue: this.#queue, onError: this.#onError }
     const { hasOneConnection } = this.#source
     const own = new OwnTransaction({ ...parts, hasOneConnection }, handle, connection, blocks)
@@ -459,7 +463,7 @@ export class Numbers<Handle = unknown> {
    */
   async #settleEnded(
     number: Reservation,
-    { connection, isCommitted, committed, isLost, error, waitsForCluster, later }: End,
+    { connection, isCommitted, committed, isLost, error, waitsForCluster, later }: TransactionOutcome,
   ): Promise<void> {
     const [table, row] = [this.#table, rowOf(number)]
     if (isLost) await keepInDoubt(this.#caller, number).catch(this.#onError)
@@ -491,7 +495,7 @@ export class Numbers<Handle = unknown> {
       else later(this.#queue.report(number, result))
       // Delete the tombstone (the "not committed" row) that was just written for the reservation. Its only purpose is
       // to block a late insert by the number's holder, and the holder is this call, which will not insert again.
-      if (outcome !== 'used' && !isFile(table.dialect))
+      if (outcome !== 'used' && !isSqlite(table.dialect))
         await table.deleteRow(connection, row).catch(this.#onError)
     } catch (cause) {
       if (isWriteRefused(cause) && !isCommitted && !isLost) later(this.#queue.report(number, 'writeRefused'))
@@ -509,7 +513,7 @@ export class Numbers<Handle = unknown> {
  * Wraps the application's `onError` callback so that an exception in the callback does not interrupt the background
  * work on numbers.
  */
-function harmless(onError: (error: unknown) => void = () => undefined): (error: unknown) => void {
+function safeErrorHandler(onError: (error: unknown) => void = () => undefined): (error: unknown) => void {
   return (error) => {
     try {
       // Do not report the error `emergencyOnly`. In emergency mode, every background round would report it again.

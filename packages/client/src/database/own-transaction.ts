@@ -107,7 +107,7 @@ export class OwnTransaction {
   async settle(seen: SettleOptions): Promise<Settlement> {
     const { queue, hasOneConnection } = this.#parts
     if (this.#isLost) return 'pending'
-    const result = this.#handOver(seen, (number) => queue.report(number, 'used'))
+    const result = this.#startSettling(seen, (number) => queue.report(number, 'used'))
     const hasRead = await this.#confirmPresent()
     const open = this.#blocks.filter(
       ({ number }) => !this.#confirmed.has(number) && !this.#commits.get(number)?.isReported,
@@ -122,14 +122,14 @@ export class OwnTransaction {
   }
 
   settleLater(seen: SettleOptions): void {
-    if (!this.#isLost) void this.#handOver(seen, async (number) => this.#parts.queue.confirmSoon(number))
+    if (!this.#isLost) void this.#startSettling(seen, async (number) => this.#parts.queue.confirmSoon(number))
   }
 
   /**
    * Begins to settle (confirm or return) each reservation of this draw. The result is their common outcome, or
    * `pending` if the outcomes differ.
    */
-  async #handOver(
+  async #startSettling(
     { committed, error }: SettleOptions,
     confirm: (number: Reservation) => Promise<Settlement>,
   ): Promise<Settlement> {

@@ -22,15 +22,15 @@ interface Statement {
  * The prepared statements of each `pg` client, keyed by their SQL. The value is null if the client must not use
  * prepared statements, because the server might not keep them.
  */
-const names = new WeakMap<PgClient, Map<string, Statement> | null>()
+const preparedStatements = new WeakMap<PgClient, Map<string, Statement> | null>()
 
 /**
  * Runs a statement as a named prepared statement, which PostgreSQL plans only once for each connection. Runs it as an
  * ordinary statement on a connection where prepared statements are not safe.
  */
 export async function runPrepared(client: PgClient, sql: string, given: Values): Promise<unknown> {
-  if (!names.has(client)) await examine(client)
-  const known = names.get(client)
+  if (!preparedStatements.has(client)) await detectPreparedSupport(client)
+  const known = preparedStatements.get(client)
   const { types } = PG_READING
   if (!known) {
     const [text, values] = bind(sql, given, placeholder)
@@ -41,7 +41,7 @@ export async function runPrepared(client: PgClient, sql: string, given: Values):
   try {
     return await client.query({ types, name, text, values: parameters.map((key) => given[key]) })
   } catch (error) {
-    if ((error as { code?: string }).code === UNKNOWN_STATEMENT) names.set(client, null)
+    if ((error as { code?: string }).code === UNKNOWN_STATEMENT) preparedStatements.set(client, null)
     throw error
   }
 }
@@ -59,11 +59,11 @@ function statementOf(sql: string, example: Values): Statement {
  * such as PgBouncer switches the server process between transactions. It is recognized because the process id in its
  * handshake differs from `pg_backend_pid()`.
  */
-async function examine(client: PgClient): Promise<void> {
+async function detectPreparedSupport(client: PgClient): Promise<void> {
   const [row = {}] = (await client.query({ ...PG_READING, text: 'SELECT pg_backend_pid()' })).rows
   const isDirect = Number(Object.values(row)[0]) === client.processID && client.connection?.on !== undefined
-  names.set(client, isDirect ? new Map() : null)
+  preparedStatements.set(client, isDirect ? new Map() : null)
   client.connection?.on?.('commandComplete', ({ text = '' }) => {
-    if (text.startsWith('DEALLOCATE') || text === 'DISCARD ALL') names.set(client, null)
+    if (text.startsWith('DEALLOCATE') || text === 'DISCARD ALL') preparedStatements.set(client, null)
   })
 }

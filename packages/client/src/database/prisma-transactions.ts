@@ -60,7 +60,7 @@ class OrderedTransaction {
       if (this.#undone.has(scope.payload)) throw transactionEnded('query')
       const result = await send()
       // A Prisma batch returns its errors as elements of the result instead of throwing them, so inspect each element.
-      if (Array.isArray(result)) for (const one of result) if (one instanceof Error) this.#note(one)
+      if (Array.isArray(result)) for (const one of result) if (one instanceof Error) this.#recordError(one)
       return result
     })
   }
@@ -96,17 +96,17 @@ class OrderedTransaction {
   async #whenIdle(): Promise<void> {
     for (const endMs = performance.now() + BUSY_MS; this.#isBusy && performance.now() < endMs; ) {
       this.#isBusy = false
-      await this.#engine.request(PROBE, { interactiveTransaction: this.scope }).catch(this.#note)
+      await this.#engine.request(PROBE, { interactiveTransaction: this.scope }).catch(this.#recordError)
     }
   }
 
   #inTurn<T>(step: () => Promise<T>): Promise<T> {
     const result = this.#last.then(step)
-    this.#last = result.catch(this.#note)
+    this.#last = result.catch(this.#recordError)
     return result
   }
 
-  readonly #note = (error: Foreign): void => {
+  readonly #recordError = (error: Foreign): void => {
     if (isRolledBack(error)) this.#rolledBack = error
     // Detect the query timeout of `pg` by its message, because that error has no code.
     this.#isBusy ||= error?.message === 'Query read timeout'

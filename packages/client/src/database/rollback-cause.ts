@@ -44,7 +44,7 @@ type Failed = Drawn & {
 }
 
 /** The result of querying one unique key for the values that a key violation error has named. */
-interface KeyLook {
+interface KeyLookup {
   /** The number of columns in the unique key. */
   readonly columns: number
   /** All column values of the stored row that has the key values from the error. Undefined if there is no such row. */
@@ -70,7 +70,7 @@ export async function causeOf(
   if (![number, ...companions].some((one) => isInKey(one, key))) return 'other'
 
   const values = split(key, dialect.keySeparator, [text, sequence.scope.company, sequence.scope.branch])
-  const looks = await lookUp(connection, dialect, message, key, values).catch((): KeyLook[] => [])
+  const looks = await lookUp(connection, dialect, message, key, values).catch((): KeyLookup[] => [])
   if (looks.length > 0 && looks.every(({ row }) => row === undefined)) return 'other'
   const [only, another] = looks.filter(({ columns }) => columns === values.length)
   if (only?.row === undefined || another !== undefined || companions.length > 0) return unexplained
@@ -149,7 +149,7 @@ async function lookUp(
   message: string,
   key: string,
   values: readonly string[],
-): Promise<KeyLook[]> {
+): Promise<KeyLookup[]> {
   if (uniqueKeys === '' || values.length > VALUES_MAX || !values.every((one) => PLAIN_VALUE.test(one)))
     return []
   const list = (texts: readonly string[]): string => texts.map((one) => `'${one}'`).join(', ')
@@ -158,7 +158,7 @@ async function lookUp(
     connection,
     uniqueKeys.replaceAll('{count}', String(values.length)).replace('{names}', names).replace('{key}', key),
   )
-  const looks: KeyLook[] = []
+  const looks: KeyLookup[] = []
   for (const [start, count] of keys.length > KEYS_MAX ? [] : keys) {
     const columns = Number(count)
     const rows = divide(values, columns, keySeparator).map((row) => `(${list(row)})`)

@@ -10,7 +10,7 @@ import { type Foreign, has } from './shape.ts'
  * The longest wait for a running `mssql` request before a rollback. It equals the default request timeout of `mssql`.
  */
 const REQUEST_MS = 15_000
-const LOOK_MS = 20
+const ROLLBACK_RETRY_MS = 20
 
 /**
  * Closes a `mysql2` or `pg` connection whose ROLLBACK has failed. The pools of both drivers discard a closed
@@ -55,7 +55,11 @@ export function chainAfterDeadlock(connection: Foreign): () => void {
  */
 export async function rollBackMssql(pool: Foreign, transaction: Foreign): Promise<void> {
   const { acquire } = transaction
-  for (const endMs = performance.now() + REQUEST_MS; performance.now() < endMs; await delay(LOOK_MS)) {
+  for (
+    const endMs = performance.now() + REQUEST_MS;
+    performance.now() < endMs;
+    await delay(ROLLBACK_RETRY_MS)
+  ) {
     const error = await transaction.rollback().catch((error: unknown) => error)
     if (error?.code !== 'EREQINPROG') break
     transaction.acquire = (request: unknown, callback: (error: Error) => void) =>

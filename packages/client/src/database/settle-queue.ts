@@ -67,7 +67,7 @@ const QUEUE_MAX = 10_000
  * The timeout for each query that checks whether a stored document has a rolled-back number. After the timeout, the
  * number is returned to the cluster without the result of that check.
  */
-const LOOK_MS = 2_000
+const CAUSE_LOOKUP_MS = 2_000
 /**
  * A dummy connection on which every statement fails, used when the database pool does not respond. The cause of a
  * rollback is then derived from the transaction's error alone.
@@ -118,12 +118,12 @@ export class SettleQueue {
    * The numbers of this process that could not be settled because the database query failed. They are retried in the
    * next background round.
    */
-  readonly #unanswered: Job[] = []
+  readonly #jobsToRetry: Job[] = []
   /**
    * The delayed reads for numbers whose COMMIT the application has reported. They are collected so that one query can
    * read many rows. Each entry is a function that adds one number to the queue.
    */
-  readonly #gathered: (() => void)[] = []
+  readonly #delayedCommitReads: (() => void)[] = []
   #gatherTimer: Timer | undefined
   /**
    * The numbers that the application has rolled back and that are still being returned to the cluster. A new draw from
@@ -131,7 +131,7 @@ export class SettleQueue {
    */
   readonly #returns = new Map<Reservation, { readonly result: Promise<Settlement>; readonly endMs: number }>()
   /** The count of rollbacks of each number for a key violation or an unknown cause, keyed by counter and value. */
-  readonly #suspicious = new Map<string, number>()
+  readonly #suspiciousRollbackCounts = new Map<string, number>()
   readonly #errors = new WeakMap<Reservation, unknown>()
   /** The pending requests for a check of the table for lost rows. The next batch runs one check for all of them. */
   readonly #checks: Check[] = []
@@ -216,9 +216,9 @@ export class SettleQueue {
   #keepsFailing(number: Reservation): boolean {
     if (this.#errors.has(number) && violationOf(this.#errors.get(number)) === undefined) return false
     const key = `${rowOf(number).counter} ${number.value}`
-    const count = (this.#suspicious.get(key) ?? 0) + 1
-    if (this.#suspicious.size >= QUEUE_MAX) this.#suspicious.clear()
-    this.#suspicious.set(key, count)
+    const count = (this.#suspiciousRollbackCounts.get(key) ?? 0) + 1
+    if (this.#suspiciousRollbackCounts.size >= QUEUE_MAX) this.#suspiciousRollbackCounts.clear()
+    this.#suspiciousRollbackCounts.set(key, count)
     return count >= SUSPICIOUS_MAX
   }
 
@@ -274,7 +274,9 @@ export class SettleQueue {
     // Prepare the delayed job that reads the row of a number whose COMMIT the application has reported. The job's
     // promise resolves only if the table gives no result. In that case, `abandon` decides about the number without the
     // table.
-    this.#gathered.push(() => void (job.isDue() && this.#push(this.#fromCallers, job).then(abandon)))
+    this.#delayedCommitReads.push(
+      () => void (job.isDue() && this.#push(this.#fromCallers, job).then(abandon)),
+    )
     // Delay the read of the number's row only if the reported COMMIT alone is enough to confirm the number. Any other
     // number is read at once, because it would stay in doubt if the program closed its pool first.
     if (commit.isCredible) this.#gatherTimer ??= clock.setTimer(() => this.lookNow(), GATHER_MS)
@@ -289,7 +291,7 @@ export class SettleQueue {
   lookNow(): void {
     if (this.#gatherTimer !== undefined) this.#parts.clock.clearTimer(this.#gatherTimer)
     this.#gatherTimer = undefined
-    for (const push of this.#gathered.splice(0)) push()
+    for (const push of this.#delayedCommitReads.splice(0)) push()
   }
 
   addDoubt(number: Reservation, hooks: Pick<Job, 'isDue' | 'onError'>): Promise<Settlement> {
@@ -301,7 +303,7 @@ export class SettleQueue {
    * because the first attempt has already reported one.
    */
   retry(): void {
-    for (const job of this.#unanswered.splice(0))
+    for (const job of this.#jobsToRetry.splice(0))
       void this.#push(this.#doubts, { ...job, onError: () => undefined })
   }
 
@@ -390,7 +392,7 @@ export class SettleQueue {
     const { caller, table, onError } = this.#parts
     const { value, text, period, companions, sequence } = number
     const briefly = <T>(what: string, answer: Promise<T>): Promise<T> =>
-      caller.within(answer, what, { deadlineMs: LOOK_MS })
+      caller.within(answer, what, { deadlineMs: CAUSE_LOOKUP_MS })
     if (sequence.hasDocument !== undefined && companions.length === 0) {
       try {
         const answer: unknown = await briefly(
@@ -563,8 +565,8 @@ export class SettleQueue {
         this.#finish(job, 'writeRefused')
         continue
       }
-      if ((isUncommitted || commit?.isReported === false) && this.#unanswered.length < QUEUE_MAX)
-        this.#unanswered.push(job)
+      if ((isUncommitted || commit?.isReported === false) && this.#jobsToRetry.length < QUEUE_MAX)
+        this.#jobsToRetry.push(job)
       resolve('pending')
     }
   }

@@ -70,7 +70,7 @@ export async function report(
     for (const one of [...companions, number]) committedNumbers.note(database, rowOf(one))
     const confirm = (one: Reservation) => one.confirm().catch(unlessSettled)
     await caller.within(
-      end(caller, number, companions, { action: 'confirm' }, confirm),
+      settleWithCompanions(caller, number, companions, { action: 'confirm' }, confirm),
       'sequence.confirm',
       options,
     )
@@ -79,7 +79,7 @@ export async function report(
     const rollback = (one: Reservation) =>
       one.rollback({ ...why, ...fieldsOf(cause, result) }).catch(unlessSettled)
     await caller.within(
-      end(caller, number, companions, { action: 'rollback', ...why }, rollback),
+      settleWithCompanions(caller, number, companions, { action: 'rollback', ...why }, rollback),
       'sequence.rollback',
       options,
     )
@@ -97,7 +97,7 @@ export async function keepInDoubt(caller: Caller, number: Reservation, document 
   const options = { deadlineMs: ANSWER_MS }
   const depart = (one: Reservation) => one.depart(document, options)
   const action = { action: 'depart', document } as const
-  await end(caller, number, number.companions, action, depart, options)
+  await settleWithCompanions(caller, number, number.companions, action, depart, options)
 }
 
 /**
@@ -105,7 +105,7 @@ export async function keepInDoubt(caller: Caller, number: Reservation, document 
  * share one request. If that request does not settle all of them, as with an older cluster, each companion gets a
  * separate request.
  */
-function end(
+function settleWithCompanions(
   caller: Caller,
   number: Reservation,
   companions: readonly Reservation[],

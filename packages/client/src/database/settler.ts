@@ -27,7 +27,7 @@ const DAY_MS = 24 * HOUR_MS
  * The time for which the rows of used numbers are kept before they are deleted. They must be kept, because a cluster
  * that is restored from a backup asks again about the reservations from the time of that backup.
  */
-const KEPT_MS = 90 * DAY_MS
+const ROW_RETENTION_MS = 90 * DAY_MS
 /** The owner name under which the background work settles numbers, as shown in the cluster's lists. */
 const OWNER = 'settler'
 /**
@@ -58,7 +58,7 @@ export class Settler {
    * For each unresolved number, by reservation id, the last background round in which the attempt to resolve it failed.
    * The numbers with the oldest failure, or none, are tried first.
    */
-  #tried = new Map<number, number>()
+  #lastFailedRound = new Map<number, number>()
   #rounds = 0
   #timer: Timer | undefined
   #isStopped = false
@@ -117,7 +117,7 @@ export class Settler {
     if (page.settledBeforeMs !== undefined && clock.now() >= this.#pruneAtMs) {
       this.#pruneAtMs = clock.now() + DAY_MS
       await source.background((lease) => table.guard(lease).then(() => mustBeWritable(lease, table.dialect)))
-      await table.prune(source.statements, page.settledBeforeMs - KEPT_MS)
+      await table.prune(source.statements, page.settledBeforeMs - ROW_RETENTION_MS)
     }
     return left
   }
@@ -125,8 +125,8 @@ export class Settler {
   async #settle(doubts: Doubt[]): Promise<number> {
     const { queue } = this.#parts
     const round = ++this.#rounds
-    const tried = new Map(doubts.map(({ id }) => [id, this.#tried.get(id) ?? 0]))
-    this.#tried = tried
+    const tried = new Map(doubts.map(({ id }) => [id, this.#lastFailedRound.get(id) ?? 0]))
+    this.#lastFailedRound = tried
     doubts.sort((one, other) => tried.get(one.id)! - tried.get(other.id)!)
     const blocked = new Map<string, number>()
     const settle = (found: Doubt) => {

@@ -16,7 +16,7 @@ const PROOFS_MAX = 100
  * The database pools from which the current async task holds a connection for a transaction. It is used to detect
  * nested transactions.
  */
-let holding: AsyncLocalStorage<readonly { pool: unknown }[]> | undefined
+let heldPools: AsyncLocalStorage<readonly { pool: unknown }[]> | undefined
 
 /** Provides connections to the application's database, from a driver's pool or from a query callback. */
 export class Source {
@@ -26,7 +26,7 @@ export class Source {
    * The cached results of the test that a query callback uses a single connection. The key is the callback's source
    * text, because a program creates a new function object for each transaction.
    */
-  readonly #proofs = new Map<string, Promise<void>>()
+  readonly #singleConnectionChecks = new Map<string, Promise<void>>()
   /**
    * The transaction objects of the driver that are functions. They are recorded so that they are not mistaken for query
    * callbacks.
@@ -75,14 +75,14 @@ export class Source {
    * Borrows a connection from the pool for a transaction of the application, and releases it when `work` has finished.
    */
   async hold<T>(work: (lease: Lease) => Promise<T>): Promise<T> {
-    holding ??= new AsyncLocalStorage()
-    const outer = (holding.getStore() ?? []).filter(({ pool }) => pool !== undefined)
+    heldPools ??= new AsyncLocalStorage()
+    const outer = (heldPools.getStore() ?? []).filter(({ pool }) => pool !== undefined)
     // Refuse a transaction inside another transaction on the same pool. If the pool is full, the inner transaction
     // would wait forever for the outer one's connection.
     if (outer.some(({ pool }) => pool === this.#pool)) throw nestedTransaction()
     const held = { pool: this.#pool }
     try {
-      return await holding.run([...outer, held], () => this.#leased(work))
+      return await heldPools.run([...outer, held], () => this.#leased(work))
     } finally {
       held.pool = undefined
     }
@@ -145,12 +145,12 @@ export class Source {
    */
   proveSingle(query: Query, dialect: Dialect): Promise<void> {
     const text = String(query)
-    let proof = this.#proofs.get(text)
+    let proof = this.#singleConnectionChecks.get(text)
     if (proof === undefined) {
-      if (this.#proofs.size >= PROOFS_MAX) this.#proofs.clear()
+      if (this.#singleConnectionChecks.size >= PROOFS_MAX) this.#singleConnectionChecks.clear()
       proof = proveSingle(connectionOf(query), dialect)
-      this.#proofs.set(text, proof)
-      proof.catch(() => this.#proofs.delete(text))
+      this.#singleConnectionChecks.set(text, proof)
+      proof.catch(() => this.#singleConnectionChecks.delete(text))
     }
     return proof
   }

@@ -3,7 +3,7 @@ import type { Caller } from '../caller.ts'
 import type { Clock } from '../clock.ts'
 import type { RequestOf, ResultOf } from '../operations.ts'
 import { committedNumbers } from './committed-numbers.ts'
-import { type Dialect, isFile } from './dialects.ts'
+import { type Dialect, isSqlite } from './dialects.ts'
 import { mistake } from './mistakes.ts'
 import { mustBeWritable } from './server.ts'
 import { type Connection, messageOf, select } from './sql.ts'
@@ -46,12 +46,12 @@ export class TableCheck {
    * True if the cluster supports table checks, as shown by the field `checkDue` in its last response to
    * `sequence.inDoubt`. Undefined before the first response.
    */
-  #isOffered: boolean | undefined
+  #clusterSupportsChecks: boolean | undefined
   /**
    * True if the cluster accepts the table check fields of feature level 7, as shown by the field `checkLevel` in its
    * last response to `sequence.inDoubt`.
    */
-  #takesDetails = false
+  #clusterHasLevel7 = false
   #hasPassed = false
   #hidesTimeline = false
   #failedMs = Number.NEGATIVE_INFINITY
@@ -71,11 +71,11 @@ export class TableCheck {
    */
   async note({ id, dialect }: CheckedTable, page: ResultOf<'sequence.inDoubt'>): Promise<boolean> {
     const { checkDue, restoredMs } = page
-    this.#isOffered = checkDue !== undefined
-    this.#takesDetails = page.checkLevel !== undefined
+    this.#clusterSupportsChecks = checkDue !== undefined
+    this.#clusterHasLevel7 = page.checkLevel !== undefined
     if (restoredMs !== undefined && restoredMs !== this.#restoredMs) await this.#sendCommitted(id)
     this.#restoredMs = restoredMs
-    return checkDue === true && !this.#isFinal(dialect) && !this.#wouldLock(dialect)
+    return checkDue === true && !this.#isCheckedSqlite(dialect) && !this.#wouldLock(dialect)
   }
 
   /** Reports the error of a failed table check to the cluster, so that `tranca doctor` can show it. */
@@ -87,7 +87,7 @@ export class TableCheck {
     const message = messageOf((error as Error)?.cause ?? error)
       .split(' - ')
       .at(-1)!
-    this.#tell({
+    this.#sendOptionalReport({
       database,
       failure: cut(
         message
@@ -103,17 +103,17 @@ export class TableCheck {
    * after a database failover, if this process has ended by then.
    */
   reportUncommitted({ id: database, dialect }: CheckedTable, ids: readonly number[]): void {
-    if (isFile(dialect)) return
+    if (isSqlite(dialect)) return
     for (let at = 0; at < ids.length; at += limits.numbersPerRequestMax)
-      this.#tell({ database, uncommitted: ids.slice(at, at + limits.numbersPerRequestMax) })
+      this.#sendOptionalReport({ database, uncommitted: ids.slice(at, at + limits.numbersPerRequestMax) })
   }
 
   /**
    * Sends an optional report to the cluster, and ignores a failure. The cluster is safe without these reports, and the
    * application has already been notified of the underlying error.
    */
-  #tell(fields: Omit<Request, 'op'>): void {
-    if (this.#takesDetails) this.#ask(fields).catch(() => undefined)
+  #sendOptionalReport(fields: Omit<Request, 'op'>): void {
+    if (this.#clusterHasLevel7) this.#ask(fields).catch(() => undefined)
   }
 
   async #sendCommitted(database: number): Promise<void> {
@@ -144,22 +144,22 @@ export class TableCheck {
     const start = cause === 'turn' ? undefined : cause
     const { id: database, dialect } = table
     const caller = this.#caller
-    if (this.#isFinal(dialect)) return 'checked'
-    if (this.#isOffered === undefined) {
+    if (this.#isCheckedSqlite(dialect)) return 'checked'
+    if (this.#clusterSupportsChecks === undefined) {
       const { namespace } = caller
       await this.note(
         table,
         await caller.call({ op: 'sequence.inDoubt', namespace, database, limit: 1 }, ANSWER),
       )
     }
-    if (!this.#isOffered) return 'notOffered'
+    if (!this.#clusterSupportsChecks) return 'notOffered'
     if (start !== undefined && this.#wouldLock(dialect)) return 'notOffered'
-    const readsOnly = this.#takesDetails && isFile(dialect)
+    const readsOnly = this.#clusterHasLevel7 && isSqlite(dialect)
     const { address, catalog } = await mustBeWritable(connection, dialect)
-    const details = this.#takesDetails && { address: cut(address), catalog: cut(catalog), readsOnly }
+    const details = this.#clusterHasLevel7 && { address: cut(address), catalog: cut(catalog), readsOnly }
     const ask = (report: Pick<Request, 'task' | 'counts' | 'timeline' | 'ifDue'>) =>
       this.#ask({ database, ...(start && { start }), ...details, ...report })
-    const ifDue = cause === 'turn' && this.#takesDetails
+    const ifDue = cause === 'turn' && this.#clusterHasLevel7
     let answer = await ask(ifDue ? { ifDue } : {})
     if (ifDue && answer.task === undefined && answer.verdict === undefined) return 'notOffered'
     for (let inserted = ''; answer.task !== undefined; ) {
@@ -201,8 +201,8 @@ export class TableCheck {
    * Returns true if the database is an SQLite file that has already passed a table check. It needs no further check,
    * because a file cannot be reset to older data while it is open.
    */
-  #isFinal(dialect: Dialect): boolean {
-    return isFile(dialect) && this.#hasPassed
+  #isCheckedSqlite(dialect: Dialect): boolean {
+    return isSqlite(dialect) && this.#hasPassed
   }
 
   /**
@@ -211,7 +211,7 @@ export class TableCheck {
    * number in doubt is returned.
    */
   #wouldLock(dialect: Dialect): boolean {
-    return isFile(dialect) && !this.#takesDetails
+    return isSqlite(dialect) && !this.#clusterHasLevel7
   }
 }
 

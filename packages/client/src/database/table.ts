@@ -1,7 +1,8 @@
 import type { Random } from '../random.ts'
-import { type Dialect, isFile, type SessionSql, sessionSqlOf } from './dialects.ts'
+import { type Dialect, isSqlite, type SessionSql, sessionSqlOf } from './dialects.ts'
 import { type Epoch, epochOf, type IntactEpoch } from './epoch.ts'
 import {
+  type ConnectionState,
   type Identity,
   identify,
   isOtherServer,
@@ -9,7 +10,6 @@ import {
   mismatch,
   openDatabase,
   readIdentity,
-  type State,
   stateOf,
 } from './identity.ts'
 import { mistake, notInTransaction, sharedConnection, wrongDatabase } from './mistakes.ts'
@@ -116,7 +116,7 @@ export class NumberTable {
    * For each pooled connection, the name of the table whose server, catalog and schema were verified on it. A later
    * draw that writes to the same table skips that verification.
    */
-  #checked = new WeakMap<object, string>()
+  #verifiedTableByConnection = new WeakMap<object, string>()
   /** The id of the database, which distinguishes it from other databases that use the same sequences. */
   readonly id: number
   /**
@@ -179,7 +179,7 @@ export class NumberTable {
     return this.#hasMoved
   }
 
-  state(connection: Connection): Promise<State> {
+  state(connection: Connection): Promise<ConnectionState> {
     return stateOf(connection, this.dialect)
   }
 
@@ -259,10 +259,10 @@ export class NumberTable {
     const { use } = this.#quick
     const [found = []] = rowsOf(await (connection.runOften?.(use, row) ?? connection.run(use, row)))
     const [, id = '', writer, table] = /^(\d+)(?:\/(\d+))? (.*)$/s.exec(found.join(' ')) ?? []
-    if (table !== undefined && !mayBeOutside(pooled) && this.#checked.get(pooled) === table)
+    if (table !== undefined && !mayBeOutside(pooled) && this.#verifiedTableByConnection.get(pooled) === table)
       return { id, isOutermost: writer === String(BigInt.asUintN(32, BigInt(id))) }
     const checked = await this.#checkUse(connection, table === undefined ? [] : [row])
-    if (table !== undefined && !this.#hasMoved) this.#checked.set(pooled, table)
+    if (table !== undefined && !this.#hasMoved) this.#verifiedTableByConnection.set(pooled, table)
     return checked
   }
 
@@ -423,7 +423,7 @@ export class NumberTable {
     if (wrong === undefined) return
     // Forget which connections were already verified, because a pooler may now route such a connection to another
     // database server.
-    this.#checked = new WeakMap()
+    this.#verifiedTableByConnection = new WeakMap()
     const identity = await identify(connection, this.dialect, async (found) => this.#isOwn(found))
     if (!this.#isOwn(identity)) throw wrongDatabase(...wrong)
     this.#identity = identity
@@ -451,7 +451,7 @@ export class NumberTable {
    */
   async decide(connection: Connection, row: NumberRow, hasEnded = false): Promise<RowOutcome> {
     let aborted = await this.#read(connection, row)
-    if (aborted === undefined && !(hasEnded && isFile(this.dialect))) {
+    if (aborted === undefined && !(hasEnded && isSqlite(this.dialect))) {
       // Insert the tombstone (the row that records the reservation as not committed), and then read the reservation's
       // row instead of interpreting an error. Drivers report a key violation in many ways, but the conflicting row
       // shows the outcome on every engine.

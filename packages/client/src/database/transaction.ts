@@ -15,7 +15,7 @@ import { type Connection, messageOf, type Query, selectNumber } from './sql.ts'
 import type { NumberRow, NumberTable, Written } from './table.ts'
 
 /** The outcome of a database transaction, as passed to the handlers that confirm or return the numbers that it drew. */
-export interface End {
+export interface TransactionOutcome {
   /** The transaction's connection, which is now outside the transaction. Undefined if the connection is broken. */
   readonly connection: Connection | undefined
   readonly isCommitted: boolean
@@ -55,21 +55,21 @@ const [BAD_TEXT, FAILED_TRANSACTION] = ['22P02', '25P02']
  * The open transactions of this process that have drawn a number, keyed by database id and transaction id. A duplicate
  * key shows that two transactions share one connection.
  */
-const open = new Set<string>()
+const openTransactionKeys = new Set<string>()
 
 /** The state of an application's database transaction that the library begins and ends, in `Numbers.transaction`. */
 export class Transaction {
   readonly table: NumberTable
   readonly connection: Connection
   readonly #pooled: object | undefined
-  readonly #handlers: ((end: End) => Promise<unknown>)[] = []
+  readonly #handlers: ((end: TransactionOutcome) => Promise<unknown>)[] = []
   readonly #outermost = new Set<number>()
   readonly #rows: NumberRow[] = []
   #committed: ReadonlySet<number> = new Set()
   #last: Promise<unknown> = Promise.resolve()
   #isOpen = true
   /** The name of the first call that was refused because the transaction's callback had already ended. */
-  #refused: string | undefined
+  #firstRefusedCall: string | undefined
   #hasSteps = false
   #id: string | undefined
   #key: string | undefined
@@ -90,7 +90,7 @@ export class Transaction {
    * fail, and this method records the refusal so that no COMMIT is sent afterwards.
    */
   admits(what: string): boolean {
-    if (!this.#isOpen) this.#refused ??= what
+    if (!this.#isOpen) this.#firstRefusedCall ??= what
     return this.#isOpen
   }
 
@@ -135,7 +135,7 @@ export class Transaction {
   }
 
   /** Registers a handler that runs after the COMMIT or ROLLBACK. The handler must not reject. */
-  afterEnd(handler: (end: End) => Promise<unknown>): void {
+  afterEnd(handler: (end: TransactionOutcome) => Promise<unknown>): void {
     this.#handlers.push(handler)
   }
 
@@ -157,7 +157,7 @@ export class Transaction {
       await this.#last
     }
     if (this.#lost !== undefined) throw this.#lost
-    const takesScript = commits && this.#refused === undefined && this.connection.takesScripts?.()
+    const takesScript = commits && this.#firstRefusedCall === undefined && this.connection.takesScripts?.()
     if (takesScript && this.connection.controlCommands?.() === 1) {
       await this.#commitPlainly()
       return result
@@ -168,15 +168,15 @@ export class Transaction {
       // Verify the transaction before checking for refused calls. The response to this query arrives after the
       // responses to any statements that the application's callback did not await.
       if (this.#hasSteps) await this.#verify()
-      if (this.#refused !== undefined) throw workEndedEarly(this.#refused)
+      if (this.#firstRefusedCall !== undefined) throw workEndedEarly(this.#firstRefusedCall)
       if (commits) await this.connection.run('COMMIT')
       else if (this.#pooled === undefined) this.#committed = await this.#keptRows()
     }
     return result
   }
 
-  async finish(end: Omit<End, 'isLost' | 'committed'>): Promise<void> {
-    if (this.#key !== undefined) open.delete(this.#key)
+  async finish(end: Omit<TransactionOutcome, 'isLost' | 'committed'>): Promise<void> {
+    if (this.#key !== undefined) openTransactionKeys.delete(this.#key)
     const committed = end.isCommitted ? this.#committed : new Set<number>()
     for (const handler of this.#handlers)
       await handler({ isLost: this.#lost !== undefined, committed, ...end })
@@ -251,9 +251,9 @@ export class Transaction {
     this.#id = id
     if (this.table.dialect.verify !== '' || id === 'unknown') return
     const key = `${this.table.id} ${id}`
-    if (open.has(key)) throw sharedConnection('transaction')
+    if (openTransactionKeys.has(key)) throw sharedConnection('transaction')
     this.#key = key
-    open.add(key)
+    openTransactionKeys.add(key)
   }
 
   #lose(cause?: unknown): never {

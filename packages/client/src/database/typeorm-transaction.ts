@@ -85,9 +85,9 @@ export class TypeOrmTransaction {
    * The draws to verify before the COMMIT. Draws that a rollback to a savepoint has undone are left out, because MySQL
    * cannot always distinguish an undone draw from a transaction that ended early.
    */
-  readonly #kept: Drawn[] = []
+  readonly #drawsToVerify: Drawn[] = []
   /**
-   * For each savepoint that was set since the first draw, by name, how many draws `#kept` held at that moment. A
+   * For each savepoint that was set since the first draw, by name, how many draws `#drawsToVerify` held at that moment. A
    * rollback to the savepoint cuts the list to that length.
    */
   readonly #savepoints = new Map<string, number>()
@@ -131,7 +131,7 @@ export class TypeOrmTransaction {
         if (this.isOpen) this.#drawn.push(drawn)
         else drawn.settleLater({ committed: false })
         this.#mustBeDrawing()
-        this.#kept.push(drawn)
+        this.#drawsToVerify.push(drawn)
         return drawn
       } finally {
         this.#pending.delete(draw)
@@ -166,8 +166,8 @@ export class TypeOrmTransaction {
   #noteSavepoint(sql: string): void {
     const [, isRollback, name] = /^(ROLLBACK TO )?SAVEPOINT (\w+)$/.exec(sql) ?? []
     if (name === undefined) return
-    if (isRollback) this.#kept.splice(this.#savepoints.get(name) ?? 0)
-    else this.#savepoints.set(name, this.#kept.length)
+    if (isRollback) this.#drawsToVerify.splice(this.#savepoints.get(name) ?? 0)
+    else this.#savepoints.set(name, this.#drawsToVerify.length)
   }
 
   /**
@@ -221,7 +221,8 @@ export class TypeOrmTransaction {
       // Verify every draw even after one has failed, and collect the errors. If the transaction ended early, `verify`
       // must put each of its numbers in doubt.
       const errors: unknown[] = []
-      for (const drawn of this.#kept) await drawn.verify().catch((error: unknown) => errors.push(error))
+      for (const drawn of this.#drawsToVerify)
+        await drawn.verify().catch((error: unknown) => errors.push(error))
       if (errors.length > 0) throw errors[0]
       const result = await send()
       this.#status = 'committed'

@@ -1,7 +1,7 @@
 import type { CallOptions } from '../caller.ts'
 import { TrancaError } from '../errors.ts'
 import type { Sequence } from '../sequence.ts'
-import { mustBeUnread, toAwait, toAwaitMany } from './awaited.ts'
+import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './awaited.ts'
 import { notInTransaction } from './mistakes.ts'
 import type { Draws, Numbers } from './numbers.ts'
 import { type Foreign, has } from './shape.ts'
@@ -39,13 +39,13 @@ export function drawInTypeOrm(
   const drawing: ReturnType<Draws> = (async () => {
     const { verify, settle, settleLater, ...number } = await transactionFor(numbers, manager).draw(
       (query) => {
-        mustBeUnread(drawing)
+        throwIfReadWithoutAwait(drawing)
         return numbers.draw(query, sequence, options)
       },
     )
     return number
   })()
-  return toAwait(drawing)
+  return requireAwait(drawing)
 }
 
 /**
@@ -61,12 +61,12 @@ export function drawManyInTypeOrm(
 ): ReturnType<Draws['many']> {
   const drawing: ReturnType<Draws['many']> = (async () => {
     const drawn = await transactionFor(numbers, manager).draw((query) => {
-      mustBeUnread(drawing)
+      throwIfReadWithoutAwait(drawing)
       return numbers.drawMany(query, sequence, count, options)
     })
     return [...drawn.numbers]
   })()
-  return toAwaitMany(drawing)
+  return requireAwaitMany(drawing)
 }
 
 function transactionFor(numbers: unknown, given: Foreign): TypeOrmTransaction {

@@ -34,7 +34,7 @@ const unbindable: ReadonlySet<string> = new Set(['invalid', 'wrongKind', 'databa
  * Draws the next number from the application's database, without the cluster, in the transaction that stores the
  * document. `asked.id` is a random id for the number's row.
  */
-export async function drawAlone(
+export async function drawWithoutCluster(
   transaction: OpenTransaction,
   asked: {
     readonly namespace: string
@@ -202,7 +202,7 @@ export async function settleDatabase(
   for (const { counter, origin } of await tables.readUnsettledCounters(query)) {
     const { namespace, name, scope } = origin
     if (namespace !== session.namespace) continue
-    const values = await committed(table, query, counter)
+    const values = await readCommittedUnsettled(table, query, counter)
     try {
       for (let at = 0; at < values.length; at += limits.emergencyNumbersMax) {
         const used = values.slice(at, at + limits.emergencyNumbersMax)
@@ -228,7 +228,11 @@ export async function settleDatabase(
  * Reading `tranca_unsettled` may be a dirty read, so each number is checked in `tranca_numbers`. The result stops
  * before the first number whose transaction is still open.
  */
-async function committed(table: NumberTable, query: Connection, counter: string): Promise<string[]> {
+async function readCommittedUnsettled(
+  table: NumberTable,
+  query: Connection,
+  counter: string,
+): Promise<string[]> {
   const values: string[] = []
   for (const value of await tables.readUnsettled(query, counter)) {
     if (!(await table.isUsed(query, { counter, value }).catch(() => false))) break

@@ -25,7 +25,10 @@ export function addSeeds(
   namespace: string,
   { name, scope, spec, first, seeds = [] }: Listed,
 ): void {
-  for (const next of [...(first === undefined ? [] : [first]), ...seeds.map((seed) => after(seed, spec))]) {
+  for (const next of [
+    ...(first === undefined ? [] : [first]),
+    ...seeds.map((seed) => firstAfterSeed(seed, spec)),
+  ]) {
     const key = seedKey({ namespace, name, scope }, next)
     if (scope.period <= (floors.get(key) ?? scope.period)) floors.set(key, scope.period)
   }
@@ -46,7 +49,7 @@ export async function isOfEarlierPeriod(
   const { namespace, name, scope } = origin
   let { period } = scope
   if (period === '') return false
-  if (((await largestOf(seedKey(origin, after(seed, spec)))) ?? period) < period) return true
+  if (((await largestOf(seedKey(origin, firstAfterSeed(seed, spec)))) ?? period) < period) return true
   for (let idle = 0; idle <= IDLE_PERIODS_MAX; idle += 1) {
     period = periodAt({ ...spec, utcOffsetMinutes: 0 }, Date.parse(period) - 1)
     const last = await largestOf(counterKey(namespace, name, { ...scope, period }))
@@ -60,7 +63,7 @@ export async function isOfEarlierPeriod(
  * Returns the first number of a counter that starts after `seed`. Returns an empty string if the seed is not a valid
  * number of the sequence, or is the last possible one.
  */
-function after(seed: string, { digits, width }: SequenceSpec): string {
+function firstAfterSeed(seed: string, { digits, width }: SequenceSpec): string {
   return isValue(seed, digits, width) ? (successor(seed, digits) ?? '') : ''
 }
 

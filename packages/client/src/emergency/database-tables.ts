@@ -109,7 +109,7 @@ export async function readClosures(
   query: Connection,
   key: string,
 ): Promise<{ id: string; closure: Closure; revision: number }[]> {
-  const [first, last] = ['0', '9'].map((digit) => literal(digitsOf(key) + digit.repeat(HASH_DIGITS)))
+  const [first, last] = ['0', '9'].map((digit) => literal(decimalHashOf(key) + digit.repeat(HASH_DIGITS)))
   const rows = await select(
     query,
     `SELECT sequence_key, definition FROM tranca_sequences WHERE sequence_key BETWEEN ${first} AND ${last}`,
@@ -128,7 +128,9 @@ export async function writeClosures(
   closures: readonly Closure[],
 ): Promise<void> {
   const rows = await readClosures(query, key)
-  const wanted = new Map(closures.map((one) => [digitsOf(key) + digitsOf(JSON.stringify(one)), one]))
+  const wanted = new Map(
+    closures.map((one) => [decimalHashOf(key) + decimalHashOf(JSON.stringify(one)), one]),
+  )
   for (const [id, closure] of wanted)
     if (!rows.some((row) => row.id === id)) await insertDefinition(query, id, encode({ closure, revision }))
   for (const row of rows)
@@ -274,7 +276,7 @@ async function insertDefinition(query: Connection, key: string, definition: stri
  * Hashes the text into a string of decimal digits. The hash has no letters, because only digits sort alike in every
  * collation.
  */
-function digitsOf(text: string): string {
+function decimalHashOf(text: string): string {
   return String(BigInt(`0x1${createHash('sha256').update(text).digest('hex')}`)).slice(-HASH_DIGITS)
 }
 

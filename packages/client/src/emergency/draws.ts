@@ -1,11 +1,11 @@
-import { callTrouble } from '../call-options.ts'
+import { checkCallOptions } from '../call-options.ts'
 import { mustBeCount } from '../database/draw-many.ts'
 import type { EmergencyDrawn, EmergencyDraws } from '../database/emergency-draws.ts'
 import { mustBeSequence } from '../database/mistakes.ts'
 import type { NumberRow, NumberTable } from '../database/table.ts'
 import { Transaction } from '../database/transaction.ts'
 import { scopedName } from '../scoped-name.ts'
-import { drawAlone } from './database-numbers.ts'
+import { drawWithoutCluster } from './database-numbers.ts'
 import { deleteUnsettled, locksOf, takeLock } from './database-tables.ts'
 import type { Emergency } from './emergency.ts'
 
@@ -27,7 +27,7 @@ export async function emergencyDraws(
     async draw({ transaction, sequence, count, options }, fromCluster, fromDatabase) {
       mustBeSequence(sequence)
       mustBeCount(count)
-      const trouble = callTrouble('sequence.reserve', options)
+      const trouble = checkCallOptions('sequence.reserve', options)
       if (trouble !== undefined) throw trouble
       return emergency.draw(options, {
         cluster: async (session, signal) => {
@@ -45,7 +45,7 @@ export async function emergencyDraws(
           try {
             while (numbers.length < count) {
               const asked = { ...sequence.counter, wallMs: beganMs, id: database.newId() }
-              const number = await drawAlone({ table, connection, use, handle }, asked)
+              const number = await drawWithoutCluster({ table, connection, use, handle }, asked)
               numbers.push({ ...number, reissued: false, isEmergency: true })
             }
           } catch (error) {

@@ -1,5 +1,5 @@
 import type { CallOptions } from '../caller.ts'
-import { toAwait } from '../database/awaited.ts'
+import { requireAwait } from '../database/awaited.ts'
 import type { Query } from '../database/sql.ts'
 import { inTransaction, type Transaction } from '../database/transaction.ts'
 import { isScoped, runWithin } from '../holding/task-locks.ts'
@@ -8,12 +8,12 @@ import type { Lock, LockOptions } from '../lock.ts'
 import { type NameScope, scopedName } from '../scoped-name.ts'
 import type { SequenceNumber, SequenceOptions } from '../sequence.ts'
 import { whileHeld } from '../while-held.ts'
-import { drawAlone } from './database-numbers.ts'
+import { drawWithoutCluster } from './database-numbers.ts'
 import { takeLock } from './database-tables.ts'
 import type { Emergency } from './emergency.ts'
 import type { EmergencyAwareGrant } from './emergency-aware-grant.ts'
 import type { EmergencyAwareNumber } from './fallback-numbers.ts'
-import type { Given } from './journal.ts'
+import type { JournalEvent } from './journal.ts'
 
 /** Draws the next number of a gapless sequence in the transaction of {@link EmergencyAwareOwner.transaction}. */
 export type EmergencyAwareDraw = (
@@ -110,7 +110,7 @@ export class EmergencyAwareOwner {
       tableOf: (connection) => database.open(connection),
       toolsOf: (transaction): [EmergencyAwareDraw, EmergencyAwareLock] => [
         (name, options = {}) =>
-          toAwait(transaction.step('draw', () => this.#draw(transaction, name, options))),
+          requireAwait(transaction.step('draw', () => this.#draw(transaction, name, options))),
         (name, scope = {}) =>
           transaction.step('lock', () =>
             takeLock(transaction, this.#emergency.namespace, scopedName(name, scope)),
@@ -166,12 +166,12 @@ export class EmergencyAwareOwner {
       },
       emergency: async () => {
         const asked = { ...options, namespace, name, wallMs: wallMs(), id: database.newId() }
-        return { ...(await drawAlone(transaction, asked)), isEmergency: true }
+        return { ...(await drawWithoutCluster(transaction, asked)), isEmergency: true }
       },
     })
   }
 
-  #write(given: Given): void {
+  #write(given: JournalEvent): void {
     this.#emergency.journals.write(this.name, given)
   }
 }

@@ -103,7 +103,7 @@ export class EmergencyDatabase {
    * `tranca_numbers` prevents duplicate numbers in any case.
    */
   async takeOver(session: Session): Promise<void> {
-    await this.#briefly(session, this.maintain(session))
+    await this.#waitBriefly(session, this.maintain(session))
   }
 
   maintain(session: Session): Promise<void> {
@@ -132,7 +132,7 @@ export class EmergencyDatabase {
     const lent: Connection = {
       run: (sql, values) => (isLent ? connection : this.source.statements).run(sql, values),
     }
-    await this.#briefly(
+    await this.#waitBriefly(
       session,
       table.guard(lent).then(() => this.#prepare(session, table, lent, name)),
     )
@@ -141,13 +141,13 @@ export class EmergencyDatabase {
 
   async unbind(session: Session, name: string): Promise<void> {
     this.#dueMs.delete(name)
-    await this.#guarded(session)
+    await this.#openCheckedTable(session)
     await unbindSequence(session, this.source.statements, name)
   }
 
   async #maintain(session: Session): Promise<void> {
     const { statements } = this.source
-    const table = await this.#guarded(session)
+    const table = await this.#openCheckedTable(session)
     const { firstRound } = this.numbersOf(session, table)
     await settleDatabase(session, table, statements, this.#onError)
     for (const [name, dueMs] of this.#dueMs) {
@@ -157,7 +157,7 @@ export class EmergencyDatabase {
     await firstRound
   }
 
-  #guarded(session: Session): Promise<NumberTable> {
+  #openCheckedTable(session: Session): Promise<NumberTable> {
     return this.source.background(async (lease) => {
       const table = await this.open(lease, session)
       await table.guard(lease)
@@ -176,7 +176,7 @@ export class EmergencyDatabase {
     if (this.#dueMs.has(name)) this.#dueMs.set(name, this.#ports.clock.now() + REFRESH_MS)
   }
 
-  async #briefly(session: Session, work: Promise<void>): Promise<void> {
+  async #waitBriefly(session: Session, work: Promise<void>): Promise<void> {
     await session.within(work, 'emergency.database', { deadlineMs: WAIT_MS }).catch(this.#onError)
   }
 }

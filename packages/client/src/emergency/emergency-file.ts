@@ -20,26 +20,28 @@ export function findEmergency(options: {
   readonly wallMs: number
 }): FoundEmergency {
   const { file, installationId, vendorPublicKey, wallMs } = options
-  if (file === '') return no('no key file is named: set emergency.file or TRANCA_EMERGENCY')
+  if (file === '') return noKey('no key file is named: set emergency.file or TRANCA_EMERGENCY')
   let text: Buffer
   try {
-    if (statSync(file).size > KEY_FILE_SIZE_MAX) return no(`${file} is too large for a key`)
+    if (statSync(file).size > KEY_FILE_SIZE_MAX) return noKey(`${file} is too large for a key`)
     text = readFileSync(file)
   } catch (error) {
-    return no(`${file}: ${(error as NodeJS.ErrnoException).code ?? 'cannot be read'}`)
+    return noKey(`${file}: ${(error as NodeJS.ErrnoException).code ?? 'cannot be read'}`)
   }
   const read = parseKeyFile(text)
   const verified = read.ok ? verifyKey(read.key, vendorPublicKey) : read
-  if (!verified.ok) return no(`${file}: ${verified.cause}: ${verified.detail.field}`)
+  if (!verified.ok) return noKey(`${file}: ${verified.cause}: ${verified.detail.field}`)
   const { body } = verified.key
-  if (body.kind !== 'emergency') return no(`${file} is a license and no emergency key`)
+  if (body.kind !== 'emergency') return noKey(`${file} is a license and no emergency key`)
   if (installationId !== undefined && body.installationId !== installationId) {
-    return no(`${file} is for installation ${body.installationId}, and not for ${installationId}`)
+    return noKey(`${file} is for installation ${body.installationId}, and not for ${installationId}`)
   }
   const { state, endMs } = validityAt(body, wallMs)
-  return state === 'valid' ? { ok: true, serial: body.serial, endMs } : no(`${file} is only for ${body.day}`)
+  return state === 'valid'
+    ? { ok: true, serial: body.serial, endMs }
+    : noKey(`${file} is only for ${body.day}`)
 }
 
-function no(problem: string): FoundEmergency {
+function noKey(problem: string): FoundEmergency {
   return { ok: false, problem }
 }

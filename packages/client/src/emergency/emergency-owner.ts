@@ -1,5 +1,5 @@
 import type { Bundle, BundlePart } from '../bundle.ts'
-import { callTrouble, withoutPastWait } from '../call-options.ts'
+import { checkCallOptions, withNormalizedWait } from '../call-options.ts'
 import type { Caller, CallOptions } from '../caller.ts'
 import { RefusedError, SessionLostError } from '../errors.ts'
 import { isRevocation } from '../holding/loss.ts'
@@ -26,8 +26,8 @@ export class EmergencyOwner extends Owner {
     if (options.mode === 'query') return super.license(wanted, options)
     // Validate the request even if the license is granted locally, because the same check-out is sent to the cluster
     // after the emergency.
-    checkEncodable(withoutPastWait(checkoutOf(this.name, wanted, options)))
-    const trouble = callTrouble('license.checkout', options)
+    checkEncodable(withNormalizedWait(checkoutOf(this.name, wanted, options)))
+    const trouble = checkCallOptions('license.checkout', options)
     if (trouble !== undefined) throw trouble
     const emergencyAware = await this.#emergency.license(this.name, wanted, options)
     const [product, units] = [typeof wanted === 'number' ? wanted : 0, options.units ?? 1]

@@ -103,7 +103,7 @@ export interface EmergencyEvents {
 }
 
 /** The hooks that differ between the two public classes with emergency mode, `Connector` and `SteadySession`. */
-interface Front {
+interface EmergencyHooks {
   readonly events: Pick<EventEmitter<Omit<EmergencyEvents, 'notRegranted'>>, 'emit'>
   onNotRegranted(grant: EmergencyAwareGrant, error: Error): void
   onBegan?(): void
@@ -115,7 +115,7 @@ interface Front {
   wait?(what: string, over: Promise<void>, signal: AbortSignal, waitedMs: number): Promise<void>
 }
 
-interface Works<T> {
+interface WorkByPhase<T> {
   cluster(session: Session, signal: AbortSignal): Promise<T>
   /**
    * Does the work without the cluster, in an emergency. The signal fires when the cluster responds again, or when the
@@ -132,7 +132,7 @@ export class Emergency {
   readonly namespace: string
   readonly wallMs: () => number
   readonly numbers: FallbackNumbers
-  readonly #front: Front
+  readonly #hooks: EmergencyHooks
   readonly #clock: Clock
   readonly #memory: Memory
   readonly mode: EmergencyMode
@@ -143,10 +143,10 @@ export class Emergency {
   readonly sessions: SessionSeries
   #closing: Promise<void> | undefined
 
-  constructor(options: SessionOptions, emergency: EmergencyOptions, front: Front) {
+  constructor(options: SessionOptions, emergency: EmergencyOptions, front: EmergencyHooks) {
     if (options.unref) throw new RangeError('unref: true given, expected false with emergency')
     setMaxListeners(Number.POSITIVE_INFINITY, this.#closed.signal)
-    this.#front = front
+    this.#hooks = front
     const { namespace, client = 'client', clock = systemClock } = options
     const { vendorPublicKey, installationId, database, fallback } = emergency
     const {
@@ -159,13 +159,13 @@ export class Emergency {
     const onError = (error: unknown): void => {
       // Do not report the error of a lost or closed session, because the next session repeats the background work.
       if (!(error instanceof SessionLostError || error instanceof ClosedError))
-        this.#front.events.emit('backgroundError', error)
+        this.#hooks.events.emit('backgroundError', error)
     }
     const memory = new Memory(emergency.journal === undefined && file === '' ? undefined : folder, onError)
     const numbers = new FallbackNumbers({
       ...{ fallback, namespace, memory, wallMs },
-      onTwice: (number) => this.#front.events.emit('numberTwice', number),
-      onUnsettled: (number, error) => this.#front.events.emit('unsettled', number, error),
+      onTwice: (number) => this.#hooks.events.emit('numberTwice', number),
+      onUnsettled: (number, error) => this.#hooks.events.emit('unsettled', number, error),
     })
     this.#clock = clock
     this.#memory = memory
@@ -188,10 +188,10 @@ export class Emergency {
           // late start would undo the `end` that another process has called.
           if (hasFallback) numbers.open('emergency', this.mode.moved).catch(onError)
           front.onBegan?.()
-          this.#front.events.emit('emergencyBegan', until)
+          this.#hooks.events.emit('emergencyBegan', until)
         },
         onEnded: (reason) => this.#ended(reason),
-        onNoKey: (problem) => this.#front.events.emit('noEmergency', problem),
+        onNoKey: (problem) => this.#hooks.events.emit('noEmergency', problem),
         onError,
       },
     )
@@ -246,7 +246,7 @@ export class Emergency {
    * Runs the draw of a number on the cluster, or locally in an emergency. Repeats the draw if the cluster disappears or
    * returns meanwhile, except after a database error, which has ended the transaction.
    */
-  draw<T>(options: CallOptions, works: Works<T>): Promise<T> {
+  draw<T>(options: CallOptions, works: WorkByPhase<T>): Promise<T> {
     let failed: Promise<never> | undefined
     const fail = (error: unknown): Promise<never> => {
       if (error instanceof TrancaError) throw error
@@ -288,7 +288,7 @@ export class Emergency {
    * Runs `works.cluster` while the cluster is available, or `works.emergency` in an emergency, and waits while neither
    * is possible. If the phase changes or the session is lost and the work fails, it is tried again in the next phase.
    */
-  async run<T>(what: string, { deadlineMs, signal }: CallOptions, works: Works<T>): Promise<T> {
+  async run<T>(what: string, { deadlineMs, signal }: CallOptions, works: WorkByPhase<T>): Promise<T> {
     const sinceMs = this.#clock.now()
     const given = new AbortController()
     const late = new DeadlineError(what, deadlineMs ?? 0, this.status)
@@ -312,7 +312,7 @@ export class Emergency {
           // The part of the call's wait limit that is already used up. Only the time of the current outage counts, and
           // not the time that the call spent in a queue while the cluster was responding.
           const waitedMs = Math.max(0, Math.min(this.#clock.now() - sinceMs, this.mode.silenceMs))
-          await (this.#front.wait?.(what, over, until.signal, waitedMs) ?? over)
+          await (this.#hooks.wait?.(what, over, until.signal, waitedMs) ?? over)
         } catch (error) {
           if (stop.aborted) throw reasonOf(what, stop)
           // If the emergency mode's phase has changed or the session was lost, the request was lost too, and the loop
@@ -342,7 +342,7 @@ export class Emergency {
       // If the cluster refuses to open the session, then the cluster is reachable, so no emergency may begin. Other
       // errors need no handling in this callback.
       if (!(error instanceof RefusedError)) return
-      if (this.#front.wait !== undefined) {
+      if (this.#hooks.wait !== undefined) {
         for (const grant of this.grants) grant.end(error)
         return this.mode.refused()
       }
@@ -354,7 +354,7 @@ export class Emergency {
     session.on('uncertain', () => this.mode.silent())
     session.on('lost', () => this.mode.lost())
     this.mode.silent()
-    this.#front.onSession?.(session)
+    this.#hooks.onSession?.(session)
   }
 
   /**
@@ -379,14 +379,14 @@ export class Emergency {
       this.#memory.installationId = (await session.request({ op: 'license.validity' })).installationId
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error
-      this.#front.events.emit('backgroundError', error)
+      this.#hooks.events.emit('backgroundError', error)
     }
   }
 
   #ended(reason: 'cluster' | 'midnight'): void {
     const over = new RefusedError('license.checkout', 'expired', {})
     if (reason === 'midnight') for (const grant of this.grants) grant.end(over)
-    this.#front.events.emit('emergencyEnded', reason)
+    this.#hooks.events.emit('emergencyEnded', reason)
   }
 
   async #takeAnew(session: Session): Promise<void> {
@@ -396,7 +396,7 @@ export class Emergency {
       } catch (error) {
         if (!(error instanceof RefusedError)) throw error
         grant.end(error)
-        this.#front.onNotRegranted(grant, error)
+        this.#hooks.onNotRegranted(grant, error)
       }
     }
     await Promise.all([...this.grants].map(takeAnew))

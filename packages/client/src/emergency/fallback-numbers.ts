@@ -3,8 +3,8 @@ import { InvalidRequestError, RefusedError, TrancaError } from '../errors.ts'
 import type { Reservation, SequenceOptions, SequenceSpec } from '../sequence.ts'
 import type { Session } from '../session.ts'
 import type { Fallback } from './fallback.ts'
-import { branchKey, type Mention, reportsOf } from './fallback-reports.ts'
-import type { EmergencyNumber, Given } from './journal.ts'
+import { branchKey, type NumberRecord, reportsOf } from './fallback-reports.ts'
+import type { EmergencyNumber, JournalEvent } from './journal.ts'
 import type { Memory } from './memory.ts'
 import { asDefined, isPeriodOf, normalize, periodAt } from './number-form.ts'
 import { settleNumbers } from './settle.ts'
@@ -38,7 +38,7 @@ export interface FallbackParts {
  * The refusal codes that mean that the cluster does not have a sequence. They are ignored, because the cluster still
  * accepts a report of emergency numbers for such a sequence.
  */
-const absent: ReadonlySet<string> = new Set(['unknownSequence', 'sequenceRemoved'])
+const absentSequenceCodes: ReadonlySet<string> = new Set(['unknownSequence', 'sequenceRemoved'])
 
 type Counter = Omit<EmergencyNumber, 'value'>
 
@@ -49,12 +49,12 @@ type Counter = Omit<EmergencyNumber, 'value'>
 export class FallbackNumbers {
   readonly #parts: FallbackParts
   /** For each session, the names of the sequences whose definitions it has already requested from the cluster. */
-  readonly #asked = new WeakMap<Session, Set<string>>()
+  readonly #requestedDefinitions = new WeakMap<Session, Set<string>>()
   /**
    * The records of emergency numbers whose report the cluster has refused, by sequence, company and branch. This
    * process draws no number of those counters from the cluster until the report succeeds.
    */
-  readonly #refused = new Map<string, readonly Mention[]>()
+  readonly #refused = new Map<string, readonly NumberRecord[]>()
   /**
    * The promise of the call `fallback.begin()` for each emergency, so that it is called only once. The key is the
    * signal that fires when that emergency ends.
@@ -109,9 +109,9 @@ export class FallbackNumbers {
     // Cache the prefix only from a new number. A reissued number may belong to an earlier authorized range, which can
     // have another prefix.
     if (!reissued) memory.write(['prefix', namespace, branchKey(counter)], text.slice(0, -value.length))
-    const asked = this.#asked.get(session) ?? new Set()
+    const asked = this.#requestedDefinitions.get(session) ?? new Set()
     if (asked.has(counter.name)) return
-    this.#asked.set(session, asked.add(counter.name))
+    this.#requestedDefinitions.set(session, asked.add(counter.name))
     sequence.get().then(
       ({ spec }) => memory.write(['spec', namespace, counter.name], spec),
       () => asked.delete(counter.name),
@@ -126,7 +126,7 @@ export class FallbackNumbers {
     fallback: Fallback,
     name: string,
     options: SequenceOptions,
-    write: (given: Given) => void,
+    write: (given: JournalEvent) => void,
   ): Promise<EmergencyAwareNumber> {
     const { memory, namespace, wallMs } = this.#parts
     const { company = '', branch = '' } = options
@@ -169,7 +169,7 @@ export class FallbackNumbers {
    * Makes the application's fallback stop issuing numbers in all processes, and returns the last number that it issued
    * for each counter.
    */
-  async end(): Promise<Mention[]> {
+  async end(): Promise<NumberRecord[]> {
     const { fallback, wallMs } = this.#parts
     return ((await fallback?.end()) ?? []).map((number) => ({ number, what: 'last', atMs: wallMs() }))
   }
@@ -180,11 +180,11 @@ export class FallbackNumbers {
    *
    * @param mentions all number records from the journal files, followed by the last numbers that {@link end} returned
    */
-  async settle(session: Session, mentions: readonly Mention[]): Promise<void> {
+  async settle(session: Session, mentions: readonly NumberRecord[]): Promise<void> {
     // Keep the fallback's last numbers from reports that were refused earlier, to send them again. The other records of
     // those reports are read again from the journal files, but the last numbers are in no file.
     const earlier = [...this.#refused.values()].flat().filter(({ what }) => what === 'last')
-    const groups = new Map<string, Mention[]>()
+    const groups = new Map<string, NumberRecord[]>()
     for (const mention of [...mentions, ...earlier]) {
       const key = branchKey(mention.number)
       const group = groups.get(key) ?? []
@@ -206,13 +206,13 @@ export class FallbackNumbers {
     }
   }
 
-  async #settleBranch(session: Session, mentions: readonly Mention[]): Promise<void> {
+  async #settleBranch(session: Session, mentions: readonly NumberRecord[]): Promise<void> {
     const { namespace, onTwice, onUnsettled } = this.#parts
     const { name, company, branch } = mentions[0]!.number
     const known = await session
       .request({ op: 'sequence.get', namespace, name, scope: { company, branch } })
       .catch((error: unknown) => {
-        if (!(error instanceof RefusedError && absent.has(error.code))) throw error
+        if (!(error instanceof RefusedError && absentSequenceCodes.has(error.code))) throw error
       })
     const newSpec = known === undefined ? mentions.find(({ spec }) => spec)?.spec : undefined
     const spec = known?.spec ?? (newSpec && asDefined(newSpec))

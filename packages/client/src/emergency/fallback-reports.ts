@@ -8,7 +8,7 @@ import type { NumberReport } from './settle.ts'
  * One record about a number that was issued in an emergency. It comes from a journal file or from the application's
  * fallback.
  */
-export interface Mention {
+export interface NumberRecord {
   readonly number: EmergencyNumber
   /**
    * The kind of record: the number was issued (`number`), was rolled back (`rolledBack`), or is a counter's last number
@@ -19,7 +19,7 @@ export interface Mention {
   readonly spec?: SequenceSpec | undefined
 }
 
-interface Known {
+interface PeriodNumbers {
   last: string
   /** For each number, how often it was issued minus how often it was rolled back. */
   readonly uses: Map<string, number>
@@ -39,11 +39,11 @@ export function branchKey({ name, company, branch }: Omit<EmergencyNumber, 'valu
  * @param form the sequence's definition and prefix, or undefined if the definition is unknown
  */
 export function reportsOf(
-  mentions: readonly Mention[],
+  mentions: readonly NumberRecord[],
   form: { readonly spec: SequenceSpec; readonly prefix: string | undefined } | undefined,
 ): NumberReport[] {
   const { name, company, branch } = mentions[0]!.number
-  const periods = new Map<string, Known>()
+  const periods = new Map<string, PeriodNumbers>()
   let misfit: string | undefined
   for (const { number, what, atMs } of mentions) {
     const given = String(number.value)

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
 import type { Session } from '../session.ts'
 import type { FallbackNumbers } from './fallback-numbers.ts'
-import type { Mention } from './fallback-reports.ts'
-import { type Given, Journal, markSettled, readLines, unsettledJournals } from './journal.ts'
+import type { NumberRecord } from './fallback-reports.ts'
+import { Journal, type JournalEvent, markSettled, readLines, unsettledJournals } from './journal.ts'
 import { settleUse } from './use.ts'
 
 export interface JournalParts {
@@ -15,10 +15,10 @@ export interface JournalParts {
 }
 
 /** The number records that were read from one emergency journal file, and the size of the file at that time. */
-interface Read {
+interface JournalContents {
   readonly file: string
   readonly size: number | undefined
-  readonly mentions: readonly Mention[]
+  readonly mentions: readonly NumberRecord[]
   /**
    * True if the journal file has numbers of another namespace. Only a program of that namespace can report those
    * numbers to the cluster.
@@ -44,7 +44,7 @@ export class JournalSettler {
    * The promise of the latest run that reports the journals to the cluster. The next run waits for it, so that runs
    * never overlap.
    */
-  #last: Promise<unknown> = Promise.resolve()
+  #lastSettlement: Promise<unknown> = Promise.resolve()
 
   constructor(parts: JournalParts) {
     this.#parts = parts
@@ -54,7 +54,7 @@ export class JournalSettler {
     )
   }
 
-  write(owner: string, given: Given): void {
+  write(owner: string, given: JournalEvent): void {
     this.#journal.write({ at: new Date(this.#parts.wallMs()).toISOString(), owner, ...given })
     this.#isDue = true
   }
@@ -79,8 +79,8 @@ export class JournalSettler {
   }
 
   #enqueue(session: Session, mustEnd: boolean): Promise<void> {
-    const done = this.#last.then(() => this.#settle(session, mustEnd))
-    this.#last = done.catch(() => {
+    const done = this.#lastSettlement.then(() => this.#settle(session, mustEnd))
+    this.#lastSettlement = done.catch(() => {
       this.#isDue = true
     })
     return done
@@ -109,8 +109,8 @@ export class JournalSettler {
     }
   }
 
-  #read(file: string): Read[] {
-    const mentions: Mention[] = []
+  #read(file: string): JournalContents[] {
+    const mentions: NumberRecord[] = []
     let isForeign = false
     try {
       const size = sizeOf(file)

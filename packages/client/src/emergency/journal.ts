@@ -27,7 +27,7 @@ export interface EmergencyNumber {
   readonly value: string
 }
 
-export type Given =
+export type JournalEvent =
   | {
       readonly what: 'number' | 'rolledBack'
       readonly number: EmergencyNumber
@@ -52,7 +52,7 @@ export type Given =
       readonly units?: number
     }
 
-export type JournalLine = { readonly at: string; readonly owner: string } & Given
+export type JournalLine = { readonly at: string; readonly owner: string } & JournalEvent
 
 /**
  * An append-only file that records the numbers, licenses and locks that a process granted without the cluster, as one

@@ -74,7 +74,7 @@ export class EmergencyMode {
   readonly #settings: ModeSettings
   readonly #handlers: ModeHandlers
   #phase: EmergencyPhase = 'searching'
-  #moved = new AbortController()
+  #phaseChanged = new AbortController()
   #silentSinceMs: number | undefined
   #endMs = 0
   /** True after the handler `onBegan` was called for an emergency, until `onEnded` is called. */
@@ -82,7 +82,7 @@ export class EmergencyMode {
   #wasAway = false
   #hasArrived = false
   /** True if the emergency key file has already been checked during the current outage of the cluster. */
-  #wasLookedFor = false
+  #wasKeyChecked = false
   #isTakingOver = false
   #isMaintaining = false
   #isClosed = false
@@ -102,8 +102,8 @@ export class EmergencyMode {
   /** A signal that fires at the next change of the emergency mode's phase. */
   get moved(): AbortSignal {
     // Allow any number of listeners on the signal, because each waiting call adds one.
-    setMaxListeners(Number.POSITIVE_INFINITY, this.#moved.signal)
-    return this.#moved.signal
+    setMaxListeners(Number.POSITIVE_INFINITY, this.#phaseChanged.signal)
+    return this.#phaseChanged.signal
   }
 
   /** True while emergency mode is on and the day of the emergency key is not over. */
@@ -118,7 +118,7 @@ export class EmergencyMode {
   silent(sinceMs = this.#settings.clock.now()): void {
     if (this.#silentSinceMs !== undefined) return
     this.#silentSinceMs = sinceMs
-    this.#wasLookedFor = false
+    this.#wasKeyChecked = false
     this.problem = undefined
     this.#schedule()
   }
@@ -127,7 +127,7 @@ export class EmergencyMode {
   lost(): void {
     this.silent()
     this.#wasAway = true
-    if (this.#phase !== 'emergency') this.#move('searching')
+    if (this.#phase !== 'emergency') this.#setPhase('searching')
   }
 
   /**
@@ -136,7 +136,7 @@ export class EmergencyMode {
    */
   refused(): void {
     this.#silentSinceMs = undefined
-    this.#move('searching')
+    this.#setPhase('searching')
     this.#reportEnd('cluster')
   }
 
@@ -150,7 +150,7 @@ export class EmergencyMode {
     if (this.silenceMs >= this.#awayMs()) this.lost()
     this.#silentSinceMs = undefined
     if (this.#phase === 'searching' || this.#phase === 'emergency') {
-      this.#move('returning')
+      this.#setPhase('returning')
       void this.#takeOver()
     }
     if (wasSilent || this.#timer === undefined) this.#schedule()
@@ -167,15 +167,15 @@ export class EmergencyMode {
     if (this.#isClosed) return
     const silenceMs = this.silenceMs
     const untilLossMs = this.#awayMs() - silenceMs
-    const untilBeginMs = this.#wasLookedFor ? lookMs : afterMs - silenceMs
+    const untilBeginMs = this.#wasKeyChecked ? lookMs : afterMs - silenceMs
     const pauseMs = Math.min(lookMs, untilBeginMs, untilLossMs > 0 ? untilLossMs : lookMs)
-    this.#timer = clock.setTimer(() => this.#look(), Math.max(PAUSE_MIN_MS, pauseMs))
+    this.#timer = clock.setTimer(() => this.#onTimer(), Math.max(PAUSE_MIN_MS, pauseMs))
   }
 
-  #look(): void {
+  #onTimer(): void {
     const silenceMs = this.silenceMs
     const isDue = silenceMs >= this.#settings.afterMs
-    this.#wasLookedFor = isDue
+    this.#wasKeyChecked = isDue
     this.#schedule()
     if (silenceMs >= this.#awayMs()) this.lost()
     if (isDue) this.#maybeBegin()
@@ -193,12 +193,12 @@ export class EmergencyMode {
       if (isOver) return
       this.#isReported = true
       this.#wasAway = true
-      this.#move('emergency')
+      this.#setPhase('emergency')
       this.#handlers.onBegan(new Date(found.endMs))
       return
     }
     if (isOver) {
-      this.#move('searching')
+      this.#setPhase('searching')
       this.#reportEnd('midnight')
     }
     this.problem = found.problem
@@ -219,18 +219,18 @@ export class EmergencyMode {
       if (!moved.aborted && !this.#isClosed) this.#handlers.onError(error)
     }
     this.#isTakingOver = false
-    if (isDone && !moved.aborted && !this.#isClosed) this.#arrive()
+    if (isDone && !moved.aborted && !this.#isClosed) this.#finishReturn()
     // The cluster disappeared and came back while the handler `takeOver` ran, so run the handler again.
     else if (moved.aborted && this.#phase === 'returning') await this.#takeOver()
   }
 
-  #arrive(): void {
+  #finishReturn(): void {
     const { hasFallback, memory } = this.#settings
-    const stamp = hasFallback && this.#wasAway ? this.#stamp() : undefined
+    const stamp = hasFallback && this.#wasAway ? this.#keyFileStamp() : undefined
     if (stamp !== undefined) memory.write(['settled key'], stamp)
     this.#wasAway = false
     this.#hasArrived = true
-    this.#move('cluster')
+    this.#setPhase('cluster')
     this.#reportEnd('cluster')
     void this.#maintain()
   }
@@ -252,7 +252,7 @@ export class EmergencyMode {
     const { file, hasFallback, memory, vendorPublicKey, wallMs } = this.#settings
     const installationId = this.#settings.installationId ?? memory.installationId
     const found = findEmergency({ file, vendorPublicKey, installationId, wallMs: wallMs() })
-    if (!found.ok || !hasFallback || memory.read(['settled key']) !== this.#stamp()) return found
+    if (!found.ok || !hasFallback || memory.read(['settled key']) !== this.#keyFileStamp()) return found
     const advice = 'if the whole cluster is down again, write the file again (touch)'
     return { ok: false, problem: `${file} is of an outage that is settled: ${advice}` }
   }
@@ -261,7 +261,7 @@ export class EmergencyMode {
    * Returns the modification time of the emergency key file, which changes whenever the file is written. Returns
    * undefined if the file is not accessible.
    */
-  #stamp(): string | undefined {
+  #keyFileStamp(): string | undefined {
     try {
       return String(statSync(this.#settings.file, { bigint: true }).mtimeNs)
     } catch {
@@ -290,11 +290,11 @@ export class EmergencyMode {
     return hasFallback ? Math.min(afterMs / 2, AWAY_MS) : Number.POSITIVE_INFINITY
   }
 
-  #move(phase: EmergencyPhase): void {
+  #setPhase(phase: EmergencyPhase): void {
     if (phase === this.#phase) return
     this.#phase = phase
-    const before = this.#moved
-    this.#moved = new AbortController()
+    const before = this.#phaseChanged
+    this.#phaseChanged = new AbortController()
     before.abort()
   }
 }

@@ -24,7 +24,7 @@ export type Settled = ResultOf<'sequence.emergencyUse'>
 /** The owner name for the requests that report emergency numbers. The cluster's lists show this name. */
 const SETTLER = 'emergency'
 const REASON = 'used, not a gap: issued in an emergency'
-const LOOKS_MAX = 3
+const ATTEMPTS_MAX = 3
 const tooOld: ReadonlySet<string> = new Set(['levelTooLow', 'unknownOperation'])
 
 /** Reports the emergency numbers of one counter to the cluster, so that the cluster never issues them. */
@@ -74,7 +74,7 @@ async function settleByJumps(
   }
   const twice: string[] = []
   for (const value of used) {
-    if (value <= (before.last ?? '') && !(await takeAway(session, sequence, value))) twice.push(value)
+    if (value <= (before.last ?? '') && !(await preventReissue(session, sequence, value))) twice.push(value)
   }
   return { twice, isSettled: true }
 }
@@ -86,7 +86,7 @@ async function settleByJumps(
  *
  * @returns false if the cluster has issued the number too, so that two documents may have it
  */
-async function takeAway(session: Session, sequence: Sequence, value: string): Promise<boolean> {
+async function preventReissue(session: Session, sequence: Sequence, value: string): Promise<boolean> {
   // Retry after a refusal. Every process reports emergency numbers, so another process may have changed this number
   // first, and the next lookup shows the new state.
   for (let look = 1; ; look += 1) {
@@ -101,7 +101,7 @@ async function takeAway(session: Session, sequence: Sequence, value: string): Pr
       }
       return true
     } catch (error) {
-      if (!(error instanceof RefusedError) || look >= LOOKS_MAX) throw error
+      if (!(error instanceof RefusedError) || look >= ATTEMPTS_MAX) throw error
     }
   }
 }

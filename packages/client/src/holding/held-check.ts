@@ -10,7 +10,7 @@ export type AskHeld = (
 
 type Asked = readonly [holding: Holding, key: string | number]
 
-const againMs = 500
+const retryDelayMs = 500
 /**
  * The longest time that the check for lost grants waits for the requests that were resent after a reconnection. A limit
  * is needed, because a resent request may wait in a queue of the cluster for hours.
@@ -35,7 +35,7 @@ export class HeldCheck {
   readonly #onLost: (...asked: Asked) => void
   readonly #due = new Set<Holding>()
   /** The grants that the request in flight is checking. If that request fails, they are queued to be checked again. */
-  readonly #asked = new Set<Holding>()
+  readonly #inFlight = new Set<Holding>()
   #status: 'idle' | 'busy' | 'stopped' = 'idle'
   #timer: Timer | undefined
   #postponed: { readonly requests: Set<AnyRequest>; readonly timer: Timer } | undefined
@@ -79,7 +79,7 @@ export class HeldCheck {
 
   remove(holding: Holding): void {
     this.#due.delete(holding)
-    this.#asked.delete(holding)
+    this.#inFlight.delete(holding)
   }
 
   stop(): void {
@@ -106,8 +106,8 @@ export class HeldCheck {
       },
       () => {
         if (this.#status === 'stopped') return
-        for (const holding of this.#asked) this.#due.add(holding)
-        this.#timer = this.#clock.setTimer(() => this.#next(), againMs)
+        for (const holding of this.#inFlight) this.#due.add(holding)
+        this.#timer = this.#clock.setTimer(() => this.#next(), retryDelayMs)
       },
     )
   }
@@ -126,12 +126,12 @@ export class HeldCheck {
 
   #take(): Asked[] {
     const asked: Asked[] = []
-    this.#asked.clear()
+    this.#inFlight.clear()
     for (const holding of this.#due) {
       const { keys } = holding.granted
       if (asked.length > 0 && asked.length + keys.length > limits.heldAskedMax) break
       this.#due.delete(holding)
-      this.#asked.add(holding)
+      this.#inFlight.add(holding)
       for (const key of keys) asked.push([holding, key])
     }
     return asked

@@ -30,7 +30,7 @@ export interface Granted {
 }
 
 /** The operations that one tracked grant needs from `Holdings`, the registry of all grants of its session. */
-interface Table {
+interface HoldingRegistry {
   readonly sessionSignal: AbortSignal
   isGuaranteed(holding: Holding): boolean
   remove(holding: Holding): void
@@ -45,12 +45,12 @@ export class Holding {
   /** The time on the client's clock at which a reserved number expires. Infinite for grants that do not expire. */
   expiresMs = Number.POSITIVE_INFINITY
   timer: Timer | undefined
-  readonly #table: Table
+  readonly #table: HoldingRegistry
   #status: 'held' | 'givenBack' | 'lost' = 'held'
   #error: unknown
   #controller: AbortController | undefined
 
-  constructor(granted: Granted, table: Table) {
+  constructor(granted: Granted, table: HoldingRegistry) {
     this.granted = granted
     this.#table = table
   }

@@ -65,7 +65,7 @@ export class Holdings {
    */
   #atLastKeep: ReadonlySet<OfOwner> = new Set()
   #epoch = 0
-  #answered: FirstSent | undefined
+  #lastResponseFirstSent: FirstSent | undefined
   #end: { readonly error: unknown } | undefined
 
   constructor({ clock, signal, queuedMax, isGuaranteed, ask }: HoldingsOptions) {
@@ -97,7 +97,7 @@ export class Holdings {
   add(granted: Granted): Holding {
     const { kind, owner, keys, token, isFirst, expiresInMs } = granted
     const holding = new Holding(granted, this)
-    const sent = this.#answered
+    const sent = this.#lastResponseFirstSent
     for (let at = 0; at < keys.length; at++) {
       if (isFirst?.(at)) this.#loseOlder(granted, keys[at]!)
     }
@@ -143,9 +143,9 @@ export class Holdings {
    * because the grants that are added next come from its response.
    */
   done(request: AnyRequest, sent?: FirstSent): void {
-    if (request.op === 'owner.keep') this.#kept(request.owners)
+    if (request.op === 'owner.keep') this.#applyOwnerKeep(request.owners)
     else this.givesUp(request)
-    this.#answered = sent
+    this.#lastResponseFirstSent = sent
     if (sent?.epoch !== this.#epoch) this.#check?.answered(request)
   }
 
@@ -268,7 +268,7 @@ export class Holdings {
     return all
   }
 
-  #kept(owners: readonly string[]): void {
+  #applyOwnerKeep(owners: readonly string[]): void {
     const alive = new Set(owners)
     for (const [owner, ofOwner] of [...this.#owners]) {
       if (!alive.has(owner) && this.#atLastKeep.has(ofOwner)) this.#loseOwner(owner)

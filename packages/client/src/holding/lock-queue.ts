@@ -46,7 +46,7 @@ export class LockQueue {
    * The number of queued lock calls that ask for several names. Only such a call can be first in the queue of a free
    * name and still wait.
    */
-  #lists = 0
+  #multiNameCallCount = 0
   readonly #changedOwners = new Set<string>()
   #end: { readonly error: unknown } | undefined
 
@@ -64,7 +64,7 @@ export class LockQueue {
     if (this.#end !== undefined) throw this.#end.error
     if (this.#places.size >= this.#sizeMax) throw new QueueFullError('lock.acquire', this.#sizeMax)
     const place: LockQueueEntry = { owner, names, form, within, at: 0 }
-    if (names.length > 1) this.#lists++
+    if (names.length > 1) this.#multiNameCallCount++
     this.#places.add(place)
     for (const name of names) {
       const key = keyOf(owner, name)
@@ -132,7 +132,7 @@ export class LockQueue {
 
   leave(place: LockQueueEntry): void {
     this.#places.delete(place)
-    if (place.names.length > 1) this.#lists--
+    if (place.names.length > 1) this.#multiNameCallCount--
     for (const name of place.names) {
       const key = keyOf(place.owner, name)
       const queue = this.#queues.get(key)!
@@ -175,11 +175,11 @@ export class LockQueue {
    * that the release of many names causes only one search.
    */
   #changed(owner: string): void {
-    if (this.#lists === 0 || this.#changedOwners.has(owner)) return
+    if (this.#multiNameCallCount === 0 || this.#changedOwners.has(owner)) return
     this.#changedOwners.add(owner)
     queueMicrotask(() => {
       this.#changedOwners.delete(owner)
-      this.#pass(owner)
+      this.#wakeOvertakers(owner)
     })
   }
 
@@ -187,7 +187,7 @@ export class LockQueue {
    * Lets a queued lock call overtake the calls ahead of it, if all its names are free and its task holds a lock that a
    * queued call is waiting for. Keeping the order in that case could cause a deadlock.
    */
-  #pass(owner: string): void {
+  #wakeOvertakers(owner: string): void {
     const own = [...this.#places].filter((place) => place.owner === owner)
     const waiting = own.filter((place) => place.waiting !== undefined)
     const sent = new Set(own.flatMap((place) => (place.waiting === undefined ? place.names : [])))

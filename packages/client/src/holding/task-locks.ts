@@ -16,7 +16,7 @@ interface TaskLock {
  * The locks inside whose callbacks the current async task runs, with the innermost last. The storage is created on
  * first use, because the playground runs in a browser, which has no `AsyncLocalStorage`.
  */
-let around: AsyncLocalStorage<readonly TaskLock[]> | undefined
+let enclosingLocks: AsyncLocalStorage<readonly TaskLock[]> | undefined
 
 /**
  * An option key that marks a lock call whose callback will run inside {@link runWithin}, so that the client can
@@ -29,9 +29,9 @@ export const isScoped = Symbol('isScoped')
  * waits of the task that holds `lock`, for deadlock detection.
  */
 export function runWithin<T>(lock: TaskLock, work: () => T): T {
-  around ??= new AsyncLocalStorage()
-  const held = (around.getStore() ?? []).filter(({ isHeld }) => isHeld)
-  return around.run([...held, lock].slice(-limits.withinMax), work)
+  enclosingLocks ??= new AsyncLocalStorage()
+  const held = (enclosingLocks.getStore() ?? []).filter(({ isHeld }) => isHeld)
+  return enclosingLocks.run([...held, lock].slice(-limits.withinMax), work)
 }
 
 /**
@@ -39,7 +39,7 @@ export function runWithin<T>(lock: TaskLock, work: () => T): T {
  * request. Returns undefined if the task holds no lock of this owner.
  */
 export function tokensAround(owner: string): number[] | undefined {
-  const held = around?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
+  const held = enclosingLocks?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
   return held?.length ? held.map(({ token }) => token) : undefined
 }
 
@@ -48,6 +48,6 @@ export function tokensAround(owner: string): number[] | undefined {
  * in `withLock`).
  */
 export function namesWithin(owner: string): ReadonlySet<string> {
-  const held = around?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
+  const held = enclosingLocks?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
   return new Set(held?.flatMap(({ names }) => names))
 }

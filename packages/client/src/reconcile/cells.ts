@@ -51,7 +51,7 @@ const ISO_DAY = /^(\d{4})(?:[-/]?(0[1-9]|1[0-2])(?:[-/]?([0-2]\d|3[01])(?:[ T](.
  * Matches a date with the year at the end, such as `21/11/2026`. It is unknown which of the first two numbers is the
  * month.
  */
-const OTHER_DAY = /^(\d\d?)[-/.](\d\d?)[-/.](\d{4})(?: (.*))?$/
+const YEAR_LAST_DATE = /^(\d\d?)[-/.](\d\d?)[-/.](\d{4})(?: (.*))?$/
 const TIME = /^(\d\d?)(?::?(\d\d))?(?::?\d\d(?:[.,]\d+)?)? *(?:([AP])M)? *(.*)$/i
 const OFFSET = /^(?:Z|UTC|GMT)?(?:([-+])(\d\d?)(?::?(\d\d))?)?$/i
 const YEAR_EDGES: Readonly<Record<string, string>> = { '1 1': '01-01', '31 12': '12-31', '12 31': '12-31' }
@@ -63,7 +63,7 @@ const DAY_MS = 86_400_000
  */
 export function periodOf(text: string, spec: Spec): string | undefined {
   const plain = withoutFraction(text)
-  const [, one, other, onlyYear, otherTime] = OTHER_DAY.exec(plain) ?? []
+  const [, one, other, onlyYear, otherTime] = YEAR_LAST_DATE.exec(plain) ?? []
   const [, year = onlyYear, month, day, time = otherTime] = ISO_DAY.exec(plain) ?? []
   const whole = [year, month, day].filter(Boolean).join('-')
   const length = periodLengths[spec.reset]

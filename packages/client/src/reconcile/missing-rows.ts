@@ -2,7 +2,7 @@ import { limits } from '@tranca/protocol'
 import { RefusedError } from '../errors.ts'
 import { type Compared, divider, type Range, type Rules } from './compare.ts'
 import { type Database, readDatabases } from './read-databases.ts'
-import { type Pile, scopeKey } from './sorter.ts'
+import { type CounterDocuments, scopeKey } from './sorter.ts'
 import type { MissingRows, Requester, Scope } from './types.ts'
 
 // This file checks numbers whose rows are missing from the table `tranca_numbers`. A missing row does not prove that
@@ -47,7 +47,7 @@ export class MissingNumbers {
    * cluster which of them are on documents, and returns the state of each range.
    */
   async judge(
-    { scope, values, range, faults }: Pile & Compared,
+    { scope, values, range, faults }: CounterDocuments & Compared,
     rules: Rules,
     ageMs: number,
   ): Promise<MissingRows[]> {

@@ -3,9 +3,9 @@ import { ReconcileError } from './error.ts'
 import { MissingNumbers } from './missing-rows.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
-import { attempt, CounterRelease } from './release.ts'
+import { attempt, CounterRepair } from './release.ts'
 import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './settle/plan-doubts.ts'
-import { type Pile, Sorter, scopeKey } from './sorter.ts'
+import { type CounterDocuments, Sorter, scopeKey } from './sorter.ts'
 import {
   DATABASE_BEHIND,
   type Difference,
@@ -24,7 +24,7 @@ const GRACE_MS = 5_000
 const LISTED_MAX = 10_000
 const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
 
-type Repairs = (scope: Scope) => CounterRelease
+type Repairs = (scope: Scope) => CounterRepair
 
 /**
  * Compares a sequence with the numbers on the application's documents, and records the result in the cluster for
@@ -64,7 +64,7 @@ export async function reconcile(
 
   const mustFile = counters.some((counter) => counter.mustFile === true)
   const isEarlier = earlierThan(counters)
-  const compared: (Pile & Outcome)[] = []
+  const compared: (CounterDocuments & Outcome)[] = []
   const missingRows: MissingRows[][] = []
   for (const key of [...sorter.piles.keys()].sort()) {
     const { scope, values } = sorter.piles.get(key)!
@@ -82,7 +82,7 @@ export async function reconcile(
 
   const repairs =
     options.repair === true
-      ? (scope: Scope) => new CounterRelease(session, { name, scope, spec }, AUTHOR)
+      ? (scope: Scope) => new CounterRepair(session, { name, scope, spec }, AUTHOR)
       : undefined
   const doubts = await judgeDoubts(
     reader,
@@ -121,7 +121,7 @@ export async function reconcile(
 export async function openSorter(
   reader: ClusterReader,
   options: ReconcileOptions,
-  more: readonly Pile['scope'][] = [],
+  more: readonly CounterDocuments['scope'][] = [],
 ) {
   const { spec, closedBefore } = await reader.definition()
   const counters = await reader.counters()
@@ -144,7 +144,7 @@ export async function openSorter(
  * Returns a function that tests whether a scope's period is earlier than the first counter of the same company and
  * branch. If that company and branch have no counter, the first counter of the whole sequence is used.
  */
-export function earlierThan(counters: readonly Counter[]): (scope: Pile['scope']) => boolean {
+export function earlierThan(counters: readonly Counter[]): (scope: CounterDocuments['scope']) => boolean {
   const firsts = new Map<string, string>()
   for (const { scope } of counters) {
     for (const key of [scopeKey({ ...scope, period: '' }), '']) {
@@ -156,7 +156,7 @@ export function earlierThan(counters: readonly Counter[]): (scope: Pile['scope']
 
 async function judgeDoubts(
   reader: ClusterReader,
-  compared: readonly (Pile & Outcome)[],
+  compared: readonly (CounterDocuments & Outcome)[],
   untilMs: number,
   repairs: Repairs | undefined,
 ): Promise<OldDoubt[]> {
@@ -192,7 +192,10 @@ async function judgeDoubts(
   return doubts
 }
 
-async function listDifferences(compared: readonly (Pile & Outcome)[], repairs: Repairs | undefined) {
+async function listDifferences(
+  compared: readonly (CounterDocuments & Outcome)[],
+  repairs: Repairs | undefined,
+) {
   const lists = new Map(differenceKinds.map((kind) => [kind, [] as Difference[]]))
   const results: CounterResult[] = []
   for (const {

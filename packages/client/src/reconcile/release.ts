@@ -24,7 +24,7 @@ export interface Author {
  * Sends the requests that correct one counter in the cluster, so that it matches the numbers that are known to be in
  * use. Each method is safe to repeat, so an interrupted run can be started again.
  */
-export class CounterRelease {
+export class CounterRepair {
   readonly #session: Requester
   readonly #about: { readonly name: string; readonly scope: Scope }
   readonly #spec: Pick<Spec, 'digits' | 'width'>
@@ -93,7 +93,7 @@ export class CounterRelease {
    */
   async markUsed(used: readonly Range[], emergency: readonly Range[] = []): Promise<void> {
     const { digits } = this.#spec
-    await this.#divide(overlap(used, emergency, digits))
+    await this.#splitByEmergencyReport(overlap(used, emergency, digits))
     const others = without(used, emergency, digits)
     if ((await reportDocumented(this.#session, { ...this.#about, repair: true }, others)) !== undefined)
       return
@@ -101,7 +101,7 @@ export class CounterRelease {
       others.some(({ from, to }) => from <= gap.from && gap.to <= to),
     )
     await this.file(whole, REPAIR_OWNER)
-    await this.#divide(without(others, whole, digits))
+    await this.#splitByEmergencyReport(without(others, whole, digits))
   }
 
   /**
@@ -161,7 +161,7 @@ export class CounterRelease {
    * Marks numbers inside a gap record as used, by reporting them as emergency numbers. Below feature level 7, only that
    * request can split a gap record. If a client later reports the same numbers, no alarm is raised.
    */
-  async #divide(ranges: readonly Range[]): Promise<void> {
+  async #splitByEmergencyReport(ranges: readonly Range[]): Promise<void> {
     const page: string[] = []
     const send = () =>
       this.#session.request({

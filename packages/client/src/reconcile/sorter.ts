@@ -22,7 +22,7 @@ const QUOTED_MAX = 40
 const NAMED_MAX = 5
 const periodExamples = { never: '', year: '2026', month: '2026-11', day: '2026-11-21' } as const
 
-export interface Pile {
+export interface CounterDocuments {
   readonly scope: Scope
   readonly values: string[]
 }
@@ -39,7 +39,7 @@ export class Sorter {
    * The document numbers of each counter, by `scopeKey`. Every compared counter has an entry, even if it has no
    * documents.
    */
-  readonly piles = new Map<string, Pile>()
+  readonly piles = new Map<string, CounterDocuments>()
   /** The company and branch that the options select, in the spelling that the cluster's counters use. */
   readonly asked: { readonly company?: string; readonly branch?: string }
   documents = 0
@@ -68,7 +68,7 @@ export class Sorter {
   /**
    * For each counter, the series of its first document. All other documents of that counter must have the same series.
    */
-  readonly #series = new Map<Pile, string>()
+  readonly #series = new Map<CounterDocuments, string>()
   /**
    * The parse error of the first document that was skipped as an amendment (a number with a suffix such as `-1`). It is
    * thrown if no document has a plain number.
@@ -81,7 +81,7 @@ export class Sorter {
    * A cache from the company, branch and period of a document, as written, to the document list of its counter. Null
    * means that the counter is not compared, and `closed` that its period is closed.
    */
-  readonly #found = new Map<string, Pile | null | 'closed'>()
+  readonly #found = new Map<string, CounterDocuments | null | 'closed'>()
   #position = 0
 
   /** @param scopes the company, branch and period of every counter of the sequence */
@@ -209,7 +209,7 @@ export class Sorter {
     return series === asked || looseCode(series) === looseCode(asked.trim())
   }
 
-  #checkSeries(pile: Pile, series: string, line: number): void {
+  #checkSeries(pile: CounterDocuments, series: string, line: number): void {
     const first = this.#series.get(pile)
     if (first === undefined) this.#series.set(pile, copyOf(series))
     else if (first !== series && looseCode(first) !== looseCode(series))
@@ -223,7 +223,11 @@ export class Sorter {
    * @param named the period in the prefix of the document's number. It identifies the counter more reliably than the
    *   document's date.
    */
-  #find(document: DocumentNumber, line: number, named: string | undefined): Pile | null | 'closed' {
+  #find(
+    document: DocumentNumber,
+    line: number,
+    named: string | undefined,
+  ): CounterDocuments | null | 'closed' {
     const [company, branch] = [textOf(document.company), textOf(document.branch)]
     const period = named ?? this.#period(textOf(document.period), line)
     // Skip a document of a closed period before its counter is cached, because the closed periods alone could exceed
@@ -236,9 +240,10 @@ export class Sorter {
     if (this.#found.size >= COUNTERS_MAX)
       throw new ReconcileError('tooMany', { field: 'counters', expected: COUNTERS_MAX })
     const scope = {
-      company: company === undefined ? this.#only('company') : this.#code('company', company, line, true),
-      branch: branch === undefined ? this.#only('branch') : this.#code('branch', branch, line, true),
-      period: period ?? this.#only('period'),
+      company:
+        company === undefined ? this.#defaultFor('company') : this.#code('company', company, line, true),
+      branch: branch === undefined ? this.#defaultFor('branch') : this.#code('branch', branch, line, true),
+      period: period ?? this.#defaultFor('period'),
     }
     const isGone = endsBefore(scope.period, this.#closedBefore) && !this.piles.has(scopeKey(scope))
     pile = isGone ? 'closed' : this.#pileOf(scope)
@@ -274,7 +279,7 @@ export class Sorter {
    * Returns the company, branch or period for documents that lack this field: the value from the options, or else the
    * only value that the compared counters have. Throws if there are several candidates.
    */
-  #only(field: keyof Scope): string {
+  #defaultFor(field: keyof Scope): string {
     const { period } = this.#options
     const isWhole = period?.length === periodExamples[this.#spec.reset].length
     const given = field === 'period' ? (isWhole ? period : undefined) : this.asked[field]
@@ -303,7 +308,7 @@ export class Sorter {
     return (asked.branch ?? branch.trim()) === branch.trim() && period.startsWith(within) && period >= since
   }
 
-  #pileOf(scope: Scope): Pile | null {
+  #pileOf(scope: Scope): CounterDocuments | null {
     if (!this.#isCompared(scope)) return null
     const key = scopeKey(scope)
     if (!this.piles.has(key)) this.piles.set(key, { scope, values: [] })

@@ -21,7 +21,7 @@ const RENEW_BELOW = 2 / 3
  * The refusal codes that mean that the center (the cluster that lends license units to sites) has no unit to lend at
  * the moment. Any other refusal is an error that must be reported to people, but the other products are still fetched.
  */
-const SHORT: readonly string[] = [
+const SHORTAGE_CODES: readonly string[] = [
   'exhausted',
   'overMax',
   'reservedForOthers',
@@ -84,7 +84,7 @@ interface Fetched {
  * The license state of the site's own cluster: the units that it has leased from the center, its unmet demand, and the
  * usage of its pools.
  */
-interface Own {
+interface SiteState {
   readonly lent: Lent
   readonly pools: readonly Pool[]
 }
@@ -104,7 +104,7 @@ export class SiteAgent {
   }
 
   async look(): Promise<Looked> {
-    const own = await this.#own()
+    const own = await this.#readSiteState()
     const center = await this.#options.center()
     try {
       const { shares, numbers, sequences = [] } = await this.#report(center, own)
@@ -145,7 +145,7 @@ export class SiteAgent {
     const ranges = stored.rangesWith(numbers)
     await stored.change({ ...terms, ranges })
     if (ranges.length + terms.sequences.length === 0) return
-    const { conflicts = [] } = await this.#report(center, await this.#own(), {
+    const { conflicts = [] } = await this.#report(center, await this.#readSiteState(), {
       ranges,
       counters: stored.counters,
     })
@@ -156,7 +156,7 @@ export class SiteAgent {
     return StoredTerms.read(this.#options.site, this.#options.local)
   }
 
-  async #own(): Promise<Own> {
+  async #readSiteState(): Promise<SiteState> {
     const { site } = this.#options
     const lent = await site.request({ op: 'site.units' })
     // Fail early if the cluster's license key names no site. Otherwise the center would lend units that this cluster
@@ -171,7 +171,7 @@ export class SiteAgent {
    *
    * @returns the center's response, with the units and the number ranges that the site may have
    */
-  async #report(center: Session, own: Own, issued?: Issued): Promise<Reported> {
+  async #report(center: Session, own: SiteState, issued?: Issued): Promise<Reported> {
     const { leaseMs } = this.#options
     const { site, cluster, returns, units } = own.lent
     const used = own.pools.flatMap(({ product, total, used }) => {
@@ -192,7 +192,7 @@ export class SiteAgent {
         leaseMs,
         ...(issued && { issued }),
       })
-    const [first = [], ...more] = inSteps(returned)
+    const [first = [], ...more] = inBatches(returned)
     try {
       let reported = await report(first)
       // Send the remaining batches of returned units. Keep the ranges of document numbers from the first response,
@@ -205,7 +205,7 @@ export class SiteAgent {
       // returned to the center. Give up all units, and report again.
       const [returns, calendarMs] = [Number(error.detail.returns), Number(error.detail.calendarMs)]
       await this.#giveUp({ op: 'site.giveBack', units: [], all: true, returns, calendarMs })
-      return this.#report(center, await this.#own(), issued)
+      return this.#report(center, await this.#readSiteState(), issued)
     }
   }
 
@@ -222,7 +222,7 @@ export class SiteAgent {
    * Plans how many license units of each product the site needs, and leases them from the center. If the center runs
    * out of a product, plans again, because another product may serve the same users.
    */
-  async #supply(center: Session, shares: readonly Share[], own: Own, lease: Lease) {
+  async #supply(center: Session, shares: readonly Share[], own: SiteState, lease: Lease) {
     const ceilings = new Map(shares.map(({ product, max }) => [product, max]))
     const roomOf = (product: number): number => {
       const { total = 0, used = 0 } = own.pools.find((each) => each.product === product) ?? {}
@@ -250,7 +250,7 @@ export class SiteAgent {
     }
   }
 
-  #planFor(share: Share, { lent, pools }: Own, { durationMs }: Lease, refused: number) {
+  #planFor(share: Share, { lent, pools }: SiteState, { durationMs }: Lease, refused: number) {
     const { product } = share
     const alive = aliveOf(lent, product)
     const pool = pools.find((each) => each.product === product)
@@ -300,7 +300,7 @@ export class SiteAgent {
     let mistake: RefusedError | undefined
     const bring = async () => {
       const some = tokens.splice(0)
-      if (some.length > 0) await this.#lend(center, some, askedMs)
+      if (some.length > 0) await this.#installUnits(center, some, askedMs)
     }
     try {
       for (const { product, unit } of due) {
@@ -312,7 +312,7 @@ export class SiteAgent {
         } catch (error) {
           if (!(error instanceof RefusedError)) throw error
           refused.add(product)
-          if (SHORT.includes(error.code)) short.add(product)
+          if (SHORTAGE_CODES.includes(error.code)) short.add(product)
           else mistake ??= error
         }
         if (tokens.length === wireLimits.siteUnitsMax) await bring()
@@ -325,7 +325,7 @@ export class SiteAgent {
     return { units, short: [...short], mistake }
   }
 
-  async #lend(center: Session, tokens: readonly string[], askedMs: number): Promise<void> {
+  async #installUnits(center: Session, tokens: readonly string[], askedMs: number): Promise<void> {
     const ageMs = Math.ceil(this.#options.nowMs() - askedMs)
     try {
       await this.#options.site.request({ op: 'site.lend', tokens, ageMs })
@@ -348,11 +348,11 @@ export class SiteAgent {
   async #giveBack(center: Session, units: readonly Unit[]): Promise<number> {
     if (units.length === 0) return 0
     let count = 0
-    for (const some of inSteps(units.map(({ product, unit }) => ({ product, unit }))))
+    for (const some of inBatches(units.map(({ product, unit }) => ({ product, unit }))))
       count += (await this.#giveUp({ op: 'site.giveBack', units: some })).count
     // Report the returned units to the center at once, so that they are free there now and not only after the next
     // round.
-    if (count > 0) await this.#report(center, await this.#own())
+    if (count > 0) await this.#report(center, await this.#readSiteState())
     return count
   }
 
@@ -370,7 +370,7 @@ export class SiteAgent {
  * Splits a list of license units into batches that each fit into one request. A site with several products may have
  * more units than one request allows.
  */
-function inSteps<T>(all: readonly T[]): T[][] {
+function inBatches<T>(all: readonly T[]): T[][] {
   const size = wireLimits.siteUnitsMax
   return Array.from({ length: Math.ceil(all.length / size) }, (_, at) =>
     all.slice(at * size, (at + 1) * size),

@@ -32,7 +32,7 @@ export async function takeNumbers(cluster: SiteCluster, all: readonly Numbers[])
   for (const one of all) {
     const title = `${one.name} ${one.from}..${one.to}`
     try {
-      if (await take(cluster, one)) taken.push(title)
+      if (await authorizeRange(cluster, one)) taken.push(title)
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error
       refused.push(`${title}: ${error.message}`)
@@ -46,7 +46,7 @@ export async function takeNumbers(cluster: SiteCluster, all: readonly Numbers[])
  *
  * @returns true if the range was added, or false if the site already had it
  */
-async function take(
+async function authorizeRange(
   { site, inNamespace }: SiteCluster,
   { namespace, name, scope, spec, ...range }: Numbers,
 ): Promise<boolean> {

@@ -20,7 +20,7 @@ export interface AuditEvent {
   readonly reason?: string
 }
 
-const AGAIN_MS = 1_000
+const RETRY_MS = 1_000
 /**
  * The time limit for sending one audit event to the leader. The limit is long because an event that is sent again after
  * a timeout may be recorded twice.
@@ -72,7 +72,7 @@ export class AuditTrail {
   async #sendAll(): Promise<void> {
     const { signal } = this.#closed
     for (let [note] = this.#queue.take(1); note !== undefined; [note] = this.#queue.take(1)) {
-      while (!(await this.#isOver(note))) await pause(AGAIN_MS, undefined, { signal }).catch(() => {})
+      while (!(await this.#trySend(note))) await pause(RETRY_MS, undefined, { signal }).catch(() => {})
     }
     this.#sending = undefined
   }
@@ -81,7 +81,7 @@ export class AuditTrail {
    * Tries once to send an audit event to the cluster. Returns false if the attempt should be retried. Returns true if
    * the event was recorded or permanently refused, or if the audit trail is closed.
    */
-  async #isOver({ by, firstMs, ...note }: Note<Kind>): Promise<boolean> {
+  async #trySend({ by, firstMs, ...note }: Note<Kind>): Promise<boolean> {
     const { signal } = this.#closed
     if (signal.aborted) return true
     const { who, from } = parseActor(by)

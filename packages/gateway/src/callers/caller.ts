@@ -61,7 +61,7 @@ export class Caller {
   owed = 0
   usedMs = performance.now()
   #principal: Principal | undefined
-  #askedMs = Number.NEGATIVE_INFINITY
+  #identityCheckedMs = Number.NEGATIVE_INFINITY
   #asking: Promise<Principal> | undefined
 
   readonly #rights: RightsReader
@@ -70,14 +70,14 @@ export class Caller {
    * The options for a connection that reports the HTTP caller's IP address to the nodes. The options include the
    * gateway's certificate, because the nodes trust the reported address only with that certificate.
    */
-  readonly #vouching: ConnectOptions
+  readonly #optionsWithOwnCertificate: ConnectOptions
   readonly #byAddress = new Map<string | undefined, { readonly admin: Admin; requests: number }>()
 
   /**
    * Returns true while the gateway is in emergency mode. No node can verify a caller then, so a cached identity does
    * not expire.
    */
-  readonly #isAlone: () => boolean
+  readonly #isInEmergency: () => boolean
 
   /**
    * @param onDenied called when a node has closed this caller's connection and rejects the caller's credentials on
@@ -89,7 +89,7 @@ export class Caller {
     isAlone: () => boolean,
     onDenied: (refusal: RefusedError) => void,
   ) {
-    this.#isAlone = isAlone
+    this.#isInEmergency = isAlone
     const { nodes, tls } = cluster
     // Decide whether the connection presents the gateway's own certificate. The certificate is always presented for a
     // caller that the gateway has verified. With a token, a member's certificate is presented, so that the node leaves
@@ -111,7 +111,10 @@ export class Caller {
     }
     const own = () => cluster.tls!
     const showsBoth = tls !== undefined && proof.kind === 'token'
-    this.#vouching = { ...this.#options, ...(showsBoth && { tls: own(), transport: currentTransport(own) }) }
+    this.#optionsWithOwnCertificate = {
+      ...this.#options,
+      ...(showsBoth && { tls: own(), transport: currentTransport(own) }),
+    }
     const standby = tls !== undefined
     this.admin = openAdmin(nodes, {
       ...this.#options,
@@ -121,7 +124,7 @@ export class Caller {
         // If the caller has not been identified yet, the first identity check is still running, and that check handles
         // the refusal.
         if (this.#principal === undefined) return
-        this.#askedMs = Number.NEGATIVE_INFINITY
+        this.#identityCheckedMs = Number.NEGATIVE_INFINITY
         onDenied(refusal)
       },
     })
@@ -143,7 +146,9 @@ export class Caller {
     exchange?: Exchange,
   ): Promise<T> {
     const deadlineMs = limits.answerMs
-    const options = exchange ? { ...this.#vouching, from: addressOf(exchange) } : this.#options
+    const options = exchange
+      ? { ...this.#optionsWithOwnCertificate, from: addressOf(exchange) }
+      : this.#options
     const place = namespace ?? defaultNamespace(await this.rights())
     return withSession({ ...options, namespace: place, ttlMs: deadlineMs, deadlineMs }, work)
   }
@@ -168,7 +173,7 @@ export class Caller {
 
   async #sendFrom<T>(exchange: Exchange, work: (admin: Admin) => Promise<T>): Promise<T> {
     const from = addressOf(exchange)
-    const options = { ...this.#vouching, from, deadlineMs: limits.answerMs }
+    const options = { ...this.#optionsWithOwnCertificate, from, deadlineMs: limits.answerMs }
     const link = this.#byAddress.get(from) ?? {
       admin: openAdmin(options.addresses ?? [], options),
       requests: 0,
@@ -218,7 +223,7 @@ export class Caller {
    * emergency mode.
    */
   get isKnown(): boolean {
-    const isFresh = performance.now() - this.#askedMs < limits.callerAgeMs || this.#isAlone()
+    const isFresh = performance.now() - this.#identityCheckedMs < limits.callerAgeMs || this.#isInEmergency()
     return this.#principal !== undefined && isFresh
   }
 
@@ -240,7 +245,7 @@ export class Caller {
       const isRefused = (error as { code?: unknown }).code === 'denied'
       if (isRefused || this.#principal === undefined) throw error
     }
-    this.#askedMs = performance.now()
+    this.#identityCheckedMs = performance.now()
     return this.#principal
   }
 }

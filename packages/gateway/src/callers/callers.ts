@@ -21,14 +21,14 @@ export class Callers {
   readonly #signIns: SignIns
   readonly #callers = new Map<string, Caller>()
   /** The credentials that the nodes recently rejected, each with the time and the reason of the refusal. */
-  readonly #strangers = new Map<string, { readonly atMs: number; readonly detail: Denial }>()
+  readonly #recentRefusals = new Map<string, { readonly atMs: number; readonly detail: Denial }>()
   /**
    * The identity in the client certificate of each TLS socket. The identity is cached so that the certificate is read
    * only once per connection.
    */
   readonly #certified = new WeakMap<TLSSocket, Proof>()
   readonly #timer: NodeJS.Timeout
-  readonly #isAlone: () => boolean
+  readonly #isInEmergency: () => boolean
 
   /** @param isAlone returns true while the gateway is in emergency mode and works without the cluster */
   constructor(
@@ -37,7 +37,7 @@ export class Callers {
     signIns: SignIns,
     isAlone: () => boolean,
   ) {
-    this.#isAlone = isAlone
+    this.#isInEmergency = isAlone
     this.#cluster = cluster
     this.#credentials = credentials
     this.#signIns = signIns
@@ -84,8 +84,9 @@ export class Callers {
    */
   async prove(proof: Proof): Promise<Caller> {
     const key = keyOf(proof)
-    const refused = this.#strangers.get(key)
-    if (refused && performance.now() - refused.atMs < limits.strangerMs) throw unknown(proof, refused.detail)
+    const refused = this.#recentRefusals.get(key)
+    if (refused && performance.now() - refused.atMs < limits.strangerMs)
+      throw unauthenticatedError(proof, refused.detail)
     const caller = this.#callers.get(key) ?? this.#add(key, proof)
     caller.usedMs = performance.now()
     if (caller.isKnown) return caller
@@ -93,8 +94,8 @@ export class Callers {
       await caller.principal()
     } catch (error) {
       if (!isDenial(error)) throw error
-      this.#shutOut(key, caller, error)
-      throw unknown(proof, error.detail)
+      this.#dropRejected(key, caller, error)
+      throw unauthenticatedError(proof, error.detail)
     }
     return caller
   }
@@ -137,11 +138,11 @@ export class Callers {
 
   #add(key: string, proof: Proof): Caller {
     if (this.#callers.size >= limits.callersMax) this.#dropOldest()
-    const caller: Caller = new Caller(this.#cluster, proof, this.#isAlone, (refusal) => {
-      if (refusal.detail.isFinal === true) return this.#shutOut(key, caller, refusal)
+    const caller: Caller = new Caller(this.#cluster, proof, this.#isInEmergency, (refusal) => {
+      if (refusal.detail.isFinal === true) return this.#dropRejected(key, caller, refusal)
       // One node has rejected the caller, but that node's configuration may differ from the others'. So check the
       // caller's identity again, and drop the caller only if that check is denied too.
-      caller.principal().catch((error: unknown) => isDenial(error) && this.#shutOut(key, caller, error))
+      caller.principal().catch((error: unknown) => isDenial(error) && this.#dropRejected(key, caller, error))
     })
     this.#callers.set(key, caller)
     return caller
@@ -151,10 +152,10 @@ export class Callers {
    * Drops a caller whose credentials were rejected, and caches the refusal. Closing the caller's connection to the
    * cluster also ends its open requests and event streams.
    */
-  #shutOut(key: string, caller: Caller, { detail }: RefusedError): void {
+  #dropRejected(key: string, caller: Caller, { detail }: RefusedError): void {
     this.#forget(key, caller)
-    if (this.#strangers.size >= limits.callersMax) this.#strangers.clear()
-    this.#strangers.set(key, { atMs: performance.now(), detail })
+    if (this.#recentRefusals.size >= limits.callersMax) this.#recentRefusals.clear()
+    this.#recentRefusals.set(key, { atMs: performance.now(), detail })
   }
 
   #forget(key: string, caller: Caller): void {
@@ -203,7 +204,7 @@ function isDenial(error: unknown): error is RefusedError {
   return error instanceof RefusedError && error.code === 'denied'
 }
 
-function unknown(proof: Proof, denial: Denial): HttpError {
+function unauthenticatedError(proof: Proof, denial: Denial): HttpError {
   const { why } = denial
   if (why === 'revoked' || why === 'certificateRevoked') {
     const name = proof.kind === 'checked' ? proof.who.name : denial.name

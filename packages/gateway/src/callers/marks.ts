@@ -16,7 +16,7 @@ export class Marks {
    * The marks (signed records of the cluster's progress) that the gateway recently sent to this caller. If the caller
    * sends one back, it is not forwarded, because the gateway already sends its own latest mark to each leader.
    */
-  readonly #given = new Set<string>()
+  readonly #sentMarks = new Set<string>()
 
   constructor(admin: Admin) {
     this.#admin = admin
@@ -28,7 +28,7 @@ export class Marks {
    */
   show(exchange: Exchange): void {
     const text = exchange.header(HEADER)
-    if (text === undefined || this.#given.has(text)) return
+    if (text === undefined || this.#sentMarks.has(text)) return
     const mark = Buffer.from(text, 'base64url')
     if (mark.length > 0 && mark.length <= wireLimits.markSizeMax) this.#admin.showMark(mark)
   }
@@ -37,8 +37,8 @@ export class Marks {
     const { mark } = this.#admin
     if (mark === undefined) return
     const text = Buffer.from(mark).toString('base64url')
-    this.#given.add(text)
-    if (this.#given.size > GIVEN_MAX) this.#given.delete(this.#given.values().next().value!)
+    this.#sentMarks.add(text)
+    if (this.#sentMarks.size > GIVEN_MAX) this.#sentMarks.delete(this.#sentMarks.values().next().value!)
     response.setHeader(HEADER, text)
   }
 }

@@ -10,13 +10,15 @@ import { PasswordChecks } from './password-checks.ts'
 import type { People, Person } from './people.ts'
 
 /** The credentials of a sign-in: a token, or the person whose name and password were verified. */
-type Shown = Extract<Proof, { kind: 'token' }> | { readonly kind: 'person'; readonly person: Person }
+type SignInCredentials =
+  | Extract<Proof, { kind: 'token' }>
+  | { readonly kind: 'person'; readonly person: Person }
 
 type Method = 'password' | 'directory' | 'token'
 
 interface SignIn {
   readonly id: string
-  shown: Shown
+  shown: SignInCredentials
   /** The name and role that the user had when signing in. */
   readonly principal: Principal
   readonly address: string
@@ -45,7 +47,7 @@ interface SignIn {
 }
 
 /** The details of a sign-in that are sent to the web page. */
-interface About {
+interface SignInDetails {
   readonly page: string
   readonly method: Method
   readonly passwordHelp?: string
@@ -95,7 +97,7 @@ export class SignIns {
    *
    * @throws HttpError if the body is invalid or the password is not accepted
    */
-  async read(exchange: Exchange): Promise<Shown> {
+  async read(exchange: Exchange): Promise<SignInCredentials> {
     const { token, name, password } = await exchange.json(limits.strangerBodySizeMax)
     if (typeof token === 'string' && token !== '') return { kind: 'token', token }
     if (!isPersonText(name)) throw badField('name', name, `${personText}, or a token`)
@@ -104,7 +106,7 @@ export class SignIns {
   }
 
   /** Begins a sign-in and sets its cookie. */
-  begin(exchange: Exchange, shown: Shown, principal: Principal): About {
+  begin(exchange: Exchange, shown: SignInCredentials, principal: Principal): SignInDetails {
     this.#dropEnded()
     const id = randomBytes(24).toString('base64url')
     const page = randomBytes(24).toString('base64url')
@@ -155,7 +157,7 @@ export class SignIns {
    * Returns the details of the request's sign-in, which a web page needs again after a reload. Returns undefined if
    * there is no sign-in.
    */
-  about(exchange: Exchange): About | undefined {
+  about(exchange: Exchange): SignInDetails | undefined {
     const signIn = this.#find(exchange)
     return signIn && aboutOf(signIn)
   }
@@ -208,7 +210,9 @@ export class SignIns {
       throw new HttpError(403, 'wrongPage', 'the request does not come from the page that signed in', detail)
     }
     signIn.usedMs = performance.now()
-    const mayStay = isProvisional(signIn.shown) ? this.#confirm(signIn, changes) : this.#mayStay(signIn)
+    const mayStay = isProvisional(signIn.shown)
+      ? this.#confirm(signIn, changes)
+      : this.#isStillAllowed(signIn)
     return (await mayStay) ? proofOf(signIn.shown) : undefined
   }
 
@@ -222,7 +226,7 @@ export class SignIns {
    * Returns true if the sign-in is still valid. The person's account is checked again periodically, because it can be
    * removed, or get another role or password, during the sign-in.
    */
-  async #mayStay(signIn: SignIn): Promise<boolean> {
+  async #isStillAllowed(signIn: SignIn): Promise<boolean> {
     const nowMs = performance.now()
     if (signIn.shown.kind === 'person' && nowMs - signIn.checkedMs >= limits.callerAgeMs) {
       signIn.checkedMs = nowMs
@@ -251,7 +255,7 @@ export class SignIns {
     return true
   }
 
-  async #checkAgain(signIn: SignIn, shown: Extract<Shown, { kind: 'person' }>): Promise<void> {
+  async #checkAgain(signIn: SignIn, shown: Extract<SignInCredentials, { kind: 'person' }>): Promise<void> {
     try {
       const { directory, who } = shown.person
       const person = await (directory ? directory.find() : this.#people?.find(await this.#admin(), who.name))
@@ -334,11 +338,11 @@ function wrongPresentPassword(error: unknown): never {
   throw new HttpError(400, 'invalid', 'the present password is wrong', detail)
 }
 
-function methodOf(shown: Shown): Method {
+function methodOf(shown: SignInCredentials): Method {
   return shown.kind === 'token' ? 'token' : shown.person.directory ? 'directory' : 'password'
 }
 
-function aboutOf({ page, shown }: SignIn): About {
+function aboutOf({ page, shown }: SignIn): SignInDetails {
   const passwordHelp = shown.kind === 'person' ? shown.person.directory?.passwordHelp : undefined
   return {
     page,
@@ -348,7 +352,7 @@ function aboutOf({ page, shown }: SignIn): About {
   }
 }
 
-function isProvisional(shown: Shown): boolean {
+function isProvisional(shown: SignInCredentials): boolean {
   return shown.kind === 'person' && shown.person.isProvisional === true
 }
 
@@ -365,7 +369,7 @@ function isUnconfirmed({ shown, confirmedMs }: SignIn): boolean {
  * Converts the credentials of a sign-in into those that the gateway presents to the cluster: the token, or the person's
  * verified identity.
  */
-export function proofOf(shown: Shown): Proof {
+export function proofOf(shown: SignInCredentials): Proof {
   return shown.kind === 'person' ? { kind: 'checked', who: shown.person.who } : shown
 }
 

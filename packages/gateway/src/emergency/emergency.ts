@@ -15,9 +15,9 @@ import { isAlive } from '@tranca/tool'
 import type { Logger } from 'pino'
 import { limits } from '../limits.ts'
 import { LocalGrants } from './local-grants.ts'
-import type { Asked, Values } from './replay.ts'
+import type { CallerCommand, Values } from './replay.ts'
 
-export type { Asked }
+export type { CallerCommand }
 
 export interface EmergencyOptions {
   /** The path of the file with today's emergency key. The file may be created while the gateway is running. */
@@ -83,7 +83,7 @@ export class Emergency {
     const logger = loggerOf(options.log)
     this.#logger = logger
     const onError = (error: unknown) =>
-      this.#complain(`the emergency is not settled yet: ${(error as Error).message}`)
+      this.#logProblemOnce(`the emergency is not settled yet: ${(error as Error).message}`)
     const memory = new Memory(options.journal, (error) =>
       logger.warn(`the installation is not remembered: ${(error as Error).message}`),
     )
@@ -127,7 +127,8 @@ export class Emergency {
         onEnded: (reason) => {
           if (reason === 'midnight') logger.warn('the day of the emergency key is over')
         },
-        onNoKey: (problem) => this.#complain(`no leader answers, and there is no emergency key: ${problem}`),
+        onNoKey: (problem) =>
+          this.#logProblemOnce(`no leader answers, and there is no emergency key: ${problem}`),
         onError,
       },
     )
@@ -148,7 +149,7 @@ export class Emergency {
    * Decides whether the gateway or the cluster answers a command. Returns `own`, the gateway's response in emergency
    * mode, or `command`, the command to send to the cluster.
    */
-  async answer(asked: Asked): Promise<{ readonly own: Values } | { readonly command: Values }> {
+  async answer(asked: CallerCommand): Promise<{ readonly own: Values } | { readonly command: Values }> {
     if (this.#mode.phase !== 'cluster' && !this.isActive) await this.#grants.beforeCommand()
     const own = this.isActive ? await this.#grants.answer(asked) : undefined
     return own === undefined ? { command: await this.#grants.translate(asked) } : { own }
@@ -191,7 +192,7 @@ export class Emergency {
     )
   }
 
-  #complain(problem: string): void {
+  #logProblemOnce(problem: string): void {
     if (problem !== this.#problem) this.#logger.error(problem)
     this.#problem = problem
   }

@@ -4,7 +4,14 @@ import { HttpError } from '@tranca/http'
 import type { Logger } from 'pino'
 import { writeSession } from '../routes/session.ts'
 import { LogOuts } from './log-outs.ts'
-import { type Asked, eachOf, isUnanswered, repeat, textOf, type Values } from './replay.ts'
+import {
+  type CallerCommand,
+  forEachConcurrently,
+  isUnanswered,
+  replayCommand,
+  textOf,
+  type Values,
+} from './replay.ts'
 
 export interface LocalGrantsOptions {
   readonly journal: Journal
@@ -19,7 +26,7 @@ export interface LocalGrantsOptions {
 }
 
 /** A license that the gateway granted in emergency mode, without the cluster. */
-interface Given extends Asked {
+interface EmergencyGrant extends CallerCommand {
   /** The fields that the emergency journal records for this license. */
   readonly line: { readonly owner: string; readonly wanted: string; readonly units: number }
   readonly answer: Values
@@ -46,7 +53,7 @@ const FIRST_GRANT = 2 ** 52
  * The range of the random offset at which each gateway starts its emergency grant numbers. The offset keeps different
  * gateways from giving two programs the same number.
  */
-const STARTS = 2 ** 47
+const START_OFFSET_RANGE = 2 ** 47
 /**
  * The time for which an emergency grant is remembered after its check-in, so that a program that got no response can
  * retry. The cluster keeps its own responses for the same time.
@@ -60,15 +67,15 @@ const REPEATED_MS = 300_000
 export class LocalGrants {
   readonly #options: LocalGrantsOptions
   /** The emergency licenses that have not been returned yet, by grant number. */
-  readonly #given = new Map<number, Given>()
+  readonly #grantsByNumber = new Map<number, EmergencyGrant>()
   /** The numbers of the emergency grants, by the idempotency key of the check-out and the caller's name. */
-  readonly #grants = new Map<string, number>()
-  #lastGrant = FIRST_GRANT + randomInt(STARTS)
+  readonly #numbersByRequest = new Map<string, number>()
+  #lastGrant = FIRST_GRANT + randomInt(START_OFFSET_RANGE)
   /**
    * The commands to send when the cluster is back: check-ins of licenses that the cluster granted, and closings of
    * sessions. The key is the command's idempotency key with the caller's name.
    */
-  readonly #returned = new Map<string, Asked>()
+  readonly #pendingReturns = new Map<string, CallerCommand>()
   readonly #logOuts = new LogOuts()
   #returning: Promise<void> | undefined
 
@@ -80,7 +87,7 @@ export class LocalGrants {
    * Answers a command in emergency mode, without the cluster. Returns undefined if only the cluster can answer the
    * command.
    */
-  async answer(asked: Asked): Promise<Values | undefined> {
+  async answer(asked: CallerCommand): Promise<Values | undefined> {
     switch (asked.command.op) {
       case 'license.checkout':
         return this.#checkOut(asked)
@@ -101,13 +108,13 @@ export class LocalGrants {
    * Returns the command to send to the cluster. In a check-in or renewal, the number of an emergency grant is replaced
    * by the cluster's number for that license.
    */
-  async translate(asked: Asked): Promise<Values> {
+  async translate(asked: CallerCommand): Promise<Values> {
     const { command, session } = asked
     const { op } = command
     // When an owner logs out or a session closes, end their emergency grants. Otherwise the gateway could later check
     // out a license at the cluster for a user who has already left.
-    if (this.#given.size > 0 && session && (op === 'owner.release' || op === 'session.close')) {
-      for (const [grant, given] of this.#givenTo(asked)) {
+    if (this.#grantsByNumber.size > 0 && session && (op === 'owner.release' || op === 'session.close')) {
+      for (const [grant, given] of this.#grantsOfSession(asked)) {
         if (op === 'owner.release' && given.command.owner !== command.owner) continue
         await given.taken
         this.#end(grant, given)
@@ -115,7 +122,7 @@ export class LocalGrants {
     }
     if (op !== 'license.checkin' && op !== 'license.renew') return command
     const given = this.#ownGrant(asked)
-    const taken = given && (await take(given))
+    const taken = given && (await checkOutAtCluster(given))
     // Record the time of the check-in, but keep the emergency grant for a while. The response may be lost, and the
     // program then retries with the same grant number.
     if (given !== undefined && op === 'license.checkin') given.returnedMs = performance.now()
@@ -124,7 +131,7 @@ export class LocalGrants {
 
   forgetReturned(): void {
     const repeatedMs = performance.now() - REPEATED_MS
-    for (const [grant, { returnedMs }] of this.#given) {
+    for (const [grant, { returnedMs }] of this.#grantsByNumber) {
       if (returnedMs !== undefined && returnedMs < repeatedMs) this.#forget(grant)
     }
   }
@@ -138,14 +145,14 @@ export class LocalGrants {
    */
   async takeAnew(): Promise<void> {
     const { logger } = this.#options
-    const given = [...this.#given].filter(([, { taken }]) => taken === undefined)
+    const given = [...this.#grantsByNumber].filter(([, { taken }]) => taken === undefined)
     logger.info(
       { licenses: given.length },
       `the cluster answers again: ${given.length} licenses are taken anew`,
     )
     await this.#returnAll()
-    await eachOf(given, async ([grant, one]) => {
-      if (!this.#given.has(grant) || (await take(one)) !== undefined) return
+    await forEachConcurrently(given, async ([grant, one]) => {
+      if (!this.#grantsByNumber.has(grant) || (await checkOutAtCluster(one)) !== undefined) return
       this.#forget(grant)
       logger.warn({ owner: one.command.owner }, `the license of ${one.command.owner} was not granted again`)
     })
@@ -173,9 +180,9 @@ export class LocalGrants {
   }
 
   async #replayReturns(): Promise<void> {
-    await eachOf([...this.#returned], async ([key, asked]) => {
-      await repeat(asked)
-      this.#returned.delete(key)
+    await forEachConcurrently([...this.#pendingReturns], async ([key, asked]) => {
+      await replayCommand(asked)
+      this.#pendingReturns.delete(key)
       asked.caller.owed--
     })
     if (this.#logOuts.size > 0) await this.#options.withSession((session) => this.#logOuts.replay(session))
@@ -185,12 +192,12 @@ export class LocalGrants {
    * Grants an emergency license to any caller, regardless of the contract's limits. A retry of the same request gets
    * the same grant.
    */
-  #checkOut(asked: Asked): Values {
+  #checkOut(asked: CallerCommand): Values {
     const { command } = asked
     const key = keyOf(asked)
-    const known = this.#given.get(this.#grants.get(key) ?? 0)
+    const known = this.#grantsByNumber.get(this.#numbersByRequest.get(key) ?? 0)
     if (known !== undefined) return known.answer
-    this.#mustHaveRoom(this.#given)
+    this.#mustHaveRoom(this.#grantsByNumber)
     const { owner, user, feature, product, module, units } = command
     const wanted = JSON.stringify(module === undefined ? feature || product || 0 : { module })
     const who = typeof user === 'string' && user !== '' ? { user } : {}
@@ -198,13 +205,13 @@ export class LocalGrants {
     this.#write('license', line)
     const grant = ++this.#lastGrant
     const answer = { grant, product: product ?? 0, status: 'emergency', units: units ?? 1, unit: 0, token: 0 }
-    this.#given.set(grant, { ...asked, line, answer })
-    this.#grants.set(key, grant)
+    this.#grantsByNumber.set(grant, { ...asked, line, answer })
+    this.#numbersByRequest.set(key, grant)
     asked.caller.owed++
     return answer
   }
 
-  async #checkIn(asked: Asked): Promise<Values> {
+  async #checkIn(asked: CallerCommand): Promise<Values> {
     const grant = Number(asked.command.grant)
     const given = this.#ownGrant(asked)
     const taken = await given?.taken
@@ -218,7 +225,7 @@ export class LocalGrants {
    * Handles a log-out in emergency mode. Ends the licenses of one owner (`owner.release`), of the owners missing from a
    * list (`owner.keep`), or of a whole session (`session.close`).
    */
-  #logOut(asked: Asked): Values {
+  #logOut(asked: CallerCommand): Values {
     const { op, owner, owners } = asked.command
     const alive = new Set(owners as readonly unknown[] | undefined)
     const hasLeft = (name: unknown) => (op === 'owner.release' ? name === owner : !alive.has(name))
@@ -227,7 +234,7 @@ export class LocalGrants {
       this.#mustHaveRoom(this.#logOuts)
       this.#logOuts.add(asked, hasLeft, this.#options.wallMs())
     }
-    const all = this.#givenTo(asked)
+    const all = this.#grantsOfSession(asked)
     // Collect the owners that already had a grant at the previous `owner.keep` (the list of live owners). As in the
     // cluster, the current list can release only these owners. A newer owner may be missing just because the list was
     // made before that owner appeared.
@@ -251,41 +258,41 @@ export class LocalGrants {
    * Returns the emergency grant that a command names, but only to the credential that received the grant. The
    * credential is checked because grant numbers are easy to guess.
    */
-  #ownGrant({ caller, command }: Asked): Given | undefined {
-    const given = this.#given.get(Number(command.grant))
+  #ownGrant({ caller, command }: CallerCommand): EmergencyGrant | undefined {
+    const given = this.#grantsByNumber.get(Number(command.grant))
     return given?.caller.name === caller.name ? given : undefined
   }
 
   /** Returns the emergency grants of the command's session. This scans all grants. */
-  #givenTo({ session }: Asked): [number, Given][] {
+  #grantsOfSession({ session }: CallerCommand): [number, EmergencyGrant][] {
     const text = writeSession(session!)
-    return [...this.#given].filter(([, given]) => {
+    return [...this.#grantsByNumber].filter(([, given]) => {
       return given.session?.session === session!.session && writeSession(given.session) === text
     })
   }
 
-  #end(grant: number, given: Given): void {
-    if (given.taken === undefined && this.#given.has(grant)) this.#write('returned', given.line)
+  #end(grant: number, given: EmergencyGrant): void {
+    if (given.taken === undefined && this.#grantsByNumber.has(grant)) this.#write('returned', given.line)
     this.#forget(grant)
   }
 
-  #write(what: 'license' | 'returned', line: Given['line']): void {
+  #write(what: 'license' | 'returned', line: EmergencyGrant['line']): void {
     this.#options.journal.write({ at: new Date(this.#options.wallMs()).toISOString(), what, ...line })
   }
 
   #forget(grant: number): void {
-    const given = this.#given.get(grant)
+    const given = this.#grantsByNumber.get(grant)
     if (given === undefined) return
-    this.#given.delete(grant)
-    this.#grants.delete(keyOf(given))
+    this.#grantsByNumber.delete(grant)
+    this.#numbersByRequest.delete(keyOf(given))
     if (given.taken === undefined) given.caller.owed--
   }
 
-  #returnLater(asked: Asked): void {
+  #returnLater(asked: CallerCommand): void {
     const key = keyOf(asked)
-    if (this.#returned.has(key)) return
-    this.#mustHaveRoom(this.#returned)
-    this.#returned.set(key, asked)
+    if (this.#pendingReturns.has(key)) return
+    this.#mustHaveRoom(this.#pendingReturns)
+    this.#pendingReturns.set(key, asked)
     asked.caller.owed++
   }
 
@@ -298,7 +305,7 @@ export class LocalGrants {
   }
 }
 
-const keyOf = ({ request, caller }: Asked): string => `${textOf(request)} ${caller.name}`
+const keyOf = ({ request, caller }: CallerCommand): string => `${textOf(request)} ${caller.name}`
 
 /**
  * Checks out an emergency license from the cluster. Later calls for the same license return the same result, unless the
@@ -307,8 +314,8 @@ const keyOf = ({ request, caller }: Asked): string => `${textOf(request)} ${call
  * @returns the cluster's grant number, or undefined if the cluster refused the license
  * @throws TrancaError if the cluster does not respond
  */
-function take(given: Given): Promise<number | undefined> {
-  given.taken ??= repeat(given).then(
+function checkOutAtCluster(given: EmergencyGrant): Promise<number | undefined> {
+  given.taken ??= replayCommand(given).then(
     (result) => {
       given.caller.owed--
       return result?.grant as number | undefined

@@ -1,9 +1,9 @@
 import { type ResultOf, type Session, wireLimits } from '@tranca/client'
 import { newKey, writeSession } from '../routes/session.ts'
-import { type Asked, eachOf, repeat } from './replay.ts'
+import { type CallerCommand, forEachConcurrently, replayCommand } from './replay.ts'
 
 interface LogOut {
-  readonly asked: Asked
+  readonly asked: CallerCommand
   readonly hasLeft: (owner: string) => boolean
   readonly wallMs: number
 }
@@ -26,7 +26,7 @@ export class LogOuts {
     return this.#all.size
   }
 
-  add(asked: Asked, hasLeft: LogOut['hasLeft'], wallMs: number): void {
+  add(asked: CallerCommand, hasLeft: LogOut['hasLeft'], wallMs: number): void {
     const key = JSON.stringify([writeSession(asked.session!), asked.command.owner])
     const before = this.#all.get(key)
     if (before !== undefined) before.asked.caller.owed--
@@ -51,12 +51,16 @@ export class LogOuts {
     do {
       const after = page?.next === undefined ? {} : { after: page.next }
       page = await reader.request({ op: 'license.grants', limit: wireLimits.pageMax, ...after })
-      await eachOf(page.grants, async ({ session, owner, grant, sinceMs }) => {
+      await forEachConcurrently(page.grants, async ({ session, owner, grant, sinceMs }) => {
         const logOut = bySession
           .get(session)
           ?.find(({ hasLeft, wallMs }) => sinceMs <= wallMs && hasLeft(owner))
         if (logOut === undefined) return
-        await repeat({ ...logOut.asked, request: newKey(), command: { op: 'license.checkin', owner, grant } })
+        await replayCommand({
+          ...logOut.asked,
+          request: newKey(),
+          command: { op: 'license.checkin', owner, grant },
+        })
       })
     } while (page.next !== undefined)
     for (const [key, logOut] of all) {

@@ -7,7 +7,7 @@ import type { SessionRef } from '../routes/session.ts'
 export type Values = Readonly<Record<string, unknown>>
 
 /** A caller's command that has not reached the cluster, with the data needed to send it later. */
-export interface Asked {
+export interface CallerCommand {
   readonly caller: Caller
   /** The session of the command, or undefined if the command comes from a script without a session. */
   readonly session: SessionRef | undefined
@@ -25,7 +25,12 @@ const AT_ONCE = 64
  * @returns the cluster's result, or undefined if the command was refused or has no session
  * @throws TrancaError if the cluster does not respond or is overloaded, as when all programs reconnect at once
  */
-export async function repeat({ caller, session, request, command }: Asked): Promise<Values | undefined> {
+export async function replayCommand({
+  caller,
+  session,
+  request,
+  command,
+}: CallerCommand): Promise<Values | undefined> {
   if (session === undefined) return undefined
   // A replayed command must not wait in a queue, so set its `waitMs` to 0.
   const now = 'waitMs' in command ? { ...command, waitMs: 0 } : command
@@ -54,7 +59,10 @@ export const textOf = (key: Uint8Array): string => Buffer.from(key).toString('he
  * Runs `work` for each item, with at most `AT_ONCE` calls in parallel. After the first error, no further item is
  * started and the promise rejects.
  */
-export async function eachOf<T>(all: readonly T[], work: (one: T) => Promise<void>): Promise<void> {
+export async function forEachConcurrently<T>(
+  all: readonly T[],
+  work: (one: T) => Promise<void>,
+): Promise<void> {
   let next = 0
   const worker = async () => {
     try {

@@ -10,7 +10,7 @@ import { endToEnd } from './headers.ts'
  * Matches the headers that proxies, tracers and retry libraries set anew for each attempt. These headers are ignored
  * when requests are compared.
  */
-const ofAttempt =
+const perAttemptHeaders =
   /^(?:date|via|forwarded|x-forwarded-.*|x-real-ip|x-request-(?:id|start)|trace(?:parent|state)|b3|x-b3-.*|x-envoy-.*|x-amzn-trace-id|.*(?:retry|attempt).*)$/
 
 /**
@@ -23,7 +23,7 @@ export function headDigestOf(request: IncomingMessage): string | undefined {
   if (!id) return undefined
   const lines = Object.entries(endToEnd(request))
     .map(([name, values]) => [name.toLowerCase(), values] as const)
-    .filter(([name]) => !ofAttempt.test(name))
+    .filter(([name]) => !perAttemptHeaders.test(name))
     .sort(([a], [b]) => (a < b ? -1 : 1))
   return digestOf(JSON.stringify([id, method, url, lines]))
 }

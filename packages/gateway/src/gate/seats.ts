@@ -36,7 +36,7 @@ interface SharedUnit {
 }
 
 /** The running requests that have the same id, method, URL and headers, and so may be retries of each other. */
-interface Alike {
+interface SameHeadRequests {
   readonly byBody: Map<string, SharedUnit>
   /**
    * Resolves when the digest of the first request's body is known. That digest is computed while the body streams to
@@ -53,7 +53,7 @@ interface Alike {
 export class RequestSeats implements Seats {
   readonly #units: Units
   readonly #wanted: Wanted
-  readonly #byHead = new Map<string, Alike>()
+  readonly #byHead = new Map<string, SameHeadRequests>()
 
   constructor(units: Units, uri: GateUri) {
     this.#units = units
@@ -61,12 +61,12 @@ export class RequestSeats implements Seats {
   }
 
   async take(request: IncomingMessage, head: string | undefined): Promise<Seat> {
-    if (head === undefined) return this.#sit(this.#newPlace(), () => undefined)
+    if (head === undefined) return this.#joinUnit(this.#newPlace(), () => undefined)
     const alike = this.#byHead.get(head) ?? { byBody: new Map(), firstRead: undefined, users: 0 }
     this.#byHead.set(head, alike)
     alike.users += 1
     const isFirst = alike.users === 1
-    const body = !declaresBody(request) ? '' : isFirst ? undefined : await bodyBeside(alike, request)
+    const body = !declaresBody(request) ? '' : isFirst ? undefined : await retryBodyDigest(alike, request)
     const shared = body === undefined ? undefined : alike.byBody.get(body)
     const place = shared !== undefined && shared.users < limits.unitSharersMax ? shared : this.#newPlace()
     const offer = (digest: string | undefined) => {
@@ -78,7 +78,7 @@ export class RequestSeats implements Seats {
     if (isFirst && body === undefined) {
       alike.firstRead = digestInPassing(request).then((digest) => place.users > 0 && offer(digest))
     }
-    return this.#sit(place, () => {
+    return this.#joinUnit(place, () => {
       if (place.users === 0 && place.body !== undefined) alike.byBody.delete(place.body)
       if (isFirst) alike.firstRead = undefined
       if (--alike.users === 0) this.#byHead.delete(head)
@@ -89,7 +89,7 @@ export class RequestSeats implements Seats {
     return { unit: this.#units.take(this.#wanted), users: 0 }
   }
 
-  async #sit(place: SharedUnit, onLeft: () => void): Promise<Seat> {
+  async #joinUnit(place: SharedUnit, onLeft: () => void): Promise<Seat> {
     place.users += 1
     let unit: Unit | undefined
     const leave = () => {
@@ -111,7 +111,10 @@ export class RequestSeats implements Seats {
  * Returns the digest of the body of a request that may be a retry. Waits, up to a time limit, until the first request's
  * body has been read too, so that the two digests can be compared.
  */
-async function bodyBeside({ firstRead }: Alike, request: IncomingMessage): Promise<string | undefined> {
+async function retryBodyDigest(
+  { firstRead }: SameHeadRequests,
+  request: IncomingMessage,
+): Promise<string | undefined> {
   const late = AbortSignal.timeout(limits.repeatedBodyMs)
   const digest = await digestAhead(request, late)
   if (digest !== undefined && !late.aborted) await Promise.race([firstRead, once(late, 'abort')])

@@ -21,14 +21,14 @@ export interface Unit {
 export class Units {
   readonly #checkOuts: CheckOuts
   /** The idle license units that are kept for reuse. The most recently used unit is last. */
-  #resting: Unit[] = []
+  #idleUnits: Unit[] = []
   #timer: NodeJS.Timeout | undefined
   /**
    * The free numbers for owner names such as `request-1`. Numbers are reused, so that the cluster does not see a new
    * user with each request. The smallest number is at the end and is used first, because members of an older version
    * may still reserve a returned unit for that name.
    */
-  readonly #free: number[] = []
+  readonly #freeNumbers: number[] = []
   #last = 0
   /** The check-ins of license units that are still in progress. `#returned` counts the check-ins that have finished. */
   readonly #returning = new Set<Promise<unknown>>()
@@ -44,13 +44,13 @@ export class Units {
    * @throws TrancaError if no unit is granted
    */
   async take(wanted: Wanted): Promise<Unit> {
-    const at = this.#resting.findLastIndex((unit) => unit.wanted === wanted)
+    const at = this.#idleUnits.findLastIndex((unit) => unit.wanted === wanted)
     if (at >= 0) {
-      const [unit] = this.#resting.splice(at, 1)
+      const [unit] = this.#idleUnits.splice(at, 1)
       if (unit!.grant.isHeld) return unit!
       this.#giveBack(unit!)
     }
-    const number = this.#free.pop() ?? ++this.#last
+    const number = this.#freeNumbers.pop() ?? ++this.#last
     const takenMs = performance.now()
     try {
       return {
@@ -73,14 +73,14 @@ export class Units {
   leave(unit: Unit): void {
     unit.leftMs = performance.now()
     if (unit.leftMs - unit.takenMs >= limits.unitKeptMs) return this.#giveBack(unit)
-    this.#resting.push(unit)
-    this.#timer ??= setTimeout(this.#tidy, limits.unitRestMs)
+    this.#idleUnits.push(unit)
+    this.#timer ??= setTimeout(this.#returnExpiredUnits, limits.unitRestMs)
   }
 
   /** Forgets the idle license units without checking them in. Closing the session returns them to the cluster. */
   close(): void {
     clearTimeout(this.#timer)
-    this.#resting = []
+    this.#idleUnits = []
   }
 
   /**
@@ -96,7 +96,7 @@ export class Units {
       if (!(error instanceof RefusedError)) throw error
       // Return all idle license units to the cluster. The last available unit may be idle after a request to another
       // service behind this proxy.
-      for (const unit of this.#resting.splice(0)) this.#giveBack(unit)
+      for (const unit of this.#idleUnits.splice(0)) this.#giveBack(unit)
       await Promise.all(this.#returning)
       if (this.#returned === before) throw error
       return ask()
@@ -120,15 +120,15 @@ export class Units {
   }
 
   #freeNumber(number: number): void {
-    this.#free.splice(this.#free.findLastIndex((other) => other > number) + 1, 0, number)
+    this.#freeNumbers.splice(this.#freeNumbers.findLastIndex((other) => other > number) + 1, 0, number)
   }
 
-  readonly #tidy = (): void => {
+  readonly #returnExpiredUnits = (): void => {
     const untilMs = performance.now() - limits.unitRestMs
-    while (this.#resting.length > 0 && this.#resting[0]!.leftMs <= untilMs) {
-      this.#giveBack(this.#resting.shift()!)
+    while (this.#idleUnits.length > 0 && this.#idleUnits[0]!.leftMs <= untilMs) {
+      this.#giveBack(this.#idleUnits.shift()!)
     }
-    const next = this.#resting[0]
-    this.#timer = next && setTimeout(this.#tidy, Math.ceil(next.leftMs - untilMs))
+    const next = this.#idleUnits[0]
+    this.#timer = next && setTimeout(this.#returnExpiredUnits, Math.ceil(next.leftMs - untilMs))
   }
 }

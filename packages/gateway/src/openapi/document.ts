@@ -2,7 +2,7 @@ import { type FieldNode, type OperationName, operations } from '@tranca/protocol
 import { commandRoutes, namedCommands } from '../routes/commands.ts'
 import { toJson } from '../routes/fields.ts'
 import { operationRoutes } from '../routes/reads.ts'
-import type { JsonSchema, Reads } from '../routes/reads-of.ts'
+import type { HttpFields, JsonSchema } from '../routes/reads-of.ts'
 import { writeReservation } from '../routes/reservation.ts'
 import { fieldSchema, objectOf } from './json-schema.ts'
 import { ownPaths } from './own-paths.ts'
@@ -13,7 +13,7 @@ interface Route {
   readonly method: string
   readonly path: string
   readonly op: OperationName
-  readonly reads?: Reads
+  readonly reads?: HttpFields
 }
 
 /**
@@ -207,7 +207,7 @@ const stateless = {
 function fieldsOf(
   path: string,
   fields: readonly FieldNode[],
-  { fields: own = {}, insteadOf = [], required = [], filled = {} }: Partial<Reads> = {},
+  { fields: own = {}, insteadOf = [], required = [], filled = {} }: Partial<HttpFields> = {},
 ): { readonly inPath: readonly Json[]; readonly others: readonly FieldNode[] } {
   const written = Object.entries(own).map(([name, schema]) =>
     writtenField(name, schema, required.includes(name)),

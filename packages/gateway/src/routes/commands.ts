@@ -3,14 +3,14 @@ import { badField } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { type OperationName, operations } from '@tranca/protocol'
 import {
+  type FieldRenames,
+  type HttpFields,
   mode,
   names,
   ofReservation,
   period,
   place,
-  type Reads,
   scopeFields,
-  type Words,
   wordsOfScope,
 } from './reads-of.ts'
 import { readReservation } from './reservation.ts'
@@ -35,7 +35,7 @@ export interface CommandRoute {
    * Describes the HTTP fields that `shape` accepts. The description is used for the API documentation, for validation
    * and in error messages.
    */
-  readonly reads?: Reads
+  readonly reads?: HttpFields
 }
 
 function namesOf(given: Values): string[] {
@@ -52,12 +52,12 @@ function namesOf(given: Values): string[] {
  */
 function scoped({ company = '', branch = '', period, spec, ...fields }: Record<string, unknown>): Values {
   fields.scope = period === undefined ? { company, branch } : { company, branch, period }
-  if (spec !== undefined) fields.spec = counting(spec)
+  if (spec !== undefined) fields.spec = withSpecDefaults(spec)
   return fields
 }
 
 /**
- * The fields of a sequence's `spec` that `counting` fills in, for the API documentation. The value undefined means that
+ * The fields of a sequence's `spec` that `withSpecDefaults` fills in, for the API documentation. The value undefined means that
  * the default depends on other fields.
  */
 const filled = { 'spec.digits': 'decimal', 'spec.start': undefined }
@@ -66,7 +66,7 @@ const filled = { 'spec.digits': 'decimal', 'spec.start': undefined }
  * Fills in the defaults of a sequence's `spec`: decimal digits and a start at 1, as on the command line. So only `kind`
  * and `width` are required.
  */
-function counting(spec: unknown): unknown {
+function withSpecDefaults(spec: unknown): unknown {
   if (typeof spec !== 'object' || spec === null || Array.isArray(spec)) return spec
   const { width, digits, start: given } = spec as Values
   if (digits !== undefined && given !== undefined) return spec
@@ -81,7 +81,7 @@ const reserved = ({ reservation, ...rest }: Values): Values => ({
   ...readReservation(String(reservation)),
 })
 
-const wordsOfLocks: Words = [
+const wordsOfLocks: FieldRenames = [
   [/^locks\[(\d+)\]\.name$/, 'names[$1]'],
   [/^locks$/, 'names'],
 ]
@@ -157,7 +157,7 @@ export const commandRoutes: readonly CommandRoute[] = [
 ]
 
 /** The commands that get no generic route `/v1/ops/NAME`, because sessions are managed through their own routes. */
-const none: ReadonlySet<OperationName> = new Set([
+const commandsWithoutRoute: ReadonlySet<OperationName> = new Set([
   'session.open',
   'session.resume',
   'session.begin',
@@ -171,5 +171,5 @@ const none: ReadonlySet<OperationName> = new Set([
 
 /** The generic routes that offer each command under its name in the protocol, such as `POST /v1/ops/license.rules`. */
 export const namedCommands: readonly CommandRoute[] = Object.values(operations)
-  .filter(({ kind, name }) => kind === 'command' && !none.has(name))
+  .filter(({ kind, name }) => kind === 'command' && !commandsWithoutRoute.has(name))
   .map(({ name }) => ({ method: 'POST', path: `/v1/ops/${name}`, op: name }))

@@ -2,10 +2,10 @@ import { type Admin, type NameScope, RefusedError, scopedName, wireLimits } from
 import { badField } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import type { Change } from '@tranca/protocol'
-import { eachOf } from '../emergency/replay.ts'
+import { forEachConcurrently } from '../emergency/replay.ts'
 import { withoutNulls } from './fields.ts'
 import { type Reservation, readReservation } from './reservation.ts'
-import { inWords } from './written.ts'
+import { withHttpFieldNames } from './written.ts'
 
 /** A lock, semaphore permit, code, license or reserved number that a program reports as held. */
 export type Holding = { readonly owner: string } & (
@@ -90,9 +90,11 @@ export async function findLost(holder: Holder, holdings: readonly Holding[]): Pr
     const part = holdings.slice(from, from + wireLimits.heldAskedMax)
     const asked = { op: 'session.get', session: holder.session, held: part.map(onWire) } as const
     const answer = await holder.admin.request(asked).catch((error) => {
-      return inWords(part.map((_, at) => [new RegExp(`^held\\[${at}\\]`), `holdings[${from + at}]`]))(error)
+      return withHttpFieldNames(
+        part.map((_, at) => [new RegExp(`^held\\[${at}\\]`), `holdings[${from + at}]`]),
+      )(error)
     })
-    await eachOf([...part.entries()], async ([at, holding]) => {
+    await forEachConcurrently([...part.entries()], async ([at, holding]) => {
       const isLost = answer.lost?.includes(at)
       if (isConclusive(holding, isLost) ? isLost : !(await isHeld(holder, holding))) lost.push(from + at)
     })

@@ -4,7 +4,7 @@ import { limits } from '@tranca/protocol'
 
 export type JsonSchema = Readonly<Record<string, unknown>>
 
-export interface Reads {
+export interface HttpFields {
   readonly fields: Readonly<Record<string, JsonSchema>>
   /** The operation's fields that the HTTP caller does not send, because the route's own `fields` replace them. */
   readonly insteadOf: readonly string[]
@@ -15,16 +15,16 @@ export interface Reads {
    */
   readonly filled?: Readonly<Record<string, unknown>>
   readonly example?: object
-  readonly words?: Words
+  readonly words?: FieldRenames
 }
 
 /**
  * Pairs of a pattern for an operation's field name and the name that HTTP callers use instead. The pairs translate the
  * field names in error messages.
  */
-export type Words = readonly (readonly [theirs: RegExp, written: string])[]
+export type FieldRenames = readonly (readonly [theirs: RegExp, written: string])[]
 
-export const wordsOfScope: Words = [[/^scope\./, '']]
+export const wordsOfScope: FieldRenames = [[/^scope\./, '']]
 
 const text = (description: string): JsonSchema => ({ type: 'string', description })
 
@@ -49,7 +49,7 @@ export const scopeFields = {
 }
 export const period = text('Period of a sequence that begins again, for example `2026`.')
 
-export const ofReservation: Reads = {
+export const ofReservation: HttpFields = {
   fields: { reservation: text('The `reservation` of `POST /v1/sequences/{name}/reserve`.') },
   insteadOf: ['name', 'scope', 'value', 'id'],
   words: [[/^(?:name|scope\..*|value|id)$/, 'reservation']],

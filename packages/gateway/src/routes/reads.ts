@@ -1,5 +1,5 @@
 import { type OperationName, operations } from '@tranca/protocol'
-import { ofReservation, period, type Reads, scopeFields, wordsOfScope } from './reads-of.ts'
+import { type HttpFields, ofReservation, period, scopeFields, wordsOfScope } from './reads-of.ts'
 import { readReservation } from './reservation.ts'
 
 /**
@@ -13,7 +13,7 @@ export interface OperationRoute {
   /** Converts the path and query parameters into the fields of the protocol's operation. */
   readonly shape?: (given: Texts) => Texts
   /** Describes the HTTP parameters that `shape` accepts, for the API documentation and for error messages. */
-  readonly reads?: Reads
+  readonly reads?: HttpFields
 }
 
 type Texts = ReadonlyMap<string, string>
@@ -71,7 +71,7 @@ const own: readonly OperationRoute[] = [
  * The operations that get no generic route `/v1/ops/NAME`, because they are tied to one connection or node, or because
  * the gateway offers or uses them in another way.
  */
-const none: ReadonlySet<OperationName> = new Set([
+const operationsWithoutRoute: ReadonlySet<OperationName> = new Set([
   'hello',
   'watch.start',
   'watch.stop',
@@ -90,7 +90,7 @@ const none: ReadonlySet<OperationName> = new Set([
 export const operationRoutes: readonly OperationRoute[] = [
   ...own,
   ...Object.values(operations)
-    .filter(({ kind, name }) => kind !== 'command' && !none.has(name))
+    .filter(({ kind, name }) => kind !== 'command' && !operationsWithoutRoute.has(name))
     .map(({ kind, name }) => ({
       method: kind === 'admin' ? ('POST' as const) : ('GET' as const),
       path: `/v1/ops/${name}`,

@@ -37,21 +37,21 @@ export class Router {
    * The routes with path parameters, grouped by their number of segments and their first two segments. So a request is
    * compared with only a few routes.
    */
-  readonly #open = new Map<string, Route[]>()
+  readonly #withParameters = new Map<string, Route[]>()
 
   add(method: string, path: string, scope: Scope | { readonly op: OperationName }, handler: Handler): void {
     const declared =
       typeof scope === 'string' ? { scope } : { scope: operations[scope.op].scope, op: scope.op }
     const endpoint = { method, path, ...declared }
     const parts = path.split('/')
-    const near = this.#open.get(nearnessOf(parts)) ?? []
+    const near = this.#withParameters.get(groupKeyOf(parts)) ?? []
     const known = this.#fixed.get(path) ?? near.find((route) => route.parts.join('/') === path)
     const route = known ?? { parts, handlers: new Map() }
     if (route.handlers.has(method)) throw new Error(`${method} ${path} has two handlers`)
     route.handlers.set(method, { ...endpoint, handler })
     this.endpoints.push(endpoint)
     if (known === undefined) {
-      if (path.includes('{')) this.#open.set(nearnessOf(parts), [...near, route])
+      if (path.includes('{')) this.#withParameters.set(groupKeyOf(parts), [...near, route])
       else this.#fixed.set(path, route)
     }
   }
@@ -78,7 +78,7 @@ export class Router {
 
   #match(path: string): { readonly route: Route; readonly parameters: Parameters } | undefined {
     const given = path.split('/')
-    for (const route of this.#open.get(nearnessOf(given)) ?? []) {
+    for (const route of this.#withParameters.get(groupKeyOf(given)) ?? []) {
       if (fits(route.parts, given)) return { route, parameters: parametersIn(route.parts, given) }
     }
     return undefined
@@ -91,7 +91,7 @@ const none: Parameters = new Map()
  * Returns the key that groups routes with path parameters: the number of segments and the first two segments. Those two
  * are never parameters, because every such path begins with `/v1/` and a fixed word.
  */
-const nearnessOf = (parts: readonly string[]): string => `${parts.length} ${parts[1]}/${parts[2]}`
+const groupKeyOf = (parts: readonly string[]): string => `${parts.length} ${parts[1]}/${parts[2]}`
 
 function fits(parts: readonly string[], given: readonly string[]): boolean {
   return (

@@ -16,7 +16,7 @@ import type { Parameters, Router } from './router.ts'
 import { runCommand } from './run-command.ts'
 import { namespaceOf, sessionOf } from './session.ts'
 import { addSessionRoutes, renew } from './sessions.ts'
-import { inWords } from './written.ts'
+import { withHttpFieldNames } from './written.ts'
 
 interface Parts {
   readonly callers: Callers
@@ -95,7 +95,7 @@ async function askOperation(
   const [answer] = await Promise.all([
     caller
       .send(op, exchange, (admin) => admin.request(request, { signal: exchange.signal, ...patience }))
-      .catch(inWords(reads?.words)),
+      .catch(withHttpFieldNames(reads?.words)),
     session && renew(exchange, caller, session),
   ])
   const isDoubts = op === 'sequence.inDoubt'

@@ -17,8 +17,8 @@ import { fromJson, Text, toJson } from './fields.ts'
 import { type Reservation, writeReservation } from './reservation.ts'
 import type { Parameters } from './router.ts'
 import {
-  type Heard,
   holdMsOf,
+  type LastRenewal,
   newKey,
   requestKeyOf,
   type SessionRef,
@@ -27,7 +27,7 @@ import {
   stayAlive,
   writeSession,
 } from './session.ts'
-import { inWords, requires, writtenIn } from './written.ts'
+import { requires, withHttpFieldNames, writtenIn } from './written.ts'
 
 type Values = Readonly<Record<string, unknown>>
 /**
@@ -42,7 +42,7 @@ const NAMESPACE = 'production'
 /**
  * The lifetime of a session that is opened for a single command without a lease, such as an administrator's command.
  */
-const MOMENT_MS = 10_000
+const ONE_COMMAND_TTL_MS = 10_000
 
 /** The route of a command, with the gateway's emergency mode if that is configured. */
 interface RouteContext {
@@ -51,7 +51,7 @@ interface RouteContext {
 }
 
 /** The gateway's own options in a command's JSON body, which are not fields of the operation. */
-interface Beside {
+interface GatewayBodyOptions {
   /**
    * The owner's lease: the owner loses everything that it holds if it sends no command for this long. 0 means no lease.
    */
@@ -74,7 +74,7 @@ export async function runCommand(
   const isAdmins = operations[route.op].role === 'admin'
   const request = requestKeyOf(exchange, isAdmins)
   const body = await exchange.json()
-  const { leaseMs, stateless, namespace } = besideIn(
+  const { leaseMs, stateless, namespace } = gatewayOptionsIn(
     requires(route, 'leaseMs') ? { ...body, leaseMs: 0 } : body,
   )
   const asked = commandOf(exchange, parameters, route, body)
@@ -104,7 +104,7 @@ export async function runCommand(
   // Sets the header `Tranca-Session` if the gateway opened the session for this command. A 202 needs the header too,
   // because the program uses the session to ask again about the waiting command.
   const name = () => given ?? exchange.response.setHeader('tranca-session', writeSession(session))
-  const heard = hold === atOnce ? atFirst : stayAlive(exchange, caller, session)
+  const heard = hold === atOnce ? renewedAtStart : stayAlive(exchange, caller, session)
   /**
    * Returns how long the owner's lease is safe, counted from the start of the request, or Infinity without a lease.
    * Time spent waiting in a queue is added, because a lease does not expire while its owner waits.
@@ -127,11 +127,11 @@ export async function runCommand(
       name()
       return stillWaiting(exchange, caller, session, leftMs())
     }
-    if (wasHeard(error)) say()
+    if (hasRenewedSession(error)) say()
     if (stateless && error instanceof TrancaError && error.code === 'exhausted') {
       throw new HttpError(503, error.code, error.message, error.detail)
     }
-    inWords([...(route.reads?.words ?? []), ownerInHeader])(needing(route.op, error))
+    withHttpFieldNames([...(route.reads?.words ?? []), ownerInHeader])(needing(route.op, error))
   }
 }
 
@@ -145,7 +145,7 @@ export function withoutCluster({ response }: Exchange): void {
 
 interface SessionHeaderFacts {
   readonly isRepeated?: boolean
-  readonly heard?: Heard
+  readonly heard?: LastRenewal
   /**
    * An upper bound for the header `Tranca-Safe-Ms`, because the owner's lease may be shorter than the lifetime of its
    * session.
@@ -161,7 +161,7 @@ export function setSessionHeaders(
   { response }: Exchange,
   { marks }: Caller,
   { ttlMs }: SessionRef,
-  { isRepeated = false, heard = atFirst, leftMs = Number.POSITIVE_INFINITY }: SessionHeaderFacts = {},
+  { isRepeated = false, heard = renewedAtStart, leftMs = Number.POSITIVE_INFINITY }: SessionHeaderFacts = {},
 ): void {
   response.setHeader('tranca-safe-ms', Math.min(leftMs, safeMs(ttlMs, heard)))
   marks.give(response)
@@ -171,13 +171,13 @@ export function setSessionHeaders(
 /**
  * The renewal time of a session that was renewed only by the HTTP request itself: 0 ms after the start of the request.
  */
-const atFirst: Heard = { afterMs: 0 }
+const renewedAtStart: LastRenewal = { afterMs: 0 }
 
 /**
  * Returns true if the error is a refusal by the ledger that proves that the command reached the session and renewed it.
  * A refusal by a node proves nothing, because that node may have no leader.
  */
-function wasHeard(error: unknown): boolean {
+function hasRenewedSession(error: unknown): boolean {
   return error instanceof RefusedError && Object.hasOwn(ledgerCauses, error.code) && !unheard.has(error.code)
 }
 
@@ -267,10 +267,10 @@ async function oneShot(
     throw badField('Tranca-Session', undefined, expect('sessionOrLease'))
   }
   const { namespace = NAMESPACE } = asked
-  const fields = { namespace, client: 'http', ttlMs: asked.leaseMs || MOMENT_MS }
+  const fields = { namespace, client: 'http', ttlMs: asked.leaseMs || ONE_COMMAND_TTL_MS }
   // Use the request's idempotency key as the session key, so that a retry of the request gets the same session.
   const opened = beginSession(exchange, caller, { ...fields, key: asked.request })
-  return opened.catch((error) => inWords([[/^ttlMs$/, 'leaseMs']])(needing(asked.op, error)))
+  return opened.catch((error) => withHttpFieldNames([[/^ttlMs$/, 'leaseMs']])(needing(asked.op, error)))
 }
 
 /**
@@ -293,7 +293,7 @@ export async function beginSession(
  * Reads the gateway's own options (`leaseMs`, `stateless` and `namespace`) from a command's body. A `null` value means
  * the same as an absent field.
  */
-function besideIn(body: Values): Beside {
+function gatewayOptionsIn(body: Values): GatewayBodyOptions {
   const stateless = body.stateless ?? false
   if (typeof stateless !== 'boolean')
     throw badField('stateless', stateless, expect('either', { one: 'true', other: 'false' }))

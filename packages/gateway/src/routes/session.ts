@@ -99,7 +99,7 @@ export function holdMsOf(exchange: Exchange): number {
 export const newKey = (): Uint8Array => randomBytes(wireLimits.sessionKeySize)
 
 /** The time at which the session of an open HTTP request was last renewed at the cluster. */
-export interface Heard {
+export interface LastRenewal {
   /** The time from the start of the HTTP request to the last successful renewal of its session. */
   readonly afterMs: number
 }
@@ -109,7 +109,7 @@ export interface Heard {
  * session itself while it waits for the response. The returned object is updated with the time of each successful
  * renewal.
  */
-export function stayAlive(exchange: Exchange, { admin }: Caller, session: SessionRef): Heard {
+export function stayAlive(exchange: Exchange, { admin }: Caller, session: SessionRef): LastRenewal {
   const heard = { afterMs: 0 }
   const beganMs = performance.now()
   const timer = setInterval(() => {
@@ -131,6 +131,6 @@ export function stayAlive(exchange: Exchange, { admin }: Caller, session: Sessio
  * request. That start is safe, because the leader renewed the session after that moment. A tenth of `ttlMs`, and at
  * least 250 ms, is subtracted as a margin, as in the client libraries.
  */
-export function safeMs(ttlMs: number, { afterMs }: Heard): number {
+export function safeMs(ttlMs: number, { afterMs }: LastRenewal): number {
   return afterMs + Math.max(0, ttlMs - Math.max(250, Math.round(ttlMs / 10)))
 }

@@ -18,7 +18,7 @@ import {
   stayAlive,
   writeSession,
 } from './session.ts'
-import { inWords } from './written.ts'
+import { withHttpFieldNames } from './written.ts'
 
 /**
  * Adds the routes that open, renew and close sessions, report a session's live owners, and poll or cancel waiting
@@ -35,7 +35,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     const isAlone = emergency?.isActive === true
     const session = isAlone
       ? { session: UNKNOWN_SESSION, ttlMs: Number(ttlMs), key: newKey() }
-      : await beginSession(exchange, caller, fields).catch(inWords([[/^installation$/, 'type']]))
+      : await beginSession(exchange, caller, fields).catch(withHttpFieldNames([[/^installation$/, 'type']]))
     if (isAlone) withoutCluster(exchange)
     else setSessionHeaders(exchange, caller, session)
     exchange.send(200, { session: writeSession(session), ttlMs: session.ttlMs })
@@ -73,7 +73,9 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
       withoutCluster(exchange)
       return exchange.send(200, local.own)
     }
-    const answer = await caller.admin.call(session, keep, { signal }).catch(inWords([[/^owners/, 'alive']]))
+    const answer = await caller.admin
+      .call(session, keep, { signal })
+      .catch(withHttpFieldNames([[/^owners/, 'alive']]))
     setSessionHeaders(exchange, caller, session)
     exchange.send(200, answer)
   })

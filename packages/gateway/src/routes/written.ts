@@ -3,7 +3,7 @@ import { badField, HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { operations } from '@tranca/protocol'
 import type { CommandRoute } from './commands.ts'
-import type { Words } from './reads-of.ts'
+import type { FieldRenames } from './reads-of.ts'
 
 // Some HTTP routes accept other field names than their operation has. This file makes errors name the fields as the
 // HTTP caller wrote them.
@@ -11,7 +11,7 @@ import type { Words } from './reads-of.ts'
 type Values = Readonly<Record<string, unknown>>
 
 /** The names of the gateway's own options, which a command's body may contain in addition to the operation's fields. */
-const beside: ReadonlySet<string> = new Set(['leaseMs', 'namespace', 'stateless'])
+const gatewayOptionNames: ReadonlySet<string> = new Set(['leaseMs', 'namespace', 'stateless'])
 
 /**
  * Returns the fields of a command from a request body. The gateway's own options are left out, and so are `null`
@@ -25,7 +25,7 @@ export function writtenIn(route: CommandRoute, body: Values): Record<string, unk
   const written: Record<string, unknown> = {}
   for (const name of Object.keys(body)) {
     const value = body[name]
-    if (value === null || (beside.has(name) && !requires(route, name))) continue
+    if (value === null || (gatewayOptionNames.has(name) && !requires(route, name))) continue
     const schema = Object.hasOwn(own, name) ? own[name]! : undefined
     if (schema === undefined) {
       const known = namesIn(route)
@@ -58,7 +58,7 @@ function namesIn({ op, path, reads }: CommandRoute): ReadonlySet<string> {
   if (known !== undefined) return known
   const inPlace = new Set([...(reads?.insteadOf ?? []), 'owner'])
   const fields = operations[op].request.fields.map(({ name }) => name).filter((name) => !inPlace.has(name))
-  const more = [...beside].filter((name) => name !== 'stateless' || op === 'license.checkout')
+  const more = [...gatewayOptionNames].filter((name) => name !== 'stateless' || op === 'license.checkout')
   const written = [...Object.keys(reads?.fields ?? {}), ...fields, ...more]
   const names = new Set(written.filter((name) => !path.includes(`{${name}}`)))
   allNames.set(path + op, names)
@@ -71,7 +71,7 @@ function namesIn({ op, path, reads }: CommandRoute): ReadonlySet<string> {
  *
  * @returns a function that rethrows the error, with the field name that the HTTP caller used
  */
-export function inWords(words: Words = []): (error: unknown) => never {
+export function withHttpFieldNames(words: FieldRenames = []): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof TrancaError) || error.code !== 'invalid') throw error
     const { field } = error.detail

@@ -3,14 +3,14 @@ import type { Gap } from './lists.ts'
 // Gaps (document numbers that were never used) must be declared to the tax authority. In Brazil, the deadline is the
 // 10th of the following month.
 
-const done: ReadonlySet<string> = new Set(['accepted', 'filed', 'used'])
+const SETTLED_FILING_STATES: ReadonlySet<string> = new Set(['accepted', 'filed', 'used'])
 
 /**
  * Returns true if a numbering gap must still be declared to the tax authority. Numbers outside the authorized ranges
  * could never be issued, so they need no declaration.
  */
 export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kind' | 'filing'>): boolean =>
-  mustFile && kind !== 'unauthorized' && !done.has(filing?.state ?? '')
+  mustFile && kind !== 'unauthorized' && !SETTLED_FILING_STATES.has(filing?.state ?? '')
 
 /**
  * Returns true if a numbering gap should be listed as open. That includes numbers that were issued but are on no

@@ -23,7 +23,7 @@ const KEPT_MAX = 10_000
  * The number of rows that each namespace may still add after a list has reached `KEPT_MAX`, so that one namespace
  * cannot hide the problems of another.
  */
-const KEPT_OF_EACH = 10
+const KEPT_PER_NAMESPACE = 10
 /**
  * The number of namespaces that are requested concurrently. A round trip costs the leader more than reading a small
  * namespace, so batching helps. A larger batch would delay the leader's event loop.
@@ -81,21 +81,22 @@ function prefetched<Page>(pages: AsyncGenerator<Page>): AsyncIterable<Page> {
  * A list of rows with a size limit, in which every namespace can still store a few rows. Rows must be added one
  * namespace after another.
  */
-class Kept<Row extends { readonly namespace: string }> {
+class BoundedRows<Row extends { readonly namespace: string }> {
   readonly rows: Row[] = []
 
   /** Adds a row to the list. Returns false, and drops the row, if the list is full. */
   add(row: Row): boolean {
-    const isFull = this.rows.length >= KEPT_MAX && this.rows.at(-KEPT_OF_EACH)!.namespace === row.namespace
+    const isFull =
+      this.rows.length >= KEPT_MAX && this.rows.at(-KEPT_PER_NAMESPACE)!.namespace === row.namespace
     if (!isFull) this.rows.push(row)
     return !isFull
   }
 }
 
 class Survey {
-  readonly counters = new Kept<Counter>()
-  readonly differing = new Kept<Reconciliation>()
-  readonly old = new Kept<Reconciliation>()
+  readonly counters = new BoundedRows<Counter>()
+  readonly differing = new BoundedRows<Reconciliation>()
+  readonly old = new BoundedRows<Reconciliation>()
   agreed: Numbering['agreed']
   due: GapsDue
   readonly #admin: Reader
@@ -161,7 +162,8 @@ class Survey {
     let isWhole = true
     try {
       for await (const page of reconciliations) {
-        for (const one of page.reconciliations) isWhole = this.#note({ ...one, namespace }) && isWhole
+        for (const one of page.reconciliations)
+          isWhole = this.#addReconciliation({ ...one, namespace }) && isWhole
         if (page.next !== undefined && this.#isLate) return false
       }
     } catch (error) {
@@ -171,7 +173,7 @@ class Survey {
     return isWhole
   }
 
-  #note(result: Reconciliation): boolean {
+  #addReconciliation(result: Reconciliation): boolean {
     if (result.differences > 0) return this.differing.add(result)
     if (isReconciledLongAgo(result, this.#nowMs)) return this.old.add(result)
     const { documents = 0, wallMs = result.wallMs } = this.agreed ?? {}

@@ -18,7 +18,7 @@ export interface ErpResult {
 
 const RETRY_MS = 250
 /** The failure reasons that a failover causes temporarily. The probe retries after these. */
-const PASSING: ReadonlySet<string> = new Set([
+const TRANSIENT_REASONS: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
   'EHOSTUNREACH',
@@ -32,7 +32,7 @@ const PASSING: ReadonlySet<string> = new Set([
 ])
 
 export function probeGateway(options: ProbeOptions): Promise<ErpResult> {
-  return patiently(options.timeoutMs, async (timeoutMs) => ({
+  return retryDuringFailover(options.timeoutMs, async (timeoutMs) => ({
     result: await probeHttpPort({ ...options, timeoutMs: timeoutMs() }),
     isRelayed: false,
     unreached: [],
@@ -43,7 +43,7 @@ export function probeCluster(
   addresses: readonly string[],
   options: Omit<ProbeOptions, 'address'>,
 ): Promise<ErpResult> {
-  return patiently(options.timeoutMs, async (timeoutMs) => {
+  return retryDuringFailover(options.timeoutMs, async (timeoutMs) => {
     const at = (address: string, relay = false) =>
       probeClientPort({ ...options, address, relay, timeoutMs: timeoutMs() })
     const tries = await Promise.all(addresses.map((address) => at(address)))
@@ -77,7 +77,7 @@ function progressOf({ failure, passed }: ProbeResult): number {
  * Repeats a round of probes while it fails for a temporary reason and enough of `totalMs` is left. Each attempt gets
  * half of the remaining time, so that an address that does not answer leaves time for the others.
  */
-async function patiently(
+async function retryDuringFailover(
   totalMs: number,
   round: (timeoutMs: () => number) => Promise<ErpResult>,
 ): Promise<ErpResult> {
@@ -86,7 +86,11 @@ async function patiently(
   for (;;) {
     const found = await round(() => leftMs() / 2)
     const { failure } = found.result
-    if (failure === undefined || !PASSING.has(failure.reason) || leftMs() < 0.4 * totalMs + RETRY_MS)
+    if (
+      failure === undefined ||
+      !TRANSIENT_REASONS.has(failure.reason) ||
+      leftMs() < 0.4 * totalMs + RETRY_MS
+    )
       return found
     await delay(RETRY_MS)
   }

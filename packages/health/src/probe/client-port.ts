@@ -33,7 +33,7 @@ export function probeClientPort(options: ProbeOptions): Promise<ProbeResult> {
   const { as, client, relay, token: auth } = options
   const steps = new Steps(options)
   return steps.run(async () => {
-    const wire = new Wire(await openSocket(steps, options))
+    const wire = new ProbeConnection(await openSocket(steps, options))
     if (as.kind === 'member' && !as.canLogIn) return wire.ping()
     await steps.step('login', async () => {
       const behalf = as.kind === 'member' ? as.behalf : undefined
@@ -68,7 +68,7 @@ export function probeClientPort(options: ProbeOptions): Promise<ProbeResult> {
  * Tests that the cluster can commit a write, without changing any state. Asks to resume session 0, which never exists.
  * Only the ledger sends the expected refusal, after a majority has the request on disk.
  */
-async function commitNothing(wire: Wire, key: Uint8Array): Promise<void> {
+async function commitNothing(wire: ProbeConnection, key: Uint8Array): Promise<void> {
   try {
     await wire.ask('session.resume', { session: 0, key, outstanding: [] })
   } catch (error) {
@@ -77,12 +77,12 @@ async function commitNothing(wire: Wire, key: Uint8Array): Promise<void> {
 }
 
 /** A minimal client of the binary protocol on one socket. It supports one request at a time. */
-class Wire {
+class ProbeConnection {
   readonly #socket: Socket
   readonly #frames = new FrameReader()
   readonly #writer = new Writer()
   #nextId = 0
-  #asked: OperationName | undefined
+  #pendingOperation: OperationName | undefined
   #waiting: { resolve(value: unknown): void; reject(error: Error): void } | undefined
   #failure: StepError | undefined
 
@@ -94,7 +94,7 @@ class Wire {
   }
 
   ask<N extends OperationName>(name: N, fields: FieldsOf<N>): Promise<ResultOf<N>> {
-    this.#asked = name
+    this.#pendingOperation = name
     encodeRequest(this.#writer, name, this.#nextId++, [], fields)
     return this.#send() as Promise<ResultOf<N>>
   }
@@ -117,13 +117,15 @@ class Wire {
     try {
       this.#frames.feed(chunk)
       for (let body = this.#frames.next(); body !== undefined; body = this.#frames.next())
-        this.#take(decodeServerFrame(body, () => this.#asked && operations[this.#asked]))
+        this.#handleFrame(
+          decodeServerFrame(body, () => this.#pendingOperation && operations[this.#pendingOperation]),
+        )
     } catch {
       this.#fail(new StepError('otherProgram'))
     }
   }
 
-  #take(frame: ServerFrame): void {
+  #handleFrame(frame: ServerFrame): void {
     if (frame.kind === 'ok') this.#waiting?.resolve(frame.value)
     else if (frame.kind === 'pong') this.#waiting?.resolve(undefined)
     else if (frame.kind === 'unreadable') this.#fail(new StepError('otherProgram'))

@@ -24,16 +24,19 @@ export function probeHttpPort(options: ProbeOptions): Promise<ProbeResult> {
     const agent = agentFor(await openSocket(steps, options), steps.signal, options)
     const ask = (method: string, path: string, body?: object): Promise<JsonAnswer> =>
       exchange(agent, options, { method, path, body })
-    if (as.kind === 'member' && !as.canLogIn) return askForNothing(ask)
+    if (as.kind === 'member' && !as.canLogIn) return expectNotFound(ask)
     await steps.step('login', async () => {
       // A member's probe requests the license validity, because the gateway must contact the leader to answer that.
-      if (as.kind === 'member') judgeAnswer(await ask('GET', '/v1/licenses/validity'), 'state')
-      else judgeAnswer(await ask('GET', '/v1/me'), 'role')
+      if (as.kind === 'member') requireField(await ask('GET', '/v1/licenses/validity'), 'state')
+      else requireField(await ask('GET', '/v1/me'), 'role')
     })
     if (as.kind === 'member') return
     const { namespace, feature } = as
     const session = await steps.step('session', async () =>
-      judgeAnswer(await ask('POST', '/v1/sessions', { namespace, client, ttlMs: SESSION_TTL_MS }), 'session'),
+      requireField(
+        await ask('POST', '/v1/sessions', { namespace, client, ttlMs: SESSION_TTL_MS }),
+        'session',
+      ),
     )
     await steps.step('write', () => ask('DELETE', `/v1/sessions/${encodeURIComponent(session)}`))
     const query = new URLSearchParams(
@@ -62,7 +65,7 @@ function agentFor(first: Socket, signal: AbortSignal, options: ProbeOptions): Ag
   })
 }
 
-function judgeAnswer(answer: JsonAnswer, field: string): string {
+function requireField(answer: JsonAnswer, field: string): string {
   const value = answer[field]
   if (typeof value !== 'string') throw new StepError('otherProgram')
   return value
@@ -72,7 +75,7 @@ function judgeAnswer(answer: JsonAnswer, field: string): string {
  * Checks that a Tranca gateway answers, by requesting a path that does not exist. A gateway replies `notFound` without
  * needing a login or the cluster.
  */
-async function askForNothing(ask: (method: string, path: string) => Promise<JsonAnswer>): Promise<void> {
+async function expectNotFound(ask: (method: string, path: string) => Promise<JsonAnswer>): Promise<void> {
   try {
     await ask('GET', '/v1/probe')
   } catch (error) {

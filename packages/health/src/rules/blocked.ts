@@ -12,7 +12,7 @@ const LONG_WAIT_MS = 60_000
 /**
  * The causes of license refusals that come from the license key itself. The findings about the key already report them.
  */
-const OF_KEY = ['notLicensed', 'expired', 'restricted', 'noHardlock']
+const LICENSE_KEY_CAUSES = ['notLicensed', 'expired', 'restricted', 'noHardlock']
 /** The causes of license refusals that are not deliberate: no administrator has decided to exclude the user. */
 const UNINTENDED = ['exhausted', 'reservedForOthers', 'notDistributed', 'invalid']
 
@@ -20,7 +20,7 @@ const UNINTENDED = ['exhausted', 'reservedForOthers', 'notDistributed', 'invalid
 export function checkBlocked({ blocked = [], products = [], sites }: Facts): Finding[] {
   const found = blocked.flatMap((one) => {
     const { product, name, installation, cause, waiting, waitedMs, refused } = one
-    if (OF_KEY.includes(cause)) return []
+    if (LICENSE_KEY_CAUSES.includes(cause)) return []
     // Skip production users of a product whose lease from the central cluster has ended, because another finding
     // reports that.
     const hasEnded = sites?.leases.some(

@@ -1,4 +1,4 @@
-import { type Examination, examined, type Facts } from '../facts.ts'
+import { type Examination, examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, type FindingCode, outage, warn } from '../finding.ts'
 import { stopsIn } from '../verdict/stops.ts'
 
@@ -43,7 +43,7 @@ const NEAR_CODES: ReadonlyMap<string, FindingCode> = new Map([
  * is preferred because it is the newest.
  */
 export function capacityIn(facts: Facts): Capacity | undefined {
-  const known = examined(facts).filter(({ capacity }) => capacity !== undefined)
+  const known = examinationsOf(facts).filter(({ capacity }) => capacity !== undefined)
   return (known.find(({ name }) => name === facts.best.name) ?? known[0])?.capacity
 }
 
@@ -71,7 +71,7 @@ export function checkMemory(facts: Facts): Finding[] {
  * objects, not only the ledger's data.
  */
 export function checkHeaps(facts: Facts): Finding[] {
-  return examined(facts).flatMap(({ name, capacity }) => {
+  return examinationsOf(facts).flatMap(({ name, capacity }) => {
     if (capacity?.ownHeap === undefined) return []
     const { liveBytes, maxBytes } = capacity.ownHeap
     const percent = Math.floor((100 * liveBytes) / maxBytes)

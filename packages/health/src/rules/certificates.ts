@@ -1,6 +1,6 @@
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, outage, warn } from '../finding.ts'
-import { ofAllMembers } from './unknown.ts'
+import { okIfAllSeen } from './unknown.ts'
 import { worst } from './worst.ts'
 
 const DAY_MS = 86_400_000
@@ -33,7 +33,7 @@ export function checkCertificates({ best, nowMs, patients }: Facts): Finding[] {
     })
   }
   const endMs = Math.min(...all.map(({ values }) => values.endMs))
-  return ofAllMembers(
+  return okIfAllSeen(
     { best },
     new Set(all.map(({ values }) => values.name)).size,
     ok('certificates', { endMs }),

@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, info, outage, warn } from '../finding.ts'
 import { worst } from './worst.ts'
 
@@ -18,7 +18,7 @@ const NEARLY_ALL = 0.75
  * The time after a client was refused during which a recorded use of its certificate does not prove a successful login.
  * A refused client also closes its earlier connections, and each close is recorded as a use.
  */
-const SETTLED_MS = 5_000
+const CLOSE_AFTER_REFUSAL_MS = 5_000
 const KILLED_SHOWN_MS = 600_000
 
 /**
@@ -26,9 +26,9 @@ const KILLED_SHOWN_MS = 600_000
  * report of the member that refused it most often is used.
  */
 export function checkRefusedClients(facts: Facts): Finding[] {
-  const all = examined(facts)
+  const all = examinationsOf(facts)
     .flatMap(({ refusedClients = [], wallMs }) =>
-      refusedClients.filter(({ ageMs, name }) => !hasGotIn(facts, name, wallMs - ageMs)),
+      refusedClients.filter(({ ageMs, name }) => !hasConnectedSince(facts, name, wallMs - ageMs)),
     )
     .toSorted((one, other) => Number(other.isLasting) - Number(one.isLasting) || other.count - one.count)
   const found = all
@@ -48,7 +48,7 @@ export function checkRefusedClients(facts: Facts): Finding[] {
 }
 
 function memberAt(facts: Facts, host: string): string | undefined {
-  const members = examined(facts).flatMap(({ configured }) => configured)
+  const members = examinationsOf(facts).flatMap(({ configured }) => configured)
   const there = members.filter(({ client }) => client.replace(/^\[|\]?:\d+$/g, '') === host)
   return [...new Set(there.map(({ name }) => name))].join(', ') || undefined
 }
@@ -58,11 +58,14 @@ function memberAt(facts: Facts, host: string): string | undefined {
  * members are checked, because an HTTP client presents its new certificate only to the member that holds the virtual
  * address at that time.
  */
-function hasGotIn({ nowMs, patients }: Facts, name: string, sinceMs: number): boolean {
+function hasConnectedSince({ nowMs, patients }: Facts, name: string, sinceMs: number): boolean {
   return patients.some(({ certificates }) =>
     certificates?.clients.some(
       (seen) =>
-        seen.name === name && !seen.isConnected && seen.endMs > nowMs && seen.seenMs > sinceMs + SETTLED_MS,
+        seen.name === name &&
+        !seen.isConnected &&
+        seen.endMs > nowMs &&
+        seen.seenMs > sinceMs + CLOSE_AFTER_REFUSAL_MS,
     ),
   )
 }
@@ -72,11 +75,13 @@ function hasGotIn({ nowMs, patients }: Facts, name: string, sinceMs: number): bo
  * release is too old to report that.
  */
 export function hasProductionSessions(facts: Facts): boolean {
-  return examined(facts).some((member) => member.name === facts.best.name && member.hasProductionSessions)
+  return examinationsOf(facts).some(
+    (member) => member.name === facts.best.name && member.hasProductionSessions,
+  )
 }
 
 export function checkLostSessions(facts: Facts): Finding[] {
-  return examined(facts).flatMap(({ lostSessions, name }) => {
+  return examinationsOf(facts).flatMap(({ lostSessions, name }) => {
     if (lostSessions === undefined) return []
     const { ageMs, count, machines = 0, names, of, silent } = lostSessions
     const values = { ageMs, clients: names.join(', ') || '?', name, of }

@@ -1,10 +1,10 @@
 import { cutLines, isAtCutLine, isLeaderBehindCut } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
-import { bad, because, type Finding, ok, outage, warn } from '../finding.ts'
+import { bad, type Finding, ok, outage, warn, withProblem } from '../finding.ts'
 import { isLeaderSlow, slowMembers } from '../slow.ts'
 import { bridgeIn, hungVoters, votesOf } from '../survival.ts'
 import { withoutLeader } from './no-leader.ts'
-import { ofAllMembers } from './unknown.ts'
+import { okIfAllSeen } from './unknown.ts'
 
 // These health rules combine the members' reports about their cluster. Most of them return one `ok` finding if all is
 // well.
@@ -45,12 +45,12 @@ export function checkMembers(facts: Facts): Finding[] {
     const { reason = '?', problem } = silent.find(({ address }) => address === client) ?? {}
     // An invited member is a Raft learner with an empty log until its machine joins the cluster.
     if (role === 'learner' && match === 0)
-      return because(problem, bad('memberNotJoined', { client, name, reason }))
+      return withProblem(problem, bad('memberNotJoined', { client, name, reason }))
     if (problem?.code === 'silence.diskFull') return bad('memberDiskFull', { name })
     // A slow leader is `bad`, because licenses and numbers cannot be checked without its response. A slow follower is
     // only a warning.
     if (slow.includes(id)) return (id === best.leader?.node ? bad : warn)('memberSlow', { client, name })
-    return because(problem, bad('memberSilent', { client, name, reason }))
+    return withProblem(problem, bad('memberSilent', { client, name, reason }))
   })
 }
 
@@ -73,16 +73,16 @@ export function checkConnections({ best, patients }: Facts): Finding[] {
       paths
         .filter(({ works }) => !works && there.has(id))
         .map(({ address, reason = '?', problem }) =>
-          because(problem, warn('pathBroken', { address, from: status.name, reason, to: name })),
+          withProblem(problem, warn('pathBroken', { address, from: status.name, reason, to: name })),
         ),
     ),
   )
   const findings = broken.map(({ from, id, troubles, problem }) =>
-    because(problem, bad('unreached', { from, reason: troubles.join('; ') || '?', to: nameOf(id) })),
+    withProblem(problem, bad('unreached', { from, reason: troubles.join('; ') || '?', to: nameOf(id) })),
   )
   if (findings.length + paths.length > 0) return [...findings, ...paths]
   const seen = patients.filter(({ examination }) => examination).length
-  return links.length === 0 ? [] : ofAllMembers({ best }, seen, ok('connections', { count: links.length }))
+  return links.length === 0 ? [] : okIfAllSeen({ best }, seen, ok('connections', { count: links.length }))
 }
 
 export function checkLag({ best }: Facts): Finding[] {
@@ -138,13 +138,13 @@ export function checkAddresses({ best, patients }: Facts): Finding[] {
     ...different,
   ]
   const seen = patients.filter(({ examination }) => examination).length
-  return findings.length > 0 ? findings : ofAllMembers({ best }, seen, ok('addresses'))
+  return findings.length > 0 ? findings : okIfAllSeen({ best }, seen, ok('addresses'))
 }
 
 export function checkVersions({ best, patients }: Facts): Finding[] {
   const versions = new Map(patients.map(({ status }) => [status.name, status.version]))
   const all = [...new Set(versions.values())]
-  if (all.length === 1) return ofAllMembers({ best }, patients.length, ok('versions', { version: all[0] }))
+  if (all.length === 1) return okIfAllSeen({ best }, patients.length, ok('versions', { version: all[0] }))
   const list = [...versions].map(([name, version]) => `${name} ${version}`).join(', ')
   return [warn('versionsDiffer', { list })]
 }
@@ -168,7 +168,7 @@ export function checkClocks({ best }: Facts): Finding[] {
   const seen = best.members.filter(
     ({ id, alive }) => id === best.node || (alive && clocks.some(({ member }) => member === id)),
   )
-  if (wrong.length === 0) return clocks.length === 0 ? [] : ofAllMembers({ best }, seen.length, ok('clocks'))
+  if (wrong.length === 0) return clocks.length === 0 ? [] : okIfAllSeen({ best }, seen.length, ok('clocks'))
   return wrong.map(({ name, offMs }) => {
     const values = { leader: best.name, name, offsetMs: Math.abs(offMs) }
     const judge = Math.abs(offMs) >= CLOCK_BAD_MS ? bad : warn
@@ -198,7 +198,7 @@ export function checkSettings({ best, patients }: Facts): Finding[] {
   })
   return different.length > 0 || known.length < 2
     ? different
-    : ofAllMembers({ best }, known.length, ok('settings'))
+    : okIfAllSeen({ best }, known.length, ok('settings'))
 }
 
 /** Checks that a recent backup exists. A backup on any one member is enough. */

@@ -1,8 +1,8 @@
 import { counterLabel } from '@tranca/protocol/internal'
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, warn } from '../finding.ts'
 
-type Database = NonNullable<ReturnType<typeof examined>[number]['databases']>[number]
+type Database = NonNullable<ReturnType<typeof examinationsOf>[number]['databases']>[number]
 type Numbers = Database['missing']
 
 /**
@@ -15,7 +15,7 @@ const UNNAMED = { client: '-', server: '-' }
  * Reports what the clients found when they checked the table `tranca_numbers` in the ERP databases, for all namespaces.
  */
 export function checkDatabases(facts: Facts): Finding[] {
-  const leader = examined(facts).find(({ name }) => facts.isLed && name === facts.best.name)
+  const leader = examinationsOf(facts).find(({ name }) => facts.isLed && name === facts.best.name)
   const all = (leader?.databases ?? []).flatMap(findingsOf)
   // Every database of a namespace reports the same `countersUnchecked` finding, so keep only the first.
   const isRepeated = ({ code, values }: Finding, at: number) =>

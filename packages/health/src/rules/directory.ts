@@ -1,4 +1,4 @@
-import { type Examination, examined, type Facts } from '../facts.ts'
+import { type Examination, examinationsOf, type Facts } from '../facts.ts'
 import { type Finding, type FindingCode, ok, warn } from '../finding.ts'
 
 // These health rules check whether the users in the company's LDAP directory can sign in to the monitor (the web
@@ -19,7 +19,7 @@ const codes: Readonly<Record<string, FindingCode>> = {
 }
 
 export function checkDirectory(facts: Facts): Finding[] {
-  const members = examined(facts).flatMap(({ name, directory }) =>
+  const members = examinationsOf(facts).flatMap(({ name, directory }) =>
     directory ? [{ name, ...directory }] : [],
   )
   // Warn only if no member reports a local administrator account, because a lagging member may not have that account

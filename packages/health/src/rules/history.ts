@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 
 // These health rules check that the audit trail reaches the external log server without holes. The leader sends the
@@ -13,12 +13,12 @@ interface Failure {
  * How long the warning about a hole (lost lines) in the audit trail is shown. The line that records the hole stays in
  * the trail permanently.
  */
-const HOLE_MS = 7 * 86_400_000
+const HOLE_WARNING_MS = 7 * 86_400_000
 /**
  * Matches the TLS error codes about certificates. Other findings explain these codes as faults of a member's
  * certificate, but for the audit trail they concern the log server's certificate.
  */
-const OF_CERTIFICATE = /CERT/
+const CERTIFICATE_ERROR = /CERT/
 
 const CAUSES: Readonly<Record<string, string>> = {
   DEPTH_ZERO_SELF_SIGNED_CERT: 'targetUntrusted',
@@ -40,11 +40,11 @@ export function undelivered(target: string, { reason, sinceMs }: Failure, count:
 }
 
 function causeOf(reason: string): string {
-  return CAUSES[reason] ?? (OF_CERTIFICATE.test(reason) ? `TLS: ${reason}` : reason)
+  return CAUSES[reason] ?? (CERTIFICATE_ERROR.test(reason) ? `TLS: ${reason}` : reason)
 }
 
 function unreachable(facts: Facts, target: string): Finding[] {
-  return examined(facts).flatMap(({ name, historyUnreachable: tried }) =>
+  return examinationsOf(facts).flatMap(({ name, historyUnreachable: tried }) =>
     tried?.target === target
       ? [warn('historyUnreachable', { name, target, cause: causeOf(tried.reason) })]
       : [],
@@ -57,7 +57,7 @@ export function checkHistory(facts: Facts): Finding[] {
   if (leader?.historyDelivery === undefined) return []
   const { target, waiting: count, failure, hole } = leader.historyDelivery
   const findings = failure === undefined ? unreachable(facts, target) : [undelivered(target, failure, count)]
-  if (hole !== undefined && leader.wallMs - hole.atMs < HOLE_MS) {
+  if (hole !== undefined && leader.wallMs - hole.atMs < HOLE_WARNING_MS) {
     const { atMs, lines, reason } = hole
     const [first] = lines.split('..')
     findings.push(warn(reason === 'restored' ? 'historyRestored' : 'historyDropped', { atMs, first, lines }))

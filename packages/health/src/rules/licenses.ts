@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 
 const DAY_MS = 86_400_000
@@ -18,7 +18,7 @@ export function checkLicense(facts: Facts): Finding[] {
     case 'unlicensed': {
       // A missing license key is an outage only if the vendor's public key is configured. Without that setting, the
       // cluster is meant only for locks and numbers.
-      const isExpected = examined(facts).some(({ settings }) => settings['license.vendorPublicKey'])
+      const isExpected = examinationsOf(facts).some(({ settings }) => settings['license.vendorPublicKey'])
       if (isExpected) return [outage('licenseMissing', values)]
       const isWanted = facts.best.service?.stops.some(({ cause }) => cause === 'notLicensed')
       return [(isWanted ? warn : info)('licenseMissing', values)]

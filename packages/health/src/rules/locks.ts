@@ -1,4 +1,4 @@
-import { type Examination, examined, type Facts } from '../facts.ts'
+import { type Examination, examinationsOf, type Facts } from '../facts.ts'
 import { type Finding, warn } from '../finding.ts'
 import { listOf } from '../verdict/names.ts'
 
@@ -7,7 +7,7 @@ import { listOf } from '../verdict/names.ts'
  * report them, as is always the case with an older release.
  */
 export function stuckLocksIn(facts: Facts): Examination['stuckLocks'] {
-  return examined(facts).find(({ name }) => name === facts.best.name)?.stuckLocks
+  return examinationsOf(facts).find(({ name }) => name === facts.best.name)?.stuckLocks
 }
 
 /**
@@ -22,12 +22,12 @@ export function checkStuckLocks(facts: Facts): Finding[] {
       name: `${namespace}/${name}`,
       namespace,
       lock: name,
-      holder: who(holder),
+      holder: ownerLabel(holder),
       session,
       heldMs,
     }
-    const senders = (missed?.last ?? []).map(who).join(', ')
-    const names = queued > 0 ? listOf(waiters.map(who), queued) : senders
+    const senders = (missed?.last ?? []).map(ownerLabel).join(', ')
+    const names = queued > 0 ? listOf(waiters.map(ownerLabel), queued) : senders
     if (more !== undefined) {
       const several = { ...values, count: more.count, waiters: names }
       // Advise ending the holder's session only if its stuck locks are too many to name. That is the last resort,
@@ -43,6 +43,6 @@ export function checkStuckLocks(facts: Facts): Finding[] {
   return rest > 0 ? [...named, warn('moreLocksStuck', { count: rest })] : named
 }
 
-function who({ client, owner }: { readonly client: string; readonly owner: string }): string {
+function ownerLabel({ client, owner }: { readonly client: string; readonly owner: string }): string {
   return owner === '' || client === '' ? owner + client : `${owner} (${client})`
 }

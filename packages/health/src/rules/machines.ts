@@ -1,6 +1,6 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, warn } from '../finding.ts'
-import { ofAllMembers } from './unknown.ts'
+import { okIfAllSeen } from './unknown.ts'
 
 // These health rules evaluate what each member reports about its own machine.
 
@@ -21,7 +21,7 @@ const DESCRIPTORS_WANTED = 4_096
  * A unit that was started but not enabled does not start again after a reboot.
  */
 export function checkUnits(facts: Facts): Finding[] {
-  return examined(facts).flatMap(({ container, disabledUnits = [], idleTimers = [], name }) => [
+  return examinationsOf(facts).flatMap(({ container, disabledUnits = [], idleTimers = [], name }) => [
     ...disabledUnits.map((unit) => warn('unitDisabled', { name, unit })),
     ...idleTimers
       .filter((unit) => !disabledUnits.includes(unit))
@@ -32,7 +32,7 @@ export function checkUnits(facts: Facts): Finding[] {
 }
 
 export function checkFiles(facts: Facts): Finding[] {
-  return examined(facts).flatMap(({ disks, foreignFiles, name, user }) => {
+  return examinationsOf(facts).flatMap(({ disks, foreignFiles, name, user }) => {
     const [file] = foreignFiles
     if (file === undefined) return []
     const directory = disks.find(({ use }) => use === 'data')?.path ?? file
@@ -41,18 +41,18 @@ export function checkFiles(facts: Facts): Finding[] {
 }
 
 export function checkDescriptors(facts: Facts): Finding[] {
-  const known = examined(facts).flatMap(({ descriptors, name }) =>
+  const known = examinationsOf(facts).flatMap(({ descriptors, name }) =>
     descriptors ? [{ name, ...descriptors }] : [],
   )
   const low = known.flatMap(({ max, name, open }) => {
     if (open >= DESCRIPTORS_BAD * max) return [bad('descriptorsFull', { max, name, open })]
     return max < DESCRIPTORS_WANTED ? [warn('descriptorsFew', { max, name })] : []
   })
-  return low.length > 0 ? low : ofAllMembers(facts, known.length, ok('descriptors'))
+  return low.length > 0 ? low : okIfAllSeen(facts, known.length, ok('descriptors'))
 }
 
 export function checkDisks(facts: Facts): Finding[] {
-  const disks = examined(facts).flatMap(({ disks, name }) => disks.map((disk) => ({ name, ...disk })))
+  const disks = examinationsOf(facts).flatMap(({ disks, name }) => disks.map((disk) => ({ name, ...disk })))
   const low = disks.flatMap((disk) => {
     const { freeBytes, freeFiles, name, path, totalFiles } = disk
     const values = { free: gigabytes(freeBytes), name, path }
@@ -63,11 +63,11 @@ export function checkDisks(facts: Facts): Finding[] {
     if (disk.inMemory === true) findings.push(warn('diskInMemory', { name, path }))
     return findings
   })
-  const unmeasured = examined(facts).filter(({ disks }) => !disks.some(({ use }) => use === 'data'))
+  const unmeasured = examinationsOf(facts).filter(({ disks }) => !disks.some(({ use }) => use === 'data'))
   if (low.length + unmeasured.length > 0)
     return [...low, ...unmeasured.map(({ name }) => info('diskUnknown', { name }))]
   const free = gigabytes(Math.min(...disks.map(({ freeBytes }) => freeBytes)))
-  return ofAllMembers(facts, examined(facts).length, ok('disks', { free }))
+  return okIfAllSeen(facts, examinationsOf(facts).length, ok('disks', { free }))
 }
 
 export function checkSyncTimes({ best, patients }: Facts): Finding[] {
@@ -82,7 +82,7 @@ export function checkSyncTimes({ best, patients }: Facts): Finding[] {
   // the hung disk reports that problem itself.
   if (best.members.some(({ hungMs }) => hungMs !== undefined)) return []
   const slowest = Math.max(...known.map(({ syncMs }) => syncMs))
-  return ofAllMembers({ best }, known.length, ok('syncTimes', { time: slowest.toFixed(1) }))
+  return okIfAllSeen({ best }, known.length, ok('syncTimes', { time: slowest.toFixed(1) }))
 }
 
 function gigabytes(bytes: number): string {

@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { type Finding, warn } from '../finding.ts'
 
 /**
@@ -6,7 +6,7 @@ import { type Finding, warn } from '../finding.ts'
  * value per company, so two customers with the same company code overwrite each other's value.
  */
 export function checkMetrics(facts: Facts): Finding[] {
-  const conflicts = examined(facts).find(({ name }) => name === facts.best.name)?.metricConflicts ?? []
+  const conflicts = examinationsOf(facts).find(({ name }) => name === facts.best.name)?.metricConflicts ?? []
   return conflicts.map(({ product, name, installation, company, counted, other }) =>
     warn('metricDiffers', {
       name: `${product}/${installation}/${company}`,

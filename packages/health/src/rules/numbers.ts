@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 import { worst } from './worst.ts'
 
@@ -119,7 +119,9 @@ export function isReconciledLongAgo(
  * faulty program has put on two documents. The finding is only a note, because a new cluster has had no comparison yet.
  */
 export function checkNeverReconciled(facts: Facts): Finding[] {
-  const never = examined(facts).find(({ name }) => facts.isLed && name === facts.best.name)?.neverReconciled
+  const never = examinationsOf(facts).find(
+    ({ name }) => facts.isLed && name === facts.best.name,
+  )?.neverReconciled
   return never === undefined ? [] : [info('neverReconciled', never)]
 }
 

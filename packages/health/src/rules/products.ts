@@ -24,7 +24,7 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
     list.some((id) => {
       const other = pools.get(`${id} ${own.installation}`)
       if (other === undefined || other === own || (assignedOnly && other.nature === 'named')) return false
-      return hasRoom(other)
+      return hasCapacity(other)
     })
   const found = counted.flatMap((one) => {
     const { product, name, nature, used, total, queued, installation } = one
@@ -39,14 +39,14 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
     }
     // A full product in a homologation (test) installation is only a note. A load test is no reason to buy units or to
     // raise an alarm.
-    if (installation === 'homologation') return hasRoom(one) ? [] : [info('homologationFull', values)]
+    if (installation === 'homologation') return hasCapacity(one) ? [] : [info('homologationFull', values)]
     if (used >= total && queued > 0) return [bad('productQueued', values)]
     const features = key?.features.filter(({ products: list }) => list.includes(product)) ?? []
     // Find the features that have no other product to take a unit from. For an on-demand product, that is all its
     // features: above its limit, a request is refused without trying the products listed after it.
     const depending = nature === 'onDemand' ? features : features.filter((feature) => !hasOther(feature, one))
     if (features.length > 0 && depending.length === 0) return []
-    if (hasRoom(one)) return [info('productNearlyFull', values)]
+    if (hasCapacity(one)) return [info('productNearlyFull', values)]
     return [warn('productFull', { ...values, features: namesOf(depending) || name })]
   })
   return worst(found, 'moreProducts')
@@ -56,7 +56,7 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
  * Returns true if the product can license another user. An on-demand product does not count users, so it serves all of
  * them as long as its usage does not exceed its limit.
  */
-function hasRoom({ nature, used, total, overdraft, available }: Product): boolean {
+function hasCapacity({ nature, used, total, overdraft, available }: Product): boolean {
   if (nature === 'enabling') return true
   if (nature === 'onDemand') return total > 0 && used <= total + overdraft
   return used < total || available > 0

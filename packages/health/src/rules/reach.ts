@@ -1,5 +1,5 @@
 import { isLeaderBehindCut } from '../cut-lines.ts'
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, ok, outage, warn } from '../finding.ts'
 import { isLeaderSlow } from '../slow.ts'
 import { isUnreached } from './service.ts'
@@ -49,7 +49,7 @@ export function checkVirtualAddress(facts: Facts): Finding[] {
  * virtual address, which the leader holds. Another member's port matters once that member leads.
  */
 export function checkHttp(facts: Facts): Finding[] {
-  const ports = examined(facts).flatMap(({ http, name }) => (http ? [{ name, ...http }] : []))
+  const ports = examinationsOf(facts).flatMap(({ http, name }) => (http ? [{ name, ...http }] : []))
   const silent = ports.flatMap(({ address, name, trouble: reason }) => {
     if (reason === undefined) return []
     return [(facts.isLed && name === facts.best.name ? outage : bad)('httpSilent', { address, name, reason })]

@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { type Finding, info, warn } from '../finding.ts'
 
 // These health rules check whether the cluster could be rebuilt in its current state if all its machines were lost.
@@ -14,10 +14,10 @@ const ALARM_FILE = 'alarm.yml'
  * member, so a setting in it is current as long as any member has the same value.
  */
 export function checkRecoveryFile(facts: Facts): Finding[] {
-  const members = examined(facts).flatMap(({ recoveryFile }) => recoveryFile ?? [])
+  const members = examinationsOf(facts).flatMap(({ recoveryFile }) => recoveryFile ?? [])
   const [last] = members.toSorted((one, other) => other.atMs - one.atMs)
   if (last === undefined) return []
-  const jobs = examined(facts).flatMap(({ alarms }) => alarms?.jobs ?? [])
+  const jobs = examinationsOf(facts).flatMap(({ alarms }) => alarms?.jobs ?? [])
   const valuesOf = (name: string): string[] =>
     name === ALARM_FILE
       ? jobs.flatMap(({ digest }) => digest ?? [])
@@ -35,7 +35,7 @@ export function checkRecoveryFile(facts: Facts): Finding[] {
  * copy the backups elsewhere.
  */
 export function checkBackupDisks(facts: Facts): Finding[] {
-  const members = examined(facts)
+  const members = examinationsOf(facts)
   if (members.length < facts.best.members.length) return []
   const writers = members.filter(({ backup }) => backup !== undefined)
   const isAtRisk = writers.length > 0 && writers.every(({ isBackupWithData }) => isBackupWithData)

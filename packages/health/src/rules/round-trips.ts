@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { type Finding, ok } from '../finding.ts'
 
 /**
@@ -8,7 +8,7 @@ import { type Finding, ok } from '../finding.ts'
 export function checkRoundTrips(facts: Facts): Finding[] {
   const { members } = facts.best
   const measured = (from: string, to: number): number[] =>
-    examined(facts)
+    examinationsOf(facts)
       .filter(({ name }) => name === from)
       .flatMap(({ peers }) => peers.find(({ id }) => id === to)?.roundTripUs ?? [])
   const pairs = members.flatMap((one, at) =>

@@ -1,5 +1,5 @@
 import { isLeaderBehindCut } from '../cut-lines.ts'
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 import { mayOthersServe } from './no-leader.ts'
 
@@ -17,13 +17,13 @@ const AGE_MAX_MS = 45_000
  * The time without a health check from the load balancer after which a member is reported as skipped by it. Cloud load
  * balancers check at least every 30 s.
  */
-const UNASKED_MS = 45_000
+const BALANCER_SILENCE_MS = 45_000
 
 type Port = 'client' | 'http'
 
 export function checkService(facts: Facts): Finding[] {
   const findings = [...checkPort(facts, 'client'), ...checkPort(facts, 'http')]
-  const isProbing = examined(facts).some(({ probes }) => probes !== undefined)
+  const isProbing = examinationsOf(facts).some(({ probes }) => probes !== undefined)
   if (isProbing && isLeaderAlone(facts))
     return [bad('serviceUnconfirmed', { name: facts.best.name }), ...findings]
   return findings.length === 0 && isProbing && facts.isLed ? [info('serviceUnknown')] : findings
@@ -34,8 +34,8 @@ export function checkService(facts: Facts): Finding[] {
  * no other. If no member runs probes, returns true if there is a leader.
  */
 export function isSeenServing(facts: Facts): boolean {
-  if (examined(facts).every(({ probes }) => probes === undefined)) return facts.isLed
-  return !isLeaderAlone(facts) && triesAt(facts, 'client').witnesses.some(({ failure }) => !failure)
+  if (examinationsOf(facts).every(({ probes }) => probes === undefined)) return facts.isLed
+  return !isLeaderAlone(facts) && recentProbesAt(facts, 'client').witnesses.some(({ failure }) => !failure)
 }
 
 /**
@@ -56,12 +56,12 @@ function isLeaderAlone({ best, isLed, isOneAsked, patients }: Facts): boolean {
  * only if there is no other.
  */
 export function isUnreached(facts: Facts, port: Port = 'client'): boolean {
-  const { witnesses } = triesAt(facts, port)
+  const { witnesses } = recentProbesAt(facts, port)
   return witnesses.length > 0 && witnesses.every(({ failure }) => failure)
 }
 
 function checkPort(facts: Facts, port: Port): Finding[] {
-  const { witnesses, isOnlyLeader } = triesAt(facts, port)
+  const { witnesses, isOnlyLeader } = recentProbesAt(facts, port)
   const served = witnesses.filter(({ failure }) => failure === undefined)
   const failed = witnesses
     .flatMap(({ address, failure, name }) => (failure ? [{ address, name, ...failure }] : []))
@@ -77,7 +77,7 @@ function checkPort(facts: Facts, port: Port): Finding[] {
     return [longest.forMs >= LASTING_MS ? outage('notServed', values) : info('serviceInterrupted', values)]
   }
   const servedAt = (address: string) => served.filter((one) => one.address === address)
-  const isBalanced = examined(facts).some(({ balancer }) => balancer)
+  const isBalanced = examinationsOf(facts).some(({ balancer }) => balancer)
   const lasting = failed.filter(({ forMs }) => forMs >= LASTING_MS)
   // Some probes succeeded, but there may be several load balancers. Select the lasting failures at the balancers
   // through which no probe succeeds.
@@ -103,8 +103,8 @@ function checkPort(facts: Facts, port: Port): Finding[] {
  * Returns the members' recent probe results for a port. The leader reaches its own address without using the network,
  * so its result is used only if there is no other.
  */
-function triesAt(facts: Facts, port: Port) {
-  const all = examined(facts).flatMap(({ name, probes = [] }) =>
+function recentProbesAt(facts: Facts, port: Port) {
+  const all = examinationsOf(facts).flatMap(({ name, probes = [] }) =>
     // Skip outdated probes and those with an empty address. The address is empty if the member had no leader to probe.
     probes
       .filter((probe) => probe.port === port && probe.address !== '' && probe.ageMs <= AGE_MAX_MS)
@@ -123,10 +123,10 @@ function namesOf(members: readonly { readonly name: string }[]): string {
  * only until that member becomes the leader.
  */
 export function checkBalancer(facts: Facts): Finding[] {
-  const all = examined(facts).flatMap(({ balancer, name }) =>
+  const all = examinationsOf(facts).flatMap(({ balancer, name }) =>
     balancer?.unaskedMs === undefined ? [] : [{ name, forMs: balancer.unaskedMs }],
   )
-  const skipped = all.filter(({ forMs }) => forMs >= UNASKED_MS)
+  const skipped = all.filter(({ forMs }) => forMs >= BALANCER_SILENCE_MS)
   if (skipped.length > 1 && skipped.length === all.length) return [warn('balancerAsksNobody')]
   return skipped.map((member) => warn('balancerSkips', member))
 }
@@ -137,7 +137,7 @@ export function checkBalancer(facts: Facts): Finding[] {
  * must be using another name.
  */
 export function checkCertifiedAddress(facts: Facts): Finding[] {
-  const all = examined(facts)
+  const all = examinationsOf(facts)
   const isUsed = all.some(({ isAddressCertified }) => isAddressCertified)
   return all.flatMap(({ balancer, isAddressCertified, name }) => {
     const report = facts.isLed && name === facts.best.name ? bad : warn

@@ -8,7 +8,7 @@ import { bad, type Finding, info, warn } from '../finding.ts'
  * Returns the `ok` finding of a check about all members, but only if the check has seen all of them. Otherwise returns
  * no finding.
  */
-export function ofAllMembers({ best }: Pick<Facts, 'best'>, seen: number, finding: Finding): Finding[] {
+export function okIfAllSeen({ best }: Pick<Facts, 'best'>, seen: number, finding: Finding): Finding[] {
   return seen >= best.members.length ? [finding] : []
 }
 

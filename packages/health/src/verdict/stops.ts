@@ -1,4 +1,4 @@
-import { examined, type Facts } from '../facts.ts'
+import { examinationsOf, type Facts } from '../facts.ts'
 import type { Stop } from './types.ts'
 
 /**
@@ -6,7 +6,7 @@ import type { Stop } from './types.ts'
  * status, which is newer, with its self-examination, which names the affected counters, products and clients.
  */
 export function stopsIn(facts: Facts): Stop[] {
-  const named = examined(facts).find(({ name }) => name === facts.best.name)?.stops ?? []
+  const named = examinationsOf(facts).find(({ name }) => name === facts.best.name)?.stops ?? []
   return (facts.best.service?.stops ?? []).map((stop) => ({
     ...named.find(({ service, cause }) => service === stop.service && cause === stop.cause),
     ...stop,

@@ -61,8 +61,8 @@ export function verdictWith(facts: Facts | undefined, findings: readonly Finding
   const service = best.service && { ...best.service, stops: stopsIn(facts) }
   const isUnexamined = patients.some(({ status, examination }) => status.hasUnservedClients && !examination)
   const evidence = [
-    ...ofLeader(service, health, license?.state),
-    ...findings.flatMap((finding) => ofFinding(finding, facts)),
+    ...evidenceFromLeader(service, health, license?.state),
+    ...findings.flatMap((finding) => evidenceFromFinding(finding, facts)),
     ...(votesOf(best, true, new Set()).spare < 0 ? [{ code: 'leaderUnconfirmed' }] : []),
     ...(isUnexamined ? [{ code: 'accessInDoubt' }] : []),
   ]
@@ -85,7 +85,7 @@ function withCaveat(verdict: ServiceVerdict, code: string): ServiceVerdict {
 export function verdictOfProbe({ failure, health, license }: ProbeResult): ClusterVerdict {
   if (failure !== undefined && failure.step !== 'license')
     return judge([{ code: 'probeFailed', isTotal: true }])
-  const evidence = ofLeader(health?.service, health, license)
+  const evidence = evidenceFromLeader(health?.service, health, license)
   if (failure !== undefined && !evidence.some(({ service, isTotal }) => service === 'licenses' && isTotal))
     evidence.push({ service: 'licenses', code: 'probeFailed', isTotal: false })
   return judge(evidence, license !== 'unlicensed')
@@ -154,7 +154,7 @@ function withoutLeader({ best, nowMs, patients, silent }: Facts): Evidence {
   return { code: 'noLeader', isTotal: true, ...since }
 }
 
-function ofLeader(
+function evidenceFromLeader(
   service: NodeHealth['service'],
   health: NodeHealth | undefined,
   license?: string,
@@ -162,14 +162,16 @@ function ofLeader(
   if (service !== undefined) return service.stops.map(({ cause, ...stop }) => ({ code: cause, ...stop }))
   // The leader's status has no report on the services. If its health response has none either, the leader runs an older
   // release. If the health response has one, the leader began to serve only after its status was read.
-  return health?.leader && !health.service ? ofOlderLeader(health, license) : [{ code: 'leaderUnconfirmed' }]
+  return health?.leader && !health.service
+    ? evidenceFromOlderLeader(health, license)
+    : [{ code: 'leaderUnconfirmed' }]
 }
 
 /**
  * Derives the evidence about stopped services from the health report of a leader of release 0.3.0 or older. Such a
  * leader does not report which requests for numbers it refuses.
  */
-function ofOlderLeader(health: NodeHealth, license: string | undefined): Evidence[] {
+function evidenceFromOlderLeader(health: NodeHealth, license: string | undefined): Evidence[] {
   const evidence = problemsOf(health).flatMap(({ code, values }): Evidence[] => {
     if (code === 'noHardlockOver') return [{ code: 'noHardlock', isTotal: true }]
     if (code === 'noHardlock') return [{ service: 'licenses', code, isTotal: true }]
@@ -187,7 +189,7 @@ function ofOlderLeader(health: NodeHealth, license: string | undefined): Evidenc
  * Converts a finding into evidence about stopped services. Covers what the leader's ledger cannot detect: hung disks,
  * and the network path from the ERPs to the cluster.
  */
-function ofFinding({ code, outage, severity, values }: Finding, facts: Facts): Evidence[] {
+function evidenceFromFinding({ code, outage, severity, values }: Finding, facts: Facts): Evidence[] {
   if (severity === 'bad' && SUSPICIONS.has(code)) return [{ code: 'accessInDoubt' }]
   if (!outage) return []
   const address = String(values.address)

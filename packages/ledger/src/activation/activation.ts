@@ -25,7 +25,7 @@ export interface Binding {
  * A request to the vendor's license service that was sent, or is about to be. It is stored so that a new leader sends
  * the same request.
  */
-export interface Asking {
+export interface PendingRequest {
   readonly nonce: string
   readonly wallMs: number
 }
@@ -39,9 +39,9 @@ export interface ActivationRow {
   readonly seed: string
   readonly binding?: Binding | undefined
   /** The activation request that the vendor's service has not answered yet. */
-  readonly begun?: (Asking & { readonly installationId: string }) | undefined
+  readonly begun?: (PendingRequest & { readonly installationId: string }) | undefined
   /** The request to refresh the license key that the vendor's service has not answered yet. */
-  readonly asked?: Asking | undefined
+  readonly asked?: PendingRequest | undefined
   /**
    * The URL and public keys of the vendor's service, as given in the activation. They apply where the configuration
    * does not set them.
@@ -81,7 +81,7 @@ export class Activation implements Row<'I', ActivationRow> {
 
   begin(
     identity: Pick<ActivationRow, 'clusterUuid' | 'seed'>,
-    begun: Asking & { readonly installationId: string },
+    begun: PendingRequest & { readonly installationId: string },
   ): void {
     const { binding, service } = this.#row ?? {}
     // Keep the cluster's existing identity, unless the cluster is a copy. A test cluster that was restored from a
@@ -94,7 +94,7 @@ export class Activation implements Row<'I', ActivationRow> {
     this.#set({ ...row, begun })
   }
 
-  ask(asked: Asking): void {
+  ask(asked: PendingRequest): void {
     if (this.#row?.binding === undefined || this.#row.asked !== undefined) return
     this.#set({ ...this.#row, asked })
   }

@@ -5,7 +5,7 @@ import { type NamespaceTable, SortedTable } from './namespace-table.ts'
  * The parameters of a request for one page of a list: at most `limit` names that begin with `prefix` and sort after
  * `after`.
  */
-interface Asked {
+interface PageRequest {
   readonly prefix: string
   readonly after?: string
   readonly limit: number
@@ -15,7 +15,7 @@ interface Asked {
  * The paging fields of a response. `next` is where the next page begins. `total`, set only on the first page, is the
  * number of rows on all pages. Both are absent on the last page.
  */
-interface Rest {
+interface Paging {
   readonly next?: string
   readonly total?: number
 }
@@ -28,10 +28,10 @@ interface Rest {
 export function page<Row extends { readonly key: string }>(
   table: NamespaceTable<Row>,
   namespace: string,
-  { prefix, after, limit }: Asked,
+  { prefix, after, limit }: PageRequest,
   max: number,
   isWanted?: (row: Row) => boolean,
-): { readonly keys: readonly string[]; readonly rest: Rest } {
+): { readonly keys: readonly string[]; readonly rest: Paging } {
   const begin = nameKey(namespace, prefix)
   const afterKey = after === undefined ? undefined : nameKey(namespace, after)
   const size = pageSize(limit, max)

@@ -26,7 +26,7 @@ export class Client implements Row {
   }
 }
 
-type Shown = CredentialId & { readonly role: string; readonly issuer?: string | undefined }
+type PresentedCredential = CredentialId & { readonly role: string; readonly issuer?: string | undefined }
 
 /**
  * The read-only view of the credentials with which a member decides whether to accept a client's certificate or token.
@@ -39,7 +39,7 @@ export interface CredentialsView {
   readonly version: number
   isRefused(name: string, shown: CredentialId): boolean
   /** Returns true if this certificate or token is already stored for the client name, with the same role and issuer. */
-  has(name: string, shown: Shown): boolean
+  has(name: string, shown: PresentedCredential): boolean
   /**
    * Returns the key id of the authority that signed a client's certificate. Undefined for a token, or if the issuer is
    * not known.
@@ -65,7 +65,7 @@ export class Credentials implements CredentialsView {
     return isRefused(this.get(name), shown)
   }
 
-  has(name: string, { serial, role, issuer }: Shown): boolean {
+  has(name: string, { serial, role, issuer }: PresentedCredential): boolean {
     if (issuer && this.#core.level >= ISSUER_LEVEL && issuer !== this.issuerOf(name, serial)) return false
     return this.get(name).entries.some((entry) => entry.serial === serial && entry.role === role)
   }
@@ -81,11 +81,11 @@ export class Credentials implements CredentialsView {
 
   /** Returns true if this client name can be stored, if necessary by evicting a name that has no revocation. */
   hasRoomFor(name: string): boolean {
-    return this.fits(name) || this.#spare() !== undefined
+    return this.fits(name) || this.#findEvictable() !== undefined
   }
 
   set(name: string, value: ClientRow): void {
-    const spare = this.fits(name) ? undefined : this.#spare()
+    const spare = this.fits(name) ? undefined : this.#findEvictable()
     if (spare !== undefined) {
       this.table.delete(spare.name)
       this.#core.rows.remove(spare)
@@ -100,7 +100,7 @@ export class Credentials implements CredentialsView {
    * Returns the client name to evict: of those without any revocation, the one that has had no new credential for the
    * longest time. Ties are decided by name, because the map's order differs among members.
    */
-  #spare(): Client | undefined {
+  #findEvictable(): Client | undefined {
     const lastMs = ({ value }: Client) => value.entries.at(-1)?.atMs ?? 0
     let found: Client | undefined
     for (const client of this.table.values()) {

@@ -39,7 +39,9 @@ export const credentialRevoke: SessionCommand<'credential.revoke', Looked> = {
         ? withAllRevoked(before, { atMs: core.wallMs, by: session.who, reason })
         : withOneRevoked(before, serial, core.wallMs)
     if (typeof row === 'number') return refuse('credentialsExceeded', { max: row, name })
-    return isHit(session, request, row) ? refuse('notRevocable', { name, why: 'own' }) : { ok: true, row }
+    return usesRevokedCredential(session, request, row)
+      ? refuse('notRevocable', { name, why: 'own' })
+      : { ok: true, row }
   },
 
   take(state, session, request, { row }) {
@@ -48,7 +50,7 @@ export const credentialRevoke: SessionCommand<'credential.revoke', Looked> = {
     credentials.set(name, row)
     credentials.version += 1
     history.write('client.revoked', { name, by: session.who, value: serial, reason })
-    const ending = [...sessions.table.values()].filter((each) => isHit(each, request, row))
+    const ending = [...sessions.table.values()].filter((each) => usesRevokedCredential(each, request, row))
     for (const each of ending) endByAdministrator(state, each, 'revoked')
     return { ok: true, value: { sessions: ending.length } }
   },
@@ -79,6 +81,6 @@ function withOneRevoked(before: ClientRow, serial: string, atMs: number): Client
   return withState(row, row.entries.find((entry) => entry.serial === serial)!, true)
 }
 
-function isHit({ credential }: Session, { name, serial }: Request, row: ClientRow): boolean {
+function usesRevokedCredential({ credential }: Session, { name, serial }: Request, row: ClientRow): boolean {
   return credential?.name === name && (serial === undefined || isRefused(row, credential))
 }

@@ -6,7 +6,7 @@ import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { countBetween, isValue } from '../sequence/digits.ts'
 import type { Counter } from '../sequence/sequence.ts'
-import { cap, scopeOf } from '../sequence/sequences.ts'
+import { scopeOf, toSafeCount } from '../sequence/sequences.ts'
 import { checkPeriod } from '../sequence/settle.ts'
 import type { Database } from './database.ts'
 import { type Dismissal, dismissClaim, findClaim } from './dismiss.ts'
@@ -70,7 +70,7 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
     }
     const { id, namespace } = database.value
     if (only === undefined) {
-      if (core.level < DISMISSAL_LEVEL && numbers === 0n && !hasOtherSign(database))
+      if (core.level < DISMISSAL_LEVEL && numbers === 0n && !hasOtherWarning(database))
         for (const claimed of claims.of(namespace, id)) claims.dismiss(claimed, claimed.largest!)
       databases.accept(database)
     }
@@ -80,7 +80,7 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
       reason,
       namespace,
     })
-    return { ok: true, value: { count: cap(numbers) } }
+    return { ok: true, value: { count: toSafeCount(numbers) } }
   },
 }
 
@@ -89,6 +89,6 @@ function labelOf(counter: Counter, { from, to }: Range): string {
   return `${nameOf(counter.sequence.key)} ${company}/${branch}/${period} ${from}..${to}`
 }
 
-function hasOtherSign({ value: { first, isAccepted, isEmptied, twinMs, aheadMs } }: Database): boolean {
+function hasOtherWarning({ value: { first, isAccepted, isEmptied, twinMs, aheadMs } }: Database): boolean {
   return (first !== undefined && !isAccepted) || isEmptied || twinMs !== undefined || aheadMs !== undefined
 }

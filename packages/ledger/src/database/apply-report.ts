@@ -12,7 +12,7 @@ import {
   NUMBER_SPANS_MAX,
   type Report,
 } from './report.ts'
-import type { Wanted } from './task.ts'
+import type { RangeToCount } from './task.ts'
 
 // Updates the ledger's record of a database's confirmed numbers (found, unchecked or lost) from the rows that a client
 // has counted in that database's table `tranca_numbers`.
@@ -27,7 +27,7 @@ const OLDEST_MAX = 100n
  * Records which confirmed numbers a client has found or missed in the database's table. Returns the ranges to count
  * next, an empty list if the unchecked numbers are to be counted next, or undefined if the check is finished.
  */
-export function applyReport(state: State, database: Database, report: Report): Wanted[] | undefined {
+export function applyReport(state: State, database: Database, report: Report): RangeToCount[] | undefined {
   const { core, sequences } = state
   const { databases } = sequences
   const { observer, numbers } = report

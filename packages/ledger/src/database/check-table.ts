@@ -6,7 +6,7 @@ import { hasServedSince } from '../recovery/interruptions.ts'
 import type { State } from '../state.ts'
 import { applyReport } from './apply-report.ts'
 import { noteCommitted } from './committed.ts'
-import { noteAhead, noteTimeline } from './counts.ts'
+import { noteTableAheadOfCluster, noteTimeline } from './counts.ts'
 import type { Database } from './database.ts'
 import { noteUncommitted } from './held-doubts.ts'
 import { checkAtLevel6 } from './level6-check.ts'
@@ -41,7 +41,7 @@ const IDLE_MS = 60_000
  * For this time after rows were first missed, or a second table with the same id was found, the table is checked as
  * often as a table that gets new rows.
  */
-const EXPECTED_MS = 600_000
+const FREQUENT_CHECKS_MS = 600_000
 /**
  * The limit on the steps of the table check that a program runs when it starts. The program must not wait for a long
  * count. But it does several steps, because it may be the only program, and may exit at once.
@@ -61,7 +61,7 @@ export const sequenceCheckTable: SessionCommand<'sequence.checkTable'> = {
       if (committed && (database || state.core.level >= CAPACITY_LEVEL))
         noteCommitted(state, session, database?.value.id ?? request.database, committed)
       if (database && uncommitted) noteUncommitted(state, database, uncommitted)
-      if (database && failure) noteTry(state, session, database, failure)
+      if (database && failure) noteCheckAttempt(state, session, database, failure)
       return { ok: true, value: {} }
     }
     const isUnknown = request.start === 'otherServer' && database?.value.mark === undefined
@@ -84,7 +84,8 @@ export function isCheckDue(database: Database | undefined, wallMs: number): bool
   // from the last one begun. A client with useless checks must not take the turns of the other clients.
   const lastMs = other !== undefined || (failing?.tries ?? 0) > 1 ? mark : issued
   const changedMs = missingSinceMs ?? other?.sinceMs
-  const isBusy = database.pending.size > 0 || (changedMs !== undefined && wallMs - changedMs < EXPECTED_MS)
+  const isBusy =
+    database.pending.size > 0 || (changedMs !== undefined && wallMs - changedMs < FREQUENT_CHECKS_MS)
   return Math.abs(wallMs - lastMs) >= (isBusy ? BUSY_MS : IDLE_MS)
 }
 
@@ -100,7 +101,7 @@ function answer(
   // Several clients may have been asked to check the table at the same moment. Begin no check if another client has
   // already taken this turn.
   if (task === undefined && request.ifDue && !isCheckDue(database, core.wallMs)) return {}
-  if (task === undefined) noteTry(state, session, database)
+  if (task === undefined) noteCheckAttempt(state, session, database)
   // Send a new task if the request has none, or if the task's marker row has an outdated name. The name changes when
   // the feature level or the table's id changes during the check.
   if (task?.counter !== ownMarkCounter(database)) return nextTask(state, database, task)
@@ -129,7 +130,7 @@ function answer(
   if (report.unissuedFromMs !== undefined) {
     if (hasServedSince(core, report.unissuedFromMs))
       sequences.databases.change(database, { foreignMarkMs: core.wallMs })
-    else noteAhead(state, database)
+    else noteTableAheadOfCluster(state, database)
   }
   if (!isLatest || report.last !== (mark === undefined ? undefined : markText(mark))) {
     // Another client has finished a check of the table meanwhile, so this report is outdated. Repeat the check if the
@@ -206,7 +207,7 @@ function acceptUnmarked(state: State, database: Database, task: Task, report: Re
  * Records that a table check has begun or failed. Each check counts as failing until its result arrives, so failures
  * are also detected for clients of release 0.3.0, which do not report them.
  */
-function noteTry(
+function noteCheckAttempt(
   { core, sequences }: State,
   { client }: Session,
   database: Database,

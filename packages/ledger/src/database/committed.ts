@@ -1,5 +1,5 @@
 import type { RequestOf } from '@tranca/protocol'
-import { isClosed } from '../core.ts'
+import { blocksNewCounters } from '../core.ts'
 import type { Session } from '../graph.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameOf, namespaceOf } from '../names.ts'
@@ -39,16 +39,23 @@ export function noteCommitted(state: State, session: Session, database: number, 
   const counters = new Map(named.map((counter) => [counter.tableKey, counter]))
   for (const { counter: key, value } of committed) {
     const counter = counters.get(key)
-    if (counter !== undefined && !isForgotten(counter, namespace, value)) continue
+    if (counter !== undefined && !isBeyondLastNumber(counter, namespace, value)) continue
     if (counter === undefined && sequences.closures.hasTableKey(namespace, key)) continue
-    if (isCopyUsed && (counter === undefined ? !isClosed(core.loss, namespace) : counter.heldFrom === 0))
+    if (
+      isCopyUsed &&
+      (counter === undefined ? !blocksNewCounters(core.loss, namespace) : counter.heldFrom === 0)
+    )
       continue
     const isNew = sequences.claims.add(namespace, key, { value, database, client })
-    if (isNew && counter?.heldFrom === 0) goOnAfter(state, session, counter, value)
+    if (isNew && counter?.heldFrom === 0) skipPastCommitted(state, session, counter, value)
   }
 }
 
-function isForgotten({ key, last, sequence: { spec } }: Counter, namespace: string, value: string): boolean {
+function isBeyondLastNumber(
+  { key, last, sequence: { spec } }: Counter,
+  namespace: string,
+  value: string,
+): boolean {
   return namespaceOf(key) === namespace && isValue(value, spec.digits, spec.width) && value > last
 }
 
@@ -57,7 +64,7 @@ function isForgotten({ key, last, sequence: { spec } }: Counter, namespace: stri
  * the jump exceeds `jumpMax`. The client's report stays stored, because some numbers may have been issued twice since
  * the release.
  */
-function goOnAfter(state: State, session: Session, counter: Counter, value: string): void {
+function skipPastCommitted(state: State, session: Session, counter: Counter, value: string): void {
   const { sequence, last } = counter
   const { spec, jumpMax = state.core.limits.jumpMax } = sequence
   const next = nextNew(counter, spec)

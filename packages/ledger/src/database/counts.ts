@@ -5,7 +5,7 @@ import type { State } from '../state.ts'
 import type { Confirmed, Database } from './database.ts'
 import { isExpired } from './databases.ts'
 import { divide } from './ranges.ts'
-import type { Counted, Wanted } from './task.ts'
+import type { Counted, RangeToCount } from './task.ts'
 
 // Applies the row counts from a check of the table `tranca_numbers` to the ledger. All feature levels share these
 // functions.
@@ -53,7 +53,7 @@ function uncheck({ core, sequences }: State, confirmed: Confirmed): void {
  * Records the row count of one range of confirmed numbers. If the count does not show which numbers are missing,
  * returns the smaller ranges that must be counted next.
  */
-export function noteCount({ sequences }: State, { confirmed, found, ...range }: Counted): Wanted[] {
+export function noteCount({ sequences }: State, { confirmed, found, ...range }: Counted): RangeToCount[] {
   if (found === 'some' || found === 'unclear') {
     return divide(range, PARTS, confirmed.counter.sequence.spec.digits).map((part) => ({
       confirmed,
@@ -93,7 +93,7 @@ export function noteTimeline({ core, sequences }: State, database: Database, nam
  * this database shares with another one. Other counters are safe: a table refuses each number that it already has, but
  * cannot refuse the numbers that another database has used.
  */
-export function noteAhead(state: State, database: Database): void {
+export function noteTableAheadOfCluster(state: State, database: Database): void {
   const { core, sequences } = state
   sequences.databases.change(database, { aheadMs: core.wallMs })
   for (const counter of sequences.databases.sharedCounters(database)) holdCounter(state, counter)

@@ -227,7 +227,7 @@ export class Databases {
       this.#byCounter
         .get(counter)
         ?.find((one) => one.generation === generation && one.database.value.id === binding.database) ??
-      this.#begin(session, counter, binding.database, generation)
+      this.#openConfirmed(session, counter, binding.database, generation)
     if (confirmed === undefined) return
     confirmed.unchecked.add({ from: value, to: value })
     if (this.#core.level >= PROOF_LEVEL) {
@@ -325,7 +325,7 @@ export class Databases {
     this.#core.namespaces.open(database.value.namespace).charge('checks', sign * bytes)
   }
 
-  #begin(session: Session, counter: Counter, id: number, generation: number): Confirmed | undefined {
+  #openConfirmed(session: Session, counter: Counter, id: number, generation: number): Confirmed | undefined {
     const database = this.open(session, id)
     // If the requested id is an alias (a former id of the table), the record may already exist under the current id.
     const known =

@@ -74,7 +74,7 @@ export function stillUncommitted(
 }
 
 /** Returns true if the number was reserved for the database with this namespace and id. */
-export function isOf(
+export function isReservedForDatabase(
   { sequences }: State,
   { binding, counter }: Doubt | Reservation,
   namespace: string,

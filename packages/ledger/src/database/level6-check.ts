@@ -1,5 +1,5 @@
 import type { State } from '../state.ts'
-import { noteAhead, noteCount, noteTimeline, uncheckAll } from './counts.ts'
+import { noteCount, noteTableAheadOfCluster, noteTimeline, uncheckAll } from './counts.ts'
 import type { Database } from './database.ts'
 import { isHeld } from './held-doubts.ts'
 import {
@@ -12,6 +12,7 @@ import {
   markSpan,
   markText,
   numberSpans,
+  type RangeToCount,
   STEPS_MAX,
   type TableCheckRequest,
   type TableCheckResult,
@@ -19,7 +20,6 @@ import {
   type TaskSpan,
   WAIT_MS,
   WAITS_MAX,
-  type Wanted,
   waitForMark,
 } from './task.ts'
 
@@ -59,7 +59,7 @@ export function checkAtLevel6(
     return isLatest ? waitForMark(task) : nextTask(state, database, task)
   }
   const report = reportOf(database, task, counts)
-  if (report.hasUnissued) noteAhead(state, database)
+  if (report.hasUnissued) noteTableAheadOfCluster(state, database)
   if (!isLatest || report.last !== (mark === undefined ? undefined : markText(mark))) {
     // Another client has finished a check of the table meanwhile, so this report is outdated. Repeat the check if the
     // report shows missing rows, or if the client is starting on another database server.
@@ -151,7 +151,7 @@ function nextTask(
   state: State,
   database: Database,
   before: Task | undefined,
-  { waitMs = 0, parts = [] }: { readonly waitMs?: number; readonly parts?: readonly Wanted[] } = {},
+  { waitMs = 0, parts = [] }: { readonly waitMs?: number; readonly parts?: readonly RangeToCount[] } = {},
 ): TableCheckResult {
   const { namespace, mark, abandoned, issued } = database.value
   const counter = markCounter(namespace)

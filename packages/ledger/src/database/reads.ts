@@ -4,14 +4,14 @@ import type { Read } from '../operation.ts'
 import { countBetween } from '../sequence/digits.ts'
 import type { Doubt } from '../sequence/doubts.ts'
 import type { Counter } from '../sequence/sequence.ts'
-import { cap, scopeOf } from '../sequence/sequences.ts'
+import { scopeOf, toSafeCount } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
 import type { Confirmed, Database, Observer } from './database.ts'
-import { isHeld, isOf } from './held-doubts.ts'
+import { isHeld, isReservedForDatabase } from './held-doubts.ts'
 import { type Range, Ranges } from './ranges.ts'
 import { lastMarkCounter } from './report.ts'
 import { markText } from './task.ts'
-import { mayLag, otherTable, TWIN_MS } from './two-tables.ts'
+import { mayLag, OTHER_TABLE_TIMEOUT_MS, otherTable } from './two-tables.ts'
 
 export type DatabaseView = ResultOf<'sequence.databases'>['databases'][number]
 
@@ -59,12 +59,15 @@ export function troubledDatabases(state: State, wallMs: number): DatabaseView[] 
     .filter(({ value }) => value.aliasOf === undefined)
     .filter(
       (database) =>
-        Object.keys(signsOf(state, database, wallMs)).length > 0 ||
-        isSecond(state, database, wallMs) ||
+        Object.keys(warningsOf(state, database, wallMs)).length > 0 ||
+        needsSharedCounterWarning(state, database, wallMs) ||
         recentlyEmptied(database, wallMs) !== undefined ||
         doubts
           .in(database.value.namespace)
-          .some((one) => isHeld(one) && isOf(state, one, database.value.namespace, database.value.id)) ||
+          .some(
+            (one) =>
+              isHeld(one) && isReservedForDatabase(state, one, database.value.namespace, database.value.id),
+          ) ||
         database.lacking.size > 0,
     )
   troubled.sort((a, b) => a.value.order - b.value.order || a.value.id - b.value.id)
@@ -97,19 +100,19 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
       .in(namespace)
       .filter(isWanted)
       .map(({ counter, value }) => ({ counter, from: value, to: value, inDoubt: true }))
-  const lost = mayLag(database, wallMs) ? [] : joined(listed(({ lost }) => lost.list))
+  const lost = mayLag(database, wallMs) ? [] : mergeRanges(listed(({ lost }) => lost.list))
   const other = otherTable(state, database, wallMs)?.checkedBy ?? catalogWithMissing(database)
   const emptied = recentlyEmptied(database, wallMs)
   // List the lost confirmed numbers before the numbers in doubt, so that numbers in doubt never push them out of a
   // truncated list.
   const missing = [
     ...(other === undefined ? lost : []),
-    ...joined(doubts((one) => isHeld(one) && isOf(state, one, namespace, id))),
+    ...mergeRanges(doubts((one) => isHeld(one) && isReservedForDatabase(state, one, namespace, id))),
   ]
-  const second = isSecond(state, database, wallMs) && {
+  const second = needsSharedCounterWarning(state, database, wallMs) && {
     first: first!,
-    drawn: numbersOf(joined(listed(({ found, unchecked }) => [...found.list, ...unchecked.list])), 0),
-    waiting: numbersOf(joined(doubts((one) => isOf(state, one, namespace, first!))), 0),
+    drawn: numbersOf(mergeRanges(listed(({ found, unchecked }) => [...found.list, ...unchecked.list])), 0),
+    waiting: numbersOf(mergeRanges(doubts((one) => isReservedForDatabase(state, one, namespace, first!))), 0),
   }
   return {
     namespace,
@@ -125,7 +128,7 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
     isEmptied: isEmptied || (emptied !== undefined && missing.length === 0),
     isIncomplete: confirmed.some(({ isIncomplete, lost }) => isIncomplete && lost.list.length > 0),
     moreRanges: Math.max(0, missing.length - skip - RANGES_MAX),
-    ...signsOf(state, database, wallMs),
+    ...warningsOf(state, database, wallMs),
     ...(missingSinceMs !== undefined &&
       confirmed.some((one) => one.lost.list.length > 0) && { missingSinceMs }),
     ...(second && { second }),
@@ -134,7 +137,7 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
       emptied: {
         sinceMs: emptied.seenMs,
         checkedBy: nameObserver(emptied),
-        numbers: numbersOf(joined(listed((one) => one.emptied.list)), 0),
+        numbers: numbersOf(mergeRanges(listed((one) => one.emptied.list)), 0),
       },
     }),
   }
@@ -166,12 +169,12 @@ function recentlyEmptied({ value: { emptied }, confirmed }: Database, wallMs: nu
  * Returns the warnings about a database. The warning that its table is ahead of the cluster (`aheadMs`) ends when the
  * cluster is restored.
  */
-function signsOf(state: State, database: Database, wallMs: number) {
+function warningsOf(state: State, database: Database, wallMs: number) {
   const { core, sequences } = state
   const { namespace, id, client, aheadMs, foreignMarkMs, failing, olderMarks, issued } = database.value
   const answeredMs = otherTable(state, database, wallMs)?.checkedBy.seenMs ?? database.value.twinMs
   const twinMs =
-    answeredMs !== undefined && wallMs - answeredMs < TWIN_MS
+    answeredMs !== undefined && wallMs - answeredMs < OTHER_TABLE_TIMEOUT_MS
       ? answeredMs
       : catalogWithMissing(database)?.seenMs
   const isUsed = wallMs - Math.max(issued, failing?.seenMs ?? 0) < FAILING.endsAfterMs
@@ -198,7 +201,7 @@ function signsOf(state: State, database: Database, wallMs: number) {
 }
 
 /** Sorts ranges of numbers, and merges the adjacent ranges of each counter. All ranges must have the same `inDoubt`. */
-function joined(ranges: Listed[]): Listed[] {
+function mergeRanges(ranges: Listed[]): Listed[] {
   ranges.sort((a, b) => byCodeUnits(a.counter.key, b.counter.key) || byCodeUnits(a.from, b.from))
   const sets = new Map<Counter, Ranges>()
   for (const range of ranges) {
@@ -217,7 +220,7 @@ function numbersOf(ranges: readonly Listed[], skip: number): DatabaseView['missi
     scope: scopeOf(counter),
     from,
     to,
-    count: cap(countBetween(from, to, counter.sequence.spec.digits)),
+    count: toSafeCount(countBetween(from, to, counter.sequence.spec.digits)),
     inDoubt,
   }))
 }
@@ -227,7 +230,7 @@ function numbersOf(ranges: readonly Listed[], skip: number): DatabaseView['missi
  * the two has been unused for a day, the other has replaced it. Then only numbers that the earlier database has left in
  * doubt cause the warning.
  */
-function isSecond(state: State, database: Database, wallMs: number): boolean {
+function needsSharedCounterWarning(state: State, database: Database, wallMs: number): boolean {
   const { namespace, first, isAccepted, sinceMs } = database.value
   if (first === undefined) return false
   const isUsed = (one: Database | undefined): boolean =>
@@ -236,6 +239,8 @@ function isSecond(state: State, database: Database, wallMs: number): boolean {
   return state.sequences.doubts
     .in(namespace)
     .some(
-      (doubt) => isOf(state, doubt, namespace, first) && (!isAccepted || doubt.binding!.reservedMs < sinceMs),
+      (doubt) =>
+        isReservedForDatabase(state, doubt, namespace, first) &&
+        (!isAccepted || doubt.binding!.reservedMs < sinceMs),
     )
 }

@@ -11,10 +11,10 @@ import {
   markOf,
   markSpan,
   numberSpans,
+  type RangeToCount,
   type TableCheckResult,
   type Task,
   type TaskSpan,
-  type Wanted,
 } from './task.ts'
 
 // Builds the list of row ranges that a client must count in a check of the table `tranca_numbers`, and interprets the
@@ -110,7 +110,7 @@ export function nextTask(
   state: State,
   database: Database,
   before: Task | undefined,
-  { waitMs = 0, parts = [] }: { readonly waitMs?: number; readonly parts?: readonly Wanted[] } = {},
+  { waitMs = 0, parts = [] }: { readonly waitMs?: number; readonly parts?: readonly RangeToCount[] } = {},
 ): TableCheckResult {
   return issueTask(state, database, { before, counter: ownMarkCounter(database), waitMs }, (next) => [
     ...markSpans(state, database, next),

@@ -35,7 +35,7 @@ const ALL_RANGES_MAX = 20_000
  * After this time, the rows above a counter's largest found number are counted again, because a transaction may commit
  * late.
  */
-const AGAIN_MS = 30_000
+const RECOUNT_MS = 30_000
 /**
  * The time for which a finished count of a counter's rows stays valid. It is longer than a minute, the interval at
  * which an idle client checks its table.
@@ -83,11 +83,17 @@ export function beginSurvey(
   const counters = held.map((one) => {
     const before = known.get(tableKeyOf(one))
     if (before === undefined) return firstSurvey(sequences, one)
-    const isDue = before.todo.length === 0 && Math.abs(core.wallMs - before.countedMs) >= AGAIN_MS
+    const isDue = before.todo.length === 0 && Math.abs(core.wallMs - before.countedMs) >= RECOUNT_MS
     return isDue ? { ...before, todo: endOf(before) } : before
   })
   counters.sort((a, b) => byCodeUnits(a.counter, b.counter))
-  return goOn(state, database, counters, { ...task, beganMs: Number(checked.prune?.mark ?? 0) }, stepsMax)
+  return nextSurveyStep(
+    state,
+    database,
+    counters,
+    { ...task, beganMs: Number(checked.prune?.mark ?? 0) },
+    stepsMax,
+  )
 }
 
 export function continueSurvey(
@@ -103,7 +109,7 @@ export function continueSurvey(
     if (before !== undefined)
       counters.set(span.counter, counted(before, span, counts[at]!, state.core.wallMs))
   }
-  return goOn(state, database, [...counters.values()], task, stepsMax)
+  return nextSurveyStep(state, database, [...counters.values()], task, stepsMax)
 }
 
 /**
@@ -134,7 +140,7 @@ export function surveyOf(
   }
 }
 
-function goOn(
+function nextSurveyStep(
   { sequences }: State,
   database: Database,
   counters: Surveyed[],

@@ -22,7 +22,7 @@ export const STEPS_MAX = 100
 export const CHECKED: TableCheckResult = { verdict: 'checked' }
 
 /** A range of confirmed numbers whose rows a client must count. */
-export interface Wanted extends Range {
+export interface RangeToCount extends Range {
   readonly confirmed: Confirmed
 }
 
@@ -30,7 +30,7 @@ export interface Wanted extends Range {
  * A range of confirmed numbers, and how many of their rows a client has found. `unclear` means that the count proves
  * nothing, and smaller ranges must be counted.
  */
-export interface Counted extends Wanted {
+export interface Counted extends RangeToCount {
   readonly found: 'all' | 'some' | 'none' | 'unclear'
 }
 
@@ -97,7 +97,7 @@ export function waitForMark(task: Task): TableCheckResult {
  */
 export function numberSpans(
   database: Database,
-  parts: readonly Wanted[],
+  parts: readonly RangeToCount[],
   firstTag: number,
   max: number,
 ): TaskSpan[] {
@@ -130,8 +130,8 @@ export function countedOf(
   })
 }
 
-function uncheckedOf({ pending }: Database, max: number): Wanted[] {
-  const wanted: Wanted[] = []
+function uncheckedOf({ pending }: Database, max: number): RangeToCount[] {
+  const wanted: RangeToCount[] = []
   for (const confirmed of pending) {
     const room = max - wanted.length
     if (room === 0) break

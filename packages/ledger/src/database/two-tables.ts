@@ -1,6 +1,6 @@
 import type { State } from '../state.ts'
 import { type Database, type DatabaseChange, type DatabaseRow, differ, type Observer } from './database.ts'
-import { isHeld, isOf } from './held-doubts.ts'
+import { isHeld, isReservedForDatabase } from './held-doubts.ts'
 import { changeOfOtherPlace } from './moves.ts'
 import { isBehind, isComplete, nextTask, ownMarkCounter, type Report } from './report.ts'
 import {
@@ -18,14 +18,14 @@ import {
 // that another table lacks do not count as lost.
 
 /** A second table with the same database id is ignored when no client has checked it for this time. */
-export const TWIN_MS = 600_000
+export const OTHER_TABLE_TIMEOUT_MS = 600_000
 /** The time within which every client asks whether a table check is due. Clients ask every two seconds. */
 const ROUND_MS = 2_500
 /**
  * Old marks (marker rows) are deleted from a second table only after it has lacked the newest rows for this time. By
  * then it cannot be the real database in the middle of a restore, so its old marks are not needed as evidence.
  */
-const APART_MS = 60_000
+const OTHER_TABLE_PRUNE_MS = 60_000
 /**
  * The time that database servers which replicate to each other get to deliver a row, before the row is reported as
  * missing.
@@ -34,14 +34,14 @@ const LAG_MS = 15_000
 
 /**
  * Returns the second table with this database's id. Returns undefined unless a client has checked that table within
- * `TWIN_MS` and is still connected.
+ * `OTHER_TABLE_TIMEOUT_MS` and is still connected.
  */
 export function otherTable(
   { sessions }: State,
   { value: { other } }: Database,
   wallMs: number,
 ): DatabaseRow['other'] {
-  if (other === undefined || wallMs - other.checkedBy.seenMs >= TWIN_MS) return undefined
+  if (other === undefined || wallMs - other.checkedBy.seenMs >= OTHER_TABLE_TIMEOUT_MS) return undefined
   return sessions.table.has(other.checkedBy.session) ? other : undefined
 }
 
@@ -117,8 +117,10 @@ export function noteOtherTable(
     ...sequences.doubts.bound.of(ids),
     ...sequences.bound.of(ids).filter(({ owner }) => owner.session.id === observer.session),
   ]
-  if (open.some((one) => !isHeld(one) && isOf(state, one, namespace, id))) return { verdict: 'unread' }
-  if (known === undefined || !hasOtherMark || core.wallMs - known.sinceMs < APART_MS) return CHECKED
+  if (open.some((one) => !isHeld(one) && isReservedForDatabase(state, one, namespace, id)))
+    return { verdict: 'unread' }
+  if (known === undefined || !hasOtherMark || core.wallMs - known.sinceMs < OTHER_TABLE_PRUNE_MS)
+    return CHECKED
   return { ...CHECKED, prune: { counter: ownMarkCounter(database), mark: markText(known.mark) } }
 }
 
@@ -188,7 +190,7 @@ function isNoCopy({ value: { checkedBy, servers, replicatedMs } }: Database, rep
 }
 
 function isReplicated(replicatedMs: number | undefined, wallMs: number): boolean {
-  return replicatedMs !== undefined && wallMs - replicatedMs < TWIN_MS
+  return replicatedMs !== undefined && wallMs - replicatedMs < OTHER_TABLE_TIMEOUT_MS
 }
 
 /**

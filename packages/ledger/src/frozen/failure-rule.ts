@@ -36,7 +36,7 @@ export function changeFailures({ core }: Sequences, counter: Counter, change: (a
  * Applies `change` to the counter's record of failing numbers: `failures` (feature level 7) or `rollbacks` (feature
  * level 6). Does nothing if the counter has neither.
  */
-export function changeGuesses(
+export function updateFailureRecords(
   sequences: Sequences,
   counter: Counter,
   change: (memory: Failures | Rollbacks) => void,

@@ -18,7 +18,7 @@ const HEADROOM = 1.1
  * A namespace may use at most this factor times the memory that is still free. So the first namespace that grows
  * without limit is stopped at 80% of the memory budget.
  */
-const FREE_TIMES = 4
+const FREE_MEMORY_FACTOR = 4
 /** The share of the memory budget that is reserved for existing namespaces. New namespaces may not use it. */
 const RESERVE_SHARE = 0.05
 /**
@@ -64,14 +64,15 @@ export function isWithinShare(
   moreBytes: number,
 ): boolean {
   const usedBytes = totals.usedBytes + moreBytes
-  if (usedBytes <= FREE_TIMES * (bytes - usedBytes)) return true
+  if (usedBytes <= FREE_MEMORY_FACTOR * (bytes - usedBytes)) return true
   const leastFree = workKinds.has(kind) && usedBytes < WORK_BUDGET * bytes ? WORK_FREE_SHARE * bytes : 0
-  const mostBytes = FREE_TIMES * Math.max(bytes - usedBytes, leastFree)
+  const mostBytes = FREE_MEMORY_FACTOR * Math.max(bytes - usedBytes, leastFree)
   const namespace = totals.byName.get(name)
   const ofKind = (namespace?.bytes[kind] ?? 0) + moreBytes
   const ofAll = (namespace?.totalBytes ?? 0) + moreBytes
   return (
-    ofKind * ofAll < mostBytes * mostBytes && (workKinds.has(kind) || !isOneTooMany(totals, namespace, bytes))
+    ofKind * ofAll < mostBytes * mostBytes &&
+    (workKinds.has(kind) || !isNewNamespaceRefused(totals, namespace, bytes))
   )
 }
 
@@ -79,7 +80,7 @@ export function isWithinShare(
  * Returns true if a new namespace must be refused because many small namespaces have nearly filled the memory budget.
  * That happens, for example, when a program creates one namespace for each order.
  */
-function isOneTooMany(totals: Totals, namespace: Namespace | undefined, bytes: number): boolean {
+function isNewNamespaceRefused(totals: Totals, namespace: Namespace | undefined, bytes: number): boolean {
   const isNew = namespace === undefined || namespace.totalBytes === namespace.bytes.sessions
   if (!isNew || totals.usedBytes < (1 - RESERVE_SHARE) * bytes) return false
   for (const { totalBytes } of totals.byName.values()) if (2 * totalBytes > bytes) return false

@@ -14,7 +14,7 @@ export type HardlocksView = Pick<
  * The operations that grant a lock, code, permit or number. They are refused once the cluster has been without a
  * hardlock (USB or TPM key) for longer than the grace period.
  */
-export const gives: ReadonlySet<CommandName> = new Set([
+export const grantingOperations: ReadonlySet<CommandName> = new Set([
   'bundle',
   'code.reserve',
   'lock.acquire',
@@ -98,7 +98,7 @@ export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, p
     return DONE
   }
   if (hardlocks.needsProofs && licenses.validity.asksForHardlock) {
-    if (proof === undefined || !leads(state, proof)) return refuse('noHardlock')
+    if (proof === undefined || !isLeaderProofValid(state, proof)) return refuse('noHardlock')
     hardlocks.prove()
   }
   const wasMissing = hardlocks.isMissing
@@ -117,7 +117,7 @@ export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, p
  * Returns true if the signature proves that the leader of the current term has a valid hardlock (USB or TPM key). Only
  * a term's leader signs that it leads in that term, and the signature is invalid in any other term.
  */
-function leads(
+function isLeaderProofValid(
   { core, hardlocks, licenses }: State,
   { serial, member, challenge, signature }: NonNullable<RequestOf<'hardlock.led'>['proof']>,
 ): boolean {

@@ -6,7 +6,7 @@ import type { Row, RowKey } from '../rows.ts'
  * The feature level from which the ledger requires signed proofs of hardlocks (USB or TPM keys). Older members do not
  * apply these rules, so the rules start only when all members support them.
  */
-const RULES_LEVEL = 3
+const SIGNED_PROOFS_LEVEL = 3
 /**
  * The limit on the stored verifiers (challenges with which a candidate's hardlock is checked). More are useless: a
  * member that lags further behind can neither be elected nor check a candidate.
@@ -135,7 +135,7 @@ export class Hardlocks implements Row {
    * the leader's statement.
    */
   get needsProofs(): boolean {
-    return this.#core.level >= RULES_LEVEL
+    return this.#core.level >= SIGNED_PROOFS_LEVEL
   }
 
   /**

@@ -19,7 +19,7 @@ const REFUSALS_SHARE = 1 / 4
  * Refusals that exceed their share of the history are only counted. A line with their total is written after this
  * interval, or as soon as there is space.
  */
-const SUM_MS = 86_400_000
+const REFUSAL_TOTAL_INTERVAL_MS = 86_400_000
 /**
  * The limit on the stored ids of batches of history notes, which detect a batch that is sent twice. Each member has
  * only one batch in flight, so a few are enough.
@@ -390,7 +390,7 @@ export class History {
     if (count === undefined) return
     // The daily line with the total of refusals is forced only if the history is not exported. With an export, it could
     // push out a line that is not sent yet.
-    const isDue = this.target === undefined && this.#core.wallMs - sinceMs >= SUM_MS
+    const isDue = this.target === undefined && this.#core.wallMs - sinceMs >= REFUSAL_TOTAL_INTERVAL_MS
     if (!isDue && !this.#hasRoomForRefusal) return
     this.#change({ uncounted: undefined })
     this.write('refusals.counted', { value: String(count), sinceMs })

@@ -15,7 +15,7 @@ const OPEN_MAX = 250
  * Once this many incidents are open, further namespaces get no incident of their own for affected users. Their users
  * are counted in one shared incident.
  */
-const APART_MAX = 150
+const SEPARATE_INCIDENTS_MAX = 150
 const AWAITED_MAX = 100
 
 export const incidentShape = rowOf({
@@ -134,7 +134,7 @@ export class Incidents {
     if (this.#core.level < INCIDENT_LEVEL || session.installation !== 'production') return
     const { namespace } = session
     const own = `${kind} ${namespace}`
-    const isApart = this.#open.has(own) || this.#open.size < APART_MAX
+    const isApart = this.#open.has(own) || this.#open.size < SEPARATE_INCIDENTS_MAX
     const incident = isApart ? own : kind
     const known = this.get(incident)
     this.#store({

@@ -9,7 +9,7 @@ import type { Seat } from './seat.ts'
 import type { PoolVerdict } from './verdict.ts'
 
 /** A license check-out request, resolved against the license key into the form that the pools evaluate. */
-export class Asked implements Found {
+export class LicenseRequest implements Found {
   readonly ok = true
   readonly session: Session
   readonly owner: string
@@ -60,7 +60,7 @@ export class Asked implements Found {
   verdict: PoolVerdict = 'notInContract'
   #userGroup: string | undefined = undefined
 
-  constructor(session: Session, owner: string, pools: readonly Pool[], fields: AskedFields) {
+  constructor(session: Session, owner: string, pools: readonly Pool[], fields: LicenseRequestFields) {
     this.session = session
     this.owner = owner
     this.pools = pools
@@ -170,7 +170,7 @@ export class Asked implements Found {
 
 const NO_POOLS: readonly never[] = []
 
-export type AskedFields = {
+export type LicenseRequestFields = {
   readonly callerGroup?: string
   readonly isStrict?: boolean
   readonly isAssignedOnly?: boolean

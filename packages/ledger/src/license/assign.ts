@@ -1,6 +1,6 @@
 import type { Session } from '../graph.ts'
 import type { SessionCommand } from '../operation.ts'
-import { Asked } from './asked.ts'
+import { LicenseRequest } from './asked.ts'
 import { deny } from './explain.ts'
 import { judge } from './judge.ts'
 import { countsOf, type NamedPool, namedPool } from './named.ts'
@@ -51,6 +51,11 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
   },
 }
 
-function askedFor(session: Session, pool: Pool, user: string): Asked {
-  return new Asked(session, '', [pool], { subject: subjectOf(user), units: 1, priority: 0, feature: '' })
+function askedFor(session: Session, pool: Pool, user: string): LicenseRequest {
+  return new LicenseRequest(session, '', [pool], {
+    subject: subjectOf(user),
+    units: 1,
+    priority: 0,
+    feature: '',
+  })
 }

@@ -2,11 +2,11 @@ import { isShortage } from '@tranca/license-key'
 import type { ResultOf } from '@tranca/protocol'
 import type { DenialView, LicenseTried, MayUse } from '../contract.ts'
 import type { Session } from '../graph.ts'
-import type { Asked } from './asked.ts'
-import { askedBy } from './consumer.ts'
+import type { LicenseRequest } from './asked.ts'
+import { resolveRequest } from './consumer.ts'
 import { explain } from './explain.ts'
 import type { Licenses } from './licenses.ts'
-import type { LicenseCaller } from './pool.ts'
+import type { LicenseWaiter } from './pool.ts'
 
 type Blocked = NonNullable<ResultOf<'license.denials'>['blocked']>[number]
 type Group = { -readonly [field in keyof Blocked]: Blocked[field] }
@@ -20,7 +20,7 @@ const RECENT_MS = 15 * 60_000
  * The limit on license requests that are evaluated again to report who is blocked. It applies to the waiting requests
  * of each queue, and separately to the recent refusals.
  */
-const DECIDED_MAX = 500
+const REEVALUATED_MAX = 500
 const GROUPS_MAX = 100
 
 /**
@@ -29,7 +29,7 @@ const GROUPS_MAX = 100
  */
 export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = () => true): Blocked[] {
   const groups = new Map<string, Group>()
-  const groupOf = (asked: Asked, product: number, self?: LicenseCaller): Group => {
+  const groupOf = (asked: LicenseRequest, product: number, self?: LicenseWaiter): Group => {
     const fresh = newGroup(licenses, asked, product, self)
     const key = `${fresh.product} ${fresh.installation} ${fresh.cause} ${self === undefined ? 'refused' : 'waiting'}`
     if (!groups.has(key)) groups.set(key, fresh)
@@ -43,14 +43,14 @@ export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = (
       // product, and only if the caller may see its namespace.
       if (caller.asked.pools[0] !== pool || !mayUse(caller.asked.session.namespace)) continue
       seen += 1
-      if (group === undefined || seen <= DECIDED_MAX) group = groupOf(caller.asked, pool.product, caller)
+      if (group === undefined || seen <= REEVALUATED_MAX) group = groupOf(caller.asked, pool.product, caller)
       group.waiting += 1
       group.waitedMs = Math.max(group.waitedMs, Math.floor(nowMs - caller.sinceMs))
     }
   }
   const people = new Map<Group, Set<string>>()
   for (const denial of lastAttempts(licenses, nowMs - RECENT_MS, mayUse)) {
-    const asked = askedAgain(licenses, denial)
+    const asked = requestOfDenial(licenses, denial)
     if (asked === undefined || licenses.canGive(asked, undefined)) continue
     const group = groupOf(asked, denial.product)
     // Skip a refusal that becomes `invalid` only when it is repeated as a check-out. That happens for a refused lease
@@ -71,13 +71,18 @@ export function shortNamespaces(licenses: Licenses, nowMs: number): ReadonlySet<
   for (const denial of lastAttempts(licenses, nowMs - RECENT_MS, () => true)) {
     const { cause, installation, namespace = '', product } = denial
     if (short.has(namespace) || installation !== 'production' || !isShortage(cause)) continue
-    const asked = licenses.catalog.pool(product, installation) && askedAgain(licenses, denial)
+    const asked = licenses.catalog.pool(product, installation) && requestOfDenial(licenses, denial)
     if (asked !== undefined && !licenses.canGive(asked, undefined)) short.add(namespace)
   }
   return short
 }
 
-function newGroup(licenses: Licenses, asked: Asked, wanted: number, self: LicenseCaller | undefined): Group {
+function newGroup(
+  licenses: Licenses,
+  asked: LicenseRequest,
+  wanted: number,
+  self: LicenseWaiter | undefined,
+): Group {
   const { catalog } = licenses
   const {
     feature,
@@ -127,16 +132,20 @@ function lastAttempts({ denials }: Licenses, fromMs: number, mayUse: MayUse): It
   const attempts = new Map<string, DenialView>()
   for (const denial of denials.list(undefined, denials.size, mayUse).denials) {
     const { atMs, user, host, feature, product, module, installation } = denial
-    if (atMs < fromMs || attempts.size === DECIDED_MAX) break
+    if (atMs < fromMs || attempts.size === REEVALUATED_MAX) break
     const key = [user || host, module, feature || product, installation].join('\0')
     if (!attempts.has(key)) attempts.set(key, denial)
   }
   return attempts.values()
 }
 
-function askedAgain(licenses: Licenses, denial: DenialView): Asked | undefined {
+function requestOfDenial(licenses: Licenses, denial: DenialView): LicenseRequest | undefined {
   const { session: id, installation, feature, product, group, callerGroup = group, priority = 0 } = denial
   const request = { ...denial, product: feature === '' ? product : 0, group: callerGroup, priority }
-  const asked = askedBy(licenses, { id, installation, namespace: denial.namespace ?? '' } as Session, request)
+  const asked = resolveRequest(
+    licenses,
+    { id, installation, namespace: denial.namespace ?? '' } as Session,
+    request,
+  )
   return asked.ok ? asked : undefined
 }

@@ -6,7 +6,7 @@ import { BORROW_DAYS_MAX, BORROWS_PER_SEAT_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
-import { Asked, type AskedFields } from './asked.ts'
+import { LicenseRequest, type LicenseRequestFields } from './asked.ts'
 import { Borrow } from './borrowed.ts'
 import { isText } from './checkout.ts'
 import { defaultGroupOf, groupsOf } from './consumer.ts'
@@ -26,7 +26,7 @@ import { noteServed } from './unmet-demand.ts'
 // At a site (a cluster that leases units from a central cluster), the loan is shortened to the lease, because the
 // central cluster gives the unit to others afterwards.
 
-export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
+export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
   look({ licenses }, session, { owner, product, user: given, untilWallMs, group }) {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const user = licenses.userOf(given)
@@ -44,7 +44,7 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     const { isStrict } = licenses
     const borrower = borrowerOf(licenses, pool, user, share === undefined ? group : '')
     const fields = { ...borrower, units: 1, priority: 0, feature: '', isBorrow: isStrict }
-    const asked = new Asked(session, owner, pool === undefined ? [] : [pool], fields)
+    const asked = new LicenseRequest(session, owner, pool === undefined ? [] : [pool], fields)
     if (pool === undefined || licenses.validity.refusal() !== undefined)
       return deny(licenses, asked, [product])
     if (!pool.isCounted) {
@@ -118,7 +118,7 @@ function borrowerOf(
   pool: Pool | undefined,
   user: string,
   named: string | undefined,
-): Pick<AskedFields, 'subject' | 'seat'> {
+): Pick<LicenseRequestFields, 'subject' | 'seat'> {
   if (pool === undefined || licenses.core.level < SHARED_LOAN_LEVEL) return { subject: subjectOf(user) }
   const seat = licenses.loans.seatToShare(pool, user)
   if (seat?.firstGrant !== undefined) return { seat, subject: { ...seat.firstGrant.subject, user } }
@@ -156,7 +156,7 @@ function checkEnd(licenses: Licenses, untilWallMs: number, endMs: number): Refus
  * Returns the `borrowMax` rule that one more loan would break, or undefined if there is none. Few units are borrowed at
  * a time, so a scan of all loans is cheap.
  */
-function brokenLimit(licenses: Licenses, pool: Pool, asked: Asked): LicenseRule | undefined {
+function brokenLimit(licenses: Licenses, pool: Pool, asked: LicenseRequest): LicenseRule | undefined {
   if (pool.rules === undefined) return undefined
   for (const { rule } of [...pool.rules.match(asked.subject)]) {
     if (rule.kind !== 'borrowMax') continue

@@ -8,10 +8,10 @@ const JUMP_MS_MAX = 25 * HOUR_MS
  * The tolerance for confirming a forward jump of the clocks. The second clock report may differ from the first by this
  * much, apart from the time between them. It may also arrive this much earlier than the required hour.
  */
-const AGREE_MS = 10 * 60_000
+const CONFIRM_TOLERANCE_MS = 10 * 60_000
 
 type CalendarValue = Pick<ValidityRow, 'calendarMs' | 'calendarAtMs' | 'pending' | 'told'>
-type Look = NonNullable<CalendarValue['pending']>
+type ClockReport = NonNullable<CalendarValue['pending']>
 
 /**
  * The ledger's calendar: the date and time that decide whether license keys are valid. It is the latest wall-clock time
@@ -27,12 +27,12 @@ export class Calendar {
   readonly #core: Core
   #ms = 0
   #atMs = 0
-  #pending: Look | undefined = undefined
+  #pending: ClockReport | undefined = undefined
   /**
    * The latest wall-clock time that the members reported, with the cluster time of the report. It is stored even if the
    * calendar did not accept it.
    */
-  #lastReport: Look | undefined = undefined
+  #lastReport: ClockReport | undefined = undefined
 
   constructor(core: Core) {
     this.#core = core
@@ -78,8 +78,8 @@ export class Calendar {
     if (wallMs <= now + JUMP_MS_MAX) return this.set(Math.max(now, wallMs))
     const first = this.#pending
     const between = first === undefined ? 0 : timeMs - first.timeMs
-    const agrees = first !== undefined && Math.abs(wallMs - first.wallMs - between) <= AGREE_MS
-    if (agrees && between >= HOUR_MS - AGREE_MS) return this.set(wallMs)
+    const agrees = first !== undefined && Math.abs(wallMs - first.wallMs - between) <= CONFIRM_TOLERANCE_MS
+    if (agrees && between >= HOUR_MS - CONFIRM_TOLERANCE_MS) return this.set(wallMs)
     if (!agrees) this.#pending = { wallMs, timeMs }
     return false
   }

@@ -14,14 +14,14 @@ import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { ClaimsRow, LicenseClaim } from '../wait/claims.ts'
-import { Asked } from './asked.ts'
-import { askedBy } from './consumer.ts'
+import { LicenseRequest } from './asked.ts'
+import { resolveRequest } from './consumer.ts'
 import { deny, explain, isWaitable } from './explain.ts'
 import type { Grant } from './grant.ts'
 import { isOutOfReach, isTooSmall, lackOf } from './lack.ts'
 import type { Licenses } from './licenses.ts'
 import { PoolQueueEntry } from './place.ts'
-import type { LicenseCaller, Pool } from './pool.ts'
+import type { LicenseWaiter, Pool } from './pool.ts'
 import { requestFieldsOf, subjectIn } from './rules.ts'
 import { noteShortage } from './site-demand.ts'
 import { noteServed, noteUnmet, noteWaitEnded } from './unmet-demand.ts'
@@ -35,7 +35,7 @@ type Checkout = RequestOf<'license.checkout'>
  * The handler of `license.checkout`. `look` returns the request with its decision: the pool that grants the units, or
  * no pool if the request must wait.
  */
-export const licenseCheckout: SessionCommand<'license.checkout', Asked> = {
+export const licenseCheckout: SessionCommand<'license.checkout', LicenseRequest> = {
   look({ licenses }, session, request) {
     const asked = ask(licenses, session, request)
     if (!asked.ok) return asked
@@ -66,17 +66,22 @@ export const licenseCheckout: SessionCommand<'license.checkout', Asked> = {
  * Builds the refusal of a check-out. A check-out in mode `query` only asks whether a unit is available, so its refusal
  * is not recorded in the log of denials.
  */
-function refusal(licenses: Licenses, asked: Asked, products: readonly number[], { mode }: Checkout): Refusal {
+function refusal(
+  licenses: Licenses,
+  asked: LicenseRequest,
+  products: readonly number[],
+  { mode }: Checkout,
+): Refusal {
   if (mode === 'use') return deny(licenses, asked, products)
   const { detail } = explain(licenses, asked, products)
   return refuse(detail.cause, detail)
 }
 
-function ask(licenses: Licenses, session: Session, operation: Checkout): Asked | Refusal {
-  return check(operation) ?? askedBy(licenses, session, operation)
+function ask(licenses: Licenses, session: Session, operation: Checkout): LicenseRequest | Refusal {
+  return check(operation) ?? resolveRequest(licenses, session, operation)
 }
 
-function give(licenses: Licenses, asked: Asked, pool: Pool, request: Checkout): Grant {
+function give(licenses: Licenses, asked: LicenseRequest, pool: Pool, request: Checkout): Grant {
   const { mode, lingerMs = 0, idleMs = 0 } = request
   const owner = asked.session.owner(asked.owner)
   const terms = { lingerMs, idleMs }
@@ -101,7 +106,13 @@ function granted({ order, pool, seat, status, token }: Grant): OperationResult<'
   }
 }
 
-function wait(licenses: Licenses, session: Session, id: number, asked: Asked, request: Checkout): undefined {
+function wait(
+  licenses: Licenses,
+  session: Session,
+  id: number,
+  asked: LicenseRequest,
+  request: Checkout,
+): undefined {
   const { core } = licenses
   const { waitMs, priority, owner } = request
   // Remove the fields that the current feature level ignores, so that the stored row of the waiting request does not
@@ -127,13 +138,19 @@ function wait(licenses: Licenses, session: Session, id: number, asked: Asked, re
  * A `license.checkout` request that waits for units. It is in the queue of every product that can serve it, and accepts
  * units from any of them.
  */
-export class CheckoutWaiter extends Waiter implements LicenseCaller {
+export class CheckoutWaiter extends Waiter implements LicenseWaiter {
   readonly #licenses: Licenses
   readonly operation: Checkout
-  asked: Asked
+  asked: LicenseRequest
   readonly #places: PoolQueueEntry[] = []
 
-  constructor(licenses: Licenses, owner: Owner, asked: Asked, operation: Checkout, fields: WaiterFields) {
+  constructor(
+    licenses: Licenses,
+    owner: Owner,
+    asked: LicenseRequest,
+    operation: Checkout,
+    fields: WaiterFields,
+  ) {
     super(owner, fields)
     this.#licenses = licenses
     this.asked = asked
@@ -154,8 +171,8 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
       priority,
       ...license,
     }
-    const asked = askedBy(licenses, owner.session, operation)
-    const known = asked.ok ? asked : askedNothing(owner, operation)
+    const asked = resolveRequest(licenses, owner.session, operation)
+    const known = asked.ok ? asked : requestWithoutPools(owner, operation)
     return new CheckoutWaiter(licenses, owner, known, operation, fields)
   }
 
@@ -183,8 +200,8 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
    * if the key no longer has the requested feature or module.
    */
   lookAgain(): Refusal | undefined {
-    const asked = askedBy(this.#licenses, this.owner.session, this.operation)
-    this.asked = asked.ok ? asked : askedNothing(this.owner, this.operation)
+    const asked = resolveRequest(this.#licenses, this.owner.session, this.operation)
+    this.asked = asked.ok ? asked : requestWithoutPools(this.owner, this.operation)
     return asked.ok ? undefined : asked
   }
 
@@ -247,9 +264,9 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
  * Builds a request without any pool, for a waiting check-out whose feature or module is not in the current license key.
  * No pool can grant such a request.
  */
-function askedNothing({ session, name }: Owner, operation: Checkout): Asked {
+function requestWithoutPools({ session, name }: Owner, operation: Checkout): LicenseRequest {
   const { units, priority, feature } = operation
-  return new Asked(session, name, [], { subject: subjectIn(operation), units, priority, feature })
+  return new LicenseRequest(session, name, [], { subject: subjectIn(operation), units, priority, feature })
 }
 
 function check(operation: Checkout): Refusal | undefined {

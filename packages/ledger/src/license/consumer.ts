@@ -4,7 +4,7 @@ import type { Session } from '../graph.ts'
 import { FEATURE_LEVEL, REQUEST_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import { withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
-import { Asked } from './asked.ts'
+import { LicenseRequest } from './asked.ts'
 import type { Licenses } from './licenses.ts'
 import { requestFieldsOf } from './rules.ts'
 
@@ -12,13 +12,17 @@ import { requestFieldsOf } from './rules.ts'
 // precedence over the fields that the application sends. So an application cannot merge two consumers, or change a
 // business group, by omitting or altering a field.
 
-type Asking = Omit<RequestOf<'license.checkout'>, 'op' | 'mode' | 'waitMs'>
+type CheckoutFields = Omit<RequestOf<'license.checkout'>, 'op' | 'mode' | 'waitMs'>
 
 /**
  * Resolves a check-out request against the license key, into its consumer and its pools. Returns a refusal if there is
  * no license key, or if the key lacks the requested feature or module.
  */
-export function askedBy(licenses: Licenses, session: Session, request: Asking): Asked | Refusal {
+export function resolveRequest(
+  licenses: Licenses,
+  session: Session,
+  request: CheckoutFields,
+): LicenseRequest | Refusal {
   const { catalog } = licenses
   const isStrict = licenses.isStrict
   const module = isStrict && request.module !== undefined ? catalog.modules.get(request.module) : undefined
@@ -40,7 +44,7 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
   // Only a request for a feature may share a unit of another product in the same business group. A request that names a
   // product gets only that product.
   const mayShare = isGroupFromKey && feature !== '' && ofRequest === undefined
-  return new Asked(session, owner, pools, {
+  return new LicenseRequest(session, owner, pools, {
     subject: licenses.subjectOf({ user, group, company, host, ...ofRequest }),
     callerGroup: isStrict ? withoutBlankEnds(request.group) : request.group,
     units,

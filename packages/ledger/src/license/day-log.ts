@@ -2,7 +2,7 @@ import type { Core } from '../core.ts'
 import { DAILY_USE_LEVEL } from '../levels.ts'
 import { DayRow, type DayValue } from './day-row.ts'
 import { HOUR_MS } from './hours.ts'
-import type { Keeping } from './keeping.ts'
+import type { UsageRetention } from './keeping.ts'
 import type { Pool } from './pool.ts'
 import type { Validity } from './validity.ts'
 
@@ -21,13 +21,13 @@ const ROWS_MAX = 50_000
  */
 export class DayLog {
   readonly #core: Core
-  readonly #keeping: Keeping
+  readonly #keeping: UsageRetention
   readonly #validity: Pick<Validity, 'key'>
   /** The daily usage rows, by day and then by pool id. */
   readonly #days = new Map<number, Map<string, DayRow>>()
   #rowCount = 0
 
-  constructor(core: Core, keeping: Keeping, validity: Pick<Validity, 'key'>) {
+  constructor(core: Core, keeping: UsageRetention, validity: Pick<Validity, 'key'>) {
     this.#core = core
     this.#keeping = keeping
     this.#validity = validity

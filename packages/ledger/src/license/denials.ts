@@ -2,7 +2,7 @@ import type { DenialView, MayUse } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import type { Row, RowKey } from '../rows.ts'
-import { type Keeping, keptFromMs } from './keeping.ts'
+import { keptFromMs, type UsageRetention } from './keeping.ts'
 import { ticketOf } from './ticket.ts'
 
 /** The record of a refused license check-out. Stored as row `e/<id>`. */
@@ -35,12 +35,12 @@ export class DenialLog {
   /** The callback that runs when a user is refused because a product has too few units. */
   onShortage: (session: Session, product: string, user: string) => void = () => {}
   readonly #core: Core
-  readonly #keeping: Keeping
+  readonly #keeping: UsageRetention
   readonly #ring = new Map<number, Denial>()
   #oldest = 1
   #last = 0
 
-  constructor(core: Core, keeping: Keeping) {
+  constructor(core: Core, keeping: UsageRetention) {
     this.#core = core
     this.#keeping = keeping
   }

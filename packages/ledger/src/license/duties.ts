@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import type { Duty } from '../operation.ts'
 import { DONE, invalid, refuse } from '../result.ts'
-import { borrowedAs, borrowedBy, followCalendar } from './lend.ts'
+import { followCalendar, loanById, loanByTicket } from './lend.ts'
 import { followSuccessions, successionRefusal } from './successions.ts'
 import { noteDay } from './unmet-demand.ts'
 import { waitingFor } from './waiting.ts'
@@ -63,7 +63,7 @@ export const licenseTokenIssued: Duty<'license.tokenIssued'> = (
   { licenses, core },
   { borrow, byAdmin = false },
 ) => {
-  const entry = byAdmin ? borrowedAs(licenses, borrow) : borrowedBy(licenses, borrow)
+  const entry = byAdmin ? loanById(licenses, borrow) : loanByTicket(licenses, borrow)
   if (entry === undefined) return refuse('unknownBorrow', { borrow })
   if (!entry.isOut) {
     entry.isOut = true

@@ -5,8 +5,8 @@ import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../co
 import { HOMOLOGATION_LEVEL, SHORTAGE_LEVEL, SITE_CHECK_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
-import type { Asked } from './asked.ts'
-import { decidingRule, holdOf, judge } from './judge.ts'
+import type { LicenseRequest } from './asked.ts'
+import { blockingRuleOf, decidingRule, judge } from './judge.ts'
 import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 import { poolId } from './pool.ts'
@@ -26,7 +26,7 @@ import type { PoolVerdict } from './verdict.ts'
  * The causes of a refusal, most useful first. If several products refuse a request, the earliest cause in this list is
  * reported, because it best shows whether the user should wait or ask the administrator.
  */
-const RANK: readonly LedgerCause[] = [
+const CAUSES_BY_USEFULNESS: readonly LedgerCause[] = [
   'exhausted',
   'reservedForOthers',
   'overMax',
@@ -73,16 +73,16 @@ type RefusalDetail = {
 }
 
 /** A pool that has refused the request now, but may grant it if the request waits. */
-interface Looked {
+interface WaitablePool {
   readonly pool: Pool
   /**
    * Only if a `max` limit caused the refusal: the consumers whose units count toward that limit, and the sum of these
    * units.
    */
-  readonly limited: Limited | undefined
+  readonly limited: ReachedLimit | undefined
 }
 
-interface Limited {
+interface ReachedLimit {
   readonly counts: (subject: Subject) => boolean
   readonly units: number
 }
@@ -99,15 +99,15 @@ interface Explained {
  */
 export function explain(
   licenses: Licenses,
-  asked: Asked,
+  asked: LicenseRequest,
   products: readonly number[],
   self?: Parameters<Licenses['decide']>[1],
 ): Explained {
   const { installation } = asked.session
   const tried: LicenseTried[] = []
-  const looked: Looked[] = []
+  const looked: WaitablePool[] = []
   let best = -1
-  let bestRank = RANK.length
+  let bestRank = CAUSES_BY_USEFULNESS.length
   for (const product of products) {
     const pool = licenses.catalog.pool(product, installation)
     if (pool === undefined) {
@@ -122,7 +122,7 @@ export function explain(
         looked.push({ pool, limited: isMax ? limitedBy(pool, asked) : undefined })
       }
     }
-    const rank = RANK.indexOf(tried[tried.length - 1]!.outcome as LedgerCause)
+    const rank = CAUSES_BY_USEFULNESS.indexOf(tried[tried.length - 1]!.outcome as LedgerCause)
     if (rank >= 0 && rank < bestRank) {
       bestRank = rank
       best = tried.length - 1
@@ -166,15 +166,15 @@ export function explain(
  * Returns a filter for the consumers whose units count toward the limit that the request has reached, and the sum of
  * these units. The limit is a `max` rule, or else the product's limit for one host.
  */
-function limitedBy(pool: Pool, asked: Asked): Limited {
-  const bound = holdOf(pool, asked, 'overMax')?.bound
+function limitedBy(pool: Pool, asked: LicenseRequest): ReachedLimit {
+  const bound = blockingRuleOf(pool, asked, 'overMax')?.bound
   if (bound !== undefined)
     return { counts: (subject) => pool.rules!.isAbout(bound, subject), units: bound.used }
   const { host } = asked.subject
   return { counts: (subject) => subject.host === host, units: pool.hosts.get(host) ?? 0 }
 }
 
-function missingPart(asked: Asked, pool: Pool): Pick<RefusalDetail, 'field' | 'value' | 'expected'> {
+function missingPart(asked: LicenseRequest, pool: Pool): Pick<RefusalDetail, 'field' | 'value' | 'expected'> {
   const part = asked.missingIn(pool)
   const { id, name } = pool.spec
   // If the license key derives the business group from the module, report `module` as the missing field, because the
@@ -187,7 +187,7 @@ function missingPart(asked: Asked, pool: Pool): Pick<RefusalDetail, 'field' | 'v
 /** Builds the refusal of a license request, and records it in the log of denials and in the usage statistics. */
 export function deny(
   licenses: Licenses,
-  asked: Asked,
+  asked: LicenseRequest,
   products: readonly number[],
   { as, self }: { readonly as?: LedgerCause; readonly self?: Parameters<Licenses['decide']>[1] } = {},
 ): Refusal {
@@ -247,7 +247,7 @@ export function deny(
  * Returns the additional request fields that are stored with a refused check-out, so that `license.explain` can repeat
  * the request.
  */
-function restOfRequest(asked: Asked): Pick<DenialView, 'module' | 'callerGroup' | 'priority'> {
+function restOfRequest(asked: LicenseRequest): Pick<DenialView, 'module' | 'callerGroup' | 'priority'> {
   const { module, callerGroup, priority, subject } = asked
   return {
     ...(module !== undefined && { module }),
@@ -298,7 +298,7 @@ function unknown(product: number): LicenseTried {
   }
 }
 
-function holdersOf(looked: readonly Looked[]): LicenseHolder[] {
+function holdersOf(looked: readonly WaitablePool[]): LicenseHolder[] {
   const holders: LicenseHolder[] = []
   for (const { pool, limited } of looked) {
     const seenMax = limited === undefined ? SEATS_SEEN_MAX : SEATS_COMPARED_MAX
@@ -337,10 +337,10 @@ function holderOf(pool: Pool, seat: Seat): LicenseHolder {
 
 function earliestFreeMs(
   { core }: Licenses,
-  asked: Asked,
+  asked: LicenseRequest,
   cause: LedgerCause,
   pool: Pool | undefined,
-  looked: readonly Looked[],
+  looked: readonly WaitablePool[],
 ): number | undefined {
   let earliest: number | undefined
   if (cause === 'coolDown' && pool !== undefined) earliest = asked.coolDownEndIn(pool)

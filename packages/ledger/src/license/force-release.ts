@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import { COOL_DOWN_MS_MAX, REASON_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
-import { Asked } from './asked.ts'
+import { LicenseRequest } from './asked.ts'
 import { isWhole } from './checkout.ts'
 import { CoolDown, keyInNamespace } from './cool-down.ts'
 import type { Grant } from './grant.ts'
@@ -44,7 +44,7 @@ export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked>
       const keys = session.rights
         ? ending.map(({ owner }) => keyInNamespace(key, owner.session.namespace))
         : [key]
-      for (const each of keys) keepOut(licenses, pool, each, core.timeMs + coolDownMs)
+      for (const each of keys) startCoolDown(licenses, pool, each, core.timeMs + coolDownMs)
     }
     for (const each of ending) licenses.grants.end(each, 'forced')
     const name = String(pool.product)
@@ -60,7 +60,7 @@ export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked>
   },
 }
 
-function keepOut(licenses: Licenses, pool: Pool, key: string, deadlineMs: number): void {
+function startCoolDown(licenses: Licenses, pool: Pool, key: string, deadlineMs: number): void {
   const { core } = licenses
   const known = pool.coolDowns.get(key)
   if (known !== undefined) {
@@ -80,5 +80,5 @@ function keepOut(licenses: Licenses, pool: Pool, key: string, deadlineMs: number
 function coolKeyOf({ isStrict }: Licenses, { owner, pool, subject, taken }: Grant): string {
   if (!isStrict) return subject.user
   const fields = { subject, units: 1, priority: 0, feature: '', isLease: taken !== undefined }
-  return new Asked(owner.session, owner.name, [pool], fields).coolKeyIn(pool)
+  return new LicenseRequest(owner.session, owner.name, [pool], fields).coolKeyIn(pool)
 }

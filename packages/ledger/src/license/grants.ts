@@ -4,7 +4,7 @@ import type { Owner } from '../graph.ts'
 import { ACTIVITY_LEVEL, COUNTING_LEVEL, REVOKED_GRANT_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import { passOnWork } from './activity.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import { arm, disarm } from './deadline.ts'
 import { Grant } from './grant.ts'
 import type { GrantTable } from './grant-table.ts'
@@ -12,7 +12,7 @@ import type { Loans } from './loans.ts'
 import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
-import type { Kept, Seats } from './seats.ts'
+import type { LingeringSnapshot, Seats } from './seats.ts'
 import type { Sharers } from './sharers.ts'
 import type { Tally } from './tally.ts'
 import type { UsageLog } from './usage.ts'
@@ -67,7 +67,7 @@ export class Grants {
   }
 
   /** Creates the grant for a check-out that the pool has accepted, and takes or shares the units for it. */
-  give(asked: Asked, owner: Owner, pool: Pool, verdict: PoolVerdict, terms: GrantTerms): Grant {
+  give(asked: LicenseRequest, owner: Owner, pool: Pool, verdict: PoolVerdict, terms: GrantTerms): Grant {
     const usedBefore = pool.used
     const borrower = this.#loans.separate(pool, asked)
     const seat = this.#seats.seatFor(asked, pool, verdict)
@@ -83,14 +83,14 @@ export class Grants {
   }
 
   /** Creates a grant with the status `query`, which takes no license unit. */
-  note(asked: Asked, owner: Owner, pool: Pool, terms: GrantTerms): Grant {
+  note(asked: LicenseRequest, owner: Owner, pool: Pool, terms: GrantTerms): Grant {
     const grant = this.#newGrant(asked, owner, pool, undefined, 'query', terms)
     this.#granted(grant, 0)
     return grant
   }
 
   /** Creates the grant for a lease: a block of license units that the owner distributes itself. */
-  lease(asked: Asked, owner: Owner, pool: Pool, seat: Seat): Grant {
+  lease(asked: LicenseRequest, owner: Owner, pool: Pool, seat: Seat): Grant {
     const grant = this.#newGrant(asked, owner, pool, seat, 'inUse', { lingerMs: 0, idleMs: 0 })
     grant.taken = new Set()
     this.#granted(grant, seat.units)
@@ -98,7 +98,7 @@ export class Grants {
   }
 
   #newGrant(
-    asked: Asked,
+    asked: LicenseRequest,
     owner: Owner,
     pool: Pool,
     seat: Seat | undefined,
@@ -176,7 +176,11 @@ export class Grants {
    * Ends a license grant. If nothing else holds the grant's units, they stay with the consumer for a while
    * (`lingering`), are kept for reuse (`resting`), or are freed (`released`).
    */
-  end(grant: Grant, reason: EndReason, kept?: Kept): 'released' | 'shared' | 'resting' | 'lingering' {
+  end(
+    grant: Grant,
+    reason: EndReason,
+    kept?: LingeringSnapshot,
+  ): 'released' | 'shared' | 'resting' | 'lingering' {
     const core = this.#core
     const { pool, owner, seat } = grant
     const { session } = owner
@@ -245,7 +249,7 @@ export class Grants {
    * Returns the state that `undo` needs to restore, if this check-out would take over units that are still kept for its
    * consumer (lingering). Call it before the check-out is granted.
    */
-  keptBefore(asked: Asked): Kept | undefined {
+  keptBefore(asked: LicenseRequest): LingeringSnapshot | undefined {
     if (asked.chosen === undefined || this.#core.level < COUNTING_LEVEL) return undefined
     return this.#seats.keptFor(asked, asked.chosen)
   }
@@ -254,7 +258,7 @@ export class Grants {
    * Rolls back a grant that was made in the current step of the ledger. If that check-out also assigned a new
    * named-user unit, the assignment is rolled back too.
    */
-  undo(id: number, orderBefore: number, kept: Kept | undefined): void {
+  undo(id: number, orderBefore: number, kept: LingeringSnapshot | undefined): void {
     const grant = this.table.get(id)!
     const { seat, pool } = grant
     this.end(grant, 'undone', kept)

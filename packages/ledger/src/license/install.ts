@@ -119,7 +119,7 @@ function done(
  * Recounts the license units in use and re-evaluates the waiting check-outs, by the rules of the new feature level.
  * Call it when the level has risen.
  */
-export function countAnew(licenses: Licenses): void {
+export function recountForLevel(licenses: Licenses): void {
   const waiting = leaveQueues(licenses)
   licenses.bindSessions()
   licenses.delegated.upgrade()

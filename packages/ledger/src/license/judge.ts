@@ -1,16 +1,16 @@
 import type { LicenseRule } from '../contract.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import { isLentToOther, ownSeat } from './own-seat.ts'
-import type { Hold } from './place.ts'
+import type { RuleBlock } from './place.ts'
 import type { Pool } from './pool.ts'
-import { type Bound, overMax, unfilledOf } from './rules.ts'
+import { type CountedRule, overMax, unfilledOf } from './rules.ts'
 import type { PoolVerdict } from './verdict.ts'
 
 /**
  * Decides whether one pool can grant a check-out now, and returns how it can or why it cannot. The function changes
  * nothing, and its cost does not depend on the number of units in use.
  */
-export function judge(pool: Pool, asked: Asked): PoolVerdict {
+export function judge(pool: Pool, asked: LicenseRequest): PoolVerdict {
   if (!pool.listed) return 'notInContract'
   if (!pool.distributed) return 'notDistributed'
   if (asked.missingIn(pool) !== undefined) return 'invalid'
@@ -47,7 +47,7 @@ export function judge(pool: Pool, asked: Asked): PoolVerdict {
   return pool.firstResting?.units === units && asked.keyIn(pool) === undefined ? 'reused' : 'free'
 }
 
-function isOverHost(pool: Pool, asked: Asked, need: number): boolean {
+function isOverHost(pool: Pool, asked: LicenseRequest, need: number): boolean {
   const { limitPerHost } = pool.spec
   // The limit of units for one host does not apply to a loan, because the host that will use a borrowed unit is
   // unknown.
@@ -61,13 +61,17 @@ function isOverHost(pool: Pool, asked: Asked, need: number): boolean {
  * returned. Thousands of requests may wait because of one rule, and with this result later scans of the queue can skip
  * them cheaply. Returns undefined if no such simple reason exists.
  */
-export function holdOf(pool: Pool, asked: Asked, verdict: PoolVerdict): Hold | undefined {
+export function blockingRuleOf(
+  pool: Pool,
+  asked: LicenseRequest,
+  verdict: PoolVerdict,
+): RuleBlock | undefined {
   const { rules } = pool
   if (rules === undefined || (verdict !== 'overMax' && verdict !== 'reservedForOthers')) return undefined
   // Do not cache the reason for blocking if a borrowed unit is involved, because the decision then depends on more than
   // one rule.
   if (pool.loans.has(asked.subject.user) || isLentToOther(ownSeat(pool, asked), asked)) return undefined
-  const need = asked.unitsOf(pool) - unitsHad(pool, asked)
+  const need = asked.unitsOf(pool) - unitsOfConsumer(pool, asked)
   const bounds = rules.match(asked.subject)
   if (verdict === 'overMax') {
     const bound = bounds.find(({ rule, used }) => rule.kind === 'max' && used + need > rule.amount!)
@@ -80,7 +84,7 @@ export function holdOf(pool: Pool, asked: Asked, verdict: PoolVerdict): Hold | u
  * Returns true if the cached rule or reservation still blocks a waiting request. `judge` would then still refuse the
  * request, and not for lack of units.
  */
-export function isHeld(pool: Pool, { rules, bound, need }: Hold): boolean {
+export function isStillBlocked(pool: Pool, { rules, bound, need }: RuleBlock): boolean {
   if (rules !== pool.rules) return false
   if (bound !== undefined) return bound.used + need > bound.rule.amount!
   const left = pool.inForce - pool.used
@@ -88,7 +92,7 @@ export function isHeld(pool: Pool, { rules, bound, need }: Hold): boolean {
 }
 
 /** Returns the number of units that the request's consumer already has in this pool. */
-export function unitsHad(pool: Pool, asked: Asked): number {
+export function unitsOfConsumer(pool: Pool, asked: LicenseRequest): number {
   const seat = ownSeat(pool, asked)
   return seat === undefined || seat.state === 'resting' ? 0 : seat.units
 }
@@ -97,7 +101,7 @@ export function unitsHad(pool: Pool, asked: Asked): number {
  * Returns the number of unused units that are reserved for other consumers. `bounds` are the rules that match the
  * requester, whose own reservations are left out.
  */
-function reservedFor(pool: Pool, bounds: readonly Bound[]): number {
+function reservedFor(pool: Pool, bounds: readonly CountedRule[]): number {
   let reserved = pool.rules!.unfilled
   if (reserved === 0) return 0
   for (const bound of bounds) reserved -= unfilledOf(bound)
@@ -108,7 +112,7 @@ function reservedFor(pool: Pool, bounds: readonly Bound[]): number {
  * Returns the number of units that a lease could take from the pool now, within the limit for one host, the `max` rules
  * and the reservations for others.
  */
-export function roomFor(pool: Pool, asked: Pick<Asked, 'subject'>): number {
+export function roomFor(pool: Pool, asked: Pick<LicenseRequest, 'subject'>): number {
   let room = pool.inForce - pool.used
   const { limitPerHost } = pool.spec
   if (limitPerHost > 0) room = Math.min(room, limitPerHost - (pool.hosts.get(asked.subject.host) ?? 0))
@@ -119,14 +123,18 @@ export function roomFor(pool: Pool, asked: Pick<Asked, 'subject'>): number {
 }
 
 /** Returns the administrator's rule that caused this refusal, or undefined if no rule caused it. */
-export function decidingRule(pool: Pool, asked: Asked, verdict: PoolVerdict): LicenseRule | undefined {
+export function decidingRule(
+  pool: Pool,
+  asked: LicenseRequest,
+  verdict: PoolVerdict,
+): LicenseRule | undefined {
   const { rules } = pool
   if (rules === undefined) return undefined
   const bounds = [...rules.match(asked.subject)]
   if (verdict === 'excluded') return rules.exclusion(bounds)
-  if (verdict === 'overMax') return overMax(bounds, asked.unitsOf(pool) - unitsHad(pool, asked))
+  if (verdict === 'overMax') return overMax(bounds, asked.unitsOf(pool) - unitsOfConsumer(pool, asked))
   if (verdict !== 'reservedForOthers') return undefined
   return rules.bounds.find((bound) => unfilledOf(bound) > 0 && !bounds.includes(bound))?.rule
 }
 
-const NO_BOUNDS: readonly Bound[] = []
+const NO_BOUNDS: readonly CountedRule[] = []

@@ -1,6 +1,6 @@
 import type { Lack, Owner } from '../graph.ts'
 import { BEYOND_TOTAL_LEVEL } from '../levels.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import type { Licenses } from './licenses.ts'
 import { ownSeat } from './own-seat.ts'
 import type { Pool } from './pool.ts'
@@ -10,7 +10,11 @@ import type { Pool } from './pool.ts'
  * list if one of the requested products could still get enough units. That is the case if the owners that are not stuck
  * could return enough, or if the check-out only waits for a cool-down (a temporary block) to end.
  */
-export function lackOf(asked: Asked, self: Owner, isStuck: (owner: Owner) => boolean): readonly Lack[] {
+export function lackOf(
+  asked: LicenseRequest,
+  self: Owner,
+  isStuck: (owner: Owner) => boolean,
+): readonly Lack[] {
   const found: Lack[] = []
   for (const pool of asked.pools) {
     if (isClosed(pool, asked)) continue
@@ -23,7 +27,7 @@ export function lackOf(asked: Asked, self: Owner, isStuck: (owner: Owner) => boo
  * Returns true if the pool refuses this request no matter how many units are returned, for example because a rule
  * excludes the user.
  */
-function isClosed(pool: Pool, asked: Asked): boolean {
+function isClosed(pool: Pool, asked: LicenseRequest): boolean {
   if (!pool.listed || !pool.distributed || asked.missingIn(pool) !== undefined) return true
   if (asked.isBlockedBefore(pool) || (asked.subject.isRequest && pool.spec.nature === 'named')) return true
   return pool.rules?.exclusion(pool.rules.match(asked.subject)) !== undefined
@@ -33,7 +37,7 @@ function isClosed(pool: Pool, asked: Asked): boolean {
  * Returns true if the request asks for more units than the pool has in total. It is always false at a site (a cluster
  * that leases units from a central cluster), because a site can lease more.
  */
-export function isTooSmall({ core, validity }: Licenses, pool: Pool, asked: Asked): boolean {
+export function isTooSmall({ core, validity }: Licenses, pool: Pool, asked: LicenseRequest): boolean {
   return (
     asked.unitsOf(pool) > pool.inForce &&
     core.level >= BEYOND_TOTAL_LEVEL &&
@@ -42,7 +46,7 @@ export function isTooSmall({ core, validity }: Licenses, pool: Pool, asked: Aske
 }
 
 /** Returns true if none of the request's pools can ever grant it, no matter how many units are returned. */
-export function isOutOfReach(licenses: Licenses, asked: Asked): boolean {
+export function isOutOfReach(licenses: Licenses, asked: LicenseRequest): boolean {
   return asked.pools.every((pool) => isClosed(pool, asked) || isTooSmall(licenses, pool, asked))
 }
 
@@ -53,7 +57,7 @@ export function isOutOfReach(licenses: Licenses, asked: Asked): boolean {
  */
 function isShort(
   pool: Pool,
-  asked: Asked,
+  asked: LicenseRequest,
   self: Owner,
   isStuck: (owner: Owner) => boolean,
   found: Lack[],

@@ -4,7 +4,7 @@ import { UNITS_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
-import { Asked } from './asked.ts'
+import { LicenseRequest } from './asked.ts'
 import { isText, isWhole, TEXT_EXPECTED } from './checkout.ts'
 import { deny } from './explain.ts'
 import { roomFor } from './judge.ts'
@@ -17,7 +17,7 @@ import { noteServed } from './unmet-demand.ts'
 
 interface Looked extends Found {
   readonly pool: Pool
-  readonly asked: Asked
+  readonly asked: LicenseRequest
 }
 
 export const licenseLease: SessionCommand<'license.lease', Looked> = {
@@ -31,7 +31,7 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
     const { isStrict: isLease } = licenses
     const subject = licenses.subjectOf(subjectOf('', host))
     const fields = { subject, units: 1, priority: 0, feature: '', isLease }
-    const asked = new Asked(session, owner, pools, fields)
+    const asked = new LicenseRequest(session, owner, pools, fields)
     const closed = licenses.validity.refusal()
     if (pool === undefined || closed !== undefined) return deny(licenses, asked, [product])
     if (!pool.hasUnits) {
@@ -47,7 +47,7 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
     const room = isBarred || pool.queue.isBehind(pool, 0, undefined) ? 0 : roomFor(pool, asked)
     const units = max === 0 ? room : Math.min(room, max)
     if (units <= 0) return deny(licenses, asked, [product])
-    return { ok: true, pool, asked: new Asked(session, owner, pools, { ...fields, units }) }
+    return { ok: true, pool, asked: new LicenseRequest(session, owner, pools, { ...fields, units }) }
   },
 
   take({ licenses, core }, session, { owner }, { pool, asked }) {

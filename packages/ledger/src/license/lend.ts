@@ -49,8 +49,8 @@ export function followCalendar(licenses: Licenses): void {
  * Returns the loan that has exactly this ticket, including the ticket's secret part. Returns undefined if there is
  * none, or if it was returned.
  */
-export function borrowedBy(licenses: Licenses, ticket: string): Borrow | undefined {
-  const entry = borrowedAs(licenses, ticket)
+export function loanByTicket(licenses: Licenses, ticket: string): Borrow | undefined {
+  const entry = loanById(licenses, ticket)
   return entry?.ticket === ticket ? entry : undefined
 }
 
@@ -58,7 +58,7 @@ export function borrowedBy(licenses: Licenses, ticket: string): Borrow | undefin
  * Returns the loan with this id. A full ticket is also accepted, but its secret part is not checked. Returns undefined
  * for a loan that was already returned.
  */
-export function borrowedAs({ borrows }: Licenses, id: string): Borrow | undefined {
+export function loanById({ borrows }: Licenses, id: string): Borrow | undefined {
   const entry = borrows.get(id.split('-', 1)[0]!)
   return entry?.isReturned === true ? undefined : entry
 }

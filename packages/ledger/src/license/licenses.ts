@@ -6,7 +6,7 @@ import { COUNTING_LEVEL } from '../levels.ts'
 import type { Sessions } from '../session/sessions.ts'
 import type { Users } from '../user/users.ts'
 import type { Waiters } from '../wait/waiters.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import type { Borrow } from './borrowed.ts'
 import { Catalog } from './catalog.ts'
 import type { CoolDown } from './cool-down.ts'
@@ -24,7 +24,7 @@ import { PoolRules, RuleBook, type Subject } from './rules.ts'
 import { Seats } from './seats.ts'
 import { Sharers } from './sharers.ts'
 import { Sites } from './sites.ts'
-import { spelled, spelledUser } from './spelling.ts'
+import { normalizedSubject, normalizedUser } from './spelling.ts'
 import { Tally } from './tally.ts'
 import { UsageLog } from './usage.ts'
 import { Validity } from './validity.ts'
@@ -94,7 +94,7 @@ export class Licenses {
    * Returns true if a check-out can be granted now. While the required hardlock (USB or TPM key) is missing, only a
    * check-out that shares a unit already in use can be granted.
    */
-  canGive(asked: Asked, self: Waiter | undefined): boolean {
+  canGive(asked: LicenseRequest, self: Waiter | undefined): boolean {
     if (this.validity.refusal() === undefined) return this.decide(asked, self)
     return this.validity.allowsSharing && this.decide(asked, self) && asked.verdict === 'shared'
   }
@@ -138,7 +138,7 @@ export class Licenses {
    * case-sensitive.
    */
   userOf(user: string): string {
-    return this.isStrict ? spelledUser(user, this.catalog.isCaseSensitive) : user
+    return this.isStrict ? normalizedUser(user, this.catalog.isCaseSensitive) : user
   }
 
   /**
@@ -146,7 +146,7 @@ export class Licenses {
    * licenses.
    */
   subjectOf(subject: Subject): Subject {
-    return this.isStrict ? spelled(subject, this.catalog.isCaseSensitive) : subject
+    return this.isStrict ? normalizedSubject(subject, this.catalog.isCaseSensitive) : subject
   }
 
   /**
@@ -154,7 +154,7 @@ export class Licenses {
    * in which the consumer already has a unit is preferred. The next choice is the first pool in the request's list that
    * has free units and no waiting request ahead.
    */
-  decide(asked: Asked, self: Waiter | undefined): boolean {
+  decide(asked: LicenseRequest, self: Waiter | undefined): boolean {
     asked.chosen = undefined
     for (const pool of asked.groupPools) {
       if (!hasSeat(pool, asked) || judge(pool, asked) !== 'shared') continue
@@ -263,6 +263,6 @@ export class Licenses {
   }
 }
 
-function hasSeat(pool: Pool, asked: Asked): boolean {
+function hasSeat(pool: Pool, asked: LicenseRequest): boolean {
   return ownSeat(pool, asked) !== undefined
 }

@@ -1,7 +1,7 @@
 import type { Core } from '../core.ts'
 import { SHARED_LOAN_LEVEL } from '../levels.ts'
 import type { Waiters } from '../wait/waiters.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import type { Catalog } from './catalog.ts'
 import { fitsLimits, isLentToOther, ownSeat } from './own-seat.ts'
 import type { Loan, Pool } from './pool.ts'
@@ -73,7 +73,7 @@ export class Loans {
    *
    * @returns the user whose loans were moved, or undefined if none were
    */
-  separate(pool: Pool, asked: Asked): string | undefined {
+  separate(pool: Pool, asked: LicenseRequest): string | undefined {
     const seat = pool.loans.size === 0 ? undefined : ownSeat(pool, asked)
     if (seat === undefined || !isLentToOther(seat, asked)) return undefined
     const { subject } = seat

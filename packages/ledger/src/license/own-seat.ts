@@ -1,4 +1,4 @@
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
@@ -10,7 +10,7 @@ import type { Seat } from './seat.ts'
  * Returns the existing seat (counted units) that a request would use. That is the seat of the request's consumer, or
  * else a unit that the user has borrowed and is not signed in with. Returns undefined if there is neither.
  */
-export function ownSeat(pool: Pool, asked: Asked): Seat | undefined {
+export function ownSeat(pool: Pool, asked: LicenseRequest): Seat | undefined {
   if (asked.seat !== undefined) return asked.seat
   const key = asked.keyIn(pool)
   const seat = key === undefined ? undefined : pool.seats.get(key)
@@ -31,7 +31,7 @@ export function ownSeat(pool: Pool, asked: Asked): Seat | undefined {
  * Returns true if the seat (counted units) is borrowed by a user other than the requester. A borrowed unit serves only
  * its borrower, so the loan needs a separate unit if the requester shares this seat.
  */
-export function isLentToOther(seat: Seat | undefined, asked: Asked): boolean {
+export function isLentToOther(seat: Seat | undefined, asked: LicenseRequest): boolean {
   if (seat === undefined || seat.borrows === 0) return false
   return seat.subject.user !== asked.subject.user && seat.pool.loans.has(seat.subject.user)
 }

@@ -3,7 +3,7 @@ import type { Waiter, WaitQueue } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Timers } from '../timers.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import type { CoolDown } from './cool-down.ts'
 import type { PeakMeter } from './peak-meter.ts'
 import type { PoolQueueEntry } from './place.ts'
@@ -24,8 +24,8 @@ export interface Loan extends Row {
 }
 
 /** The part of a waiting license check-out that the queues of pools need. */
-export interface LicenseCaller extends Waiter {
-  readonly asked: Asked
+export interface LicenseWaiter extends Waiter {
+  readonly asked: LicenseRequest
   /**
    * Returns true if the request asks for more units than this pool has in total, so that only another product can serve
    * it.
@@ -38,7 +38,7 @@ export interface PoolQueue {
   readonly size: number
   add(place: PoolQueueEntry): void
   remove(place: PoolQueueEntry): void
-  nominate(pool: Pool): LicenseCaller | undefined
+  nominate(pool: Pool): LicenseWaiter | undefined
   isBehind(pool: Pool, priority: number, self: Waiter | undefined): boolean
   placeOf(priority: number, self: Waiter | undefined): number
   sameConsumer(key: string): readonly PoolQueueEntry[]

@@ -1,7 +1,7 @@
 import type { Waiter } from '../graph.ts'
-import { holdOf, isHeld, judge } from './judge.ts'
-import type { Hold, PoolQueueEntry } from './place.ts'
-import type { LicenseCaller, Pool, PoolQueue } from './pool.ts'
+import { blockingRuleOf, isStillBlocked, judge } from './judge.ts'
+import type { PoolQueueEntry, RuleBlock } from './place.ts'
+import type { LicenseWaiter, Pool, PoolQueue } from './pool.ts'
 import type { PoolVerdict } from './verdict.ts'
 
 /**
@@ -15,13 +15,13 @@ const HOLDS_MAX = 16
  * class caches how far from the front all requests are blocked, and by which rules. While these rules still block,
  * scans of the queue skip those requests.
  */
-class Rank {
+class PriorityList {
   readonly priority: number
   first: PoolQueueEntry | undefined = undefined
   last: PoolQueueEntry | undefined = undefined
   count = 0
-  #held: PoolQueueEntry | undefined = undefined
-  readonly #holds: Hold[] = []
+  #lastBlocked: PoolQueueEntry | undefined = undefined
+  readonly #holds: RuleBlock[] = []
 
   constructor(priority: number) {
     this.priority = priority
@@ -32,8 +32,8 @@ class Rank {
    * block.
    */
   start(pool: Pool): PoolQueueEntry | undefined {
-    if (this.#held === undefined) return this.first
-    if (this.#holds.every((hold) => isHeld(pool, hold))) return this.#held.next
+    if (this.#lastBlocked === undefined) return this.first
+    if (this.#holds.every((hold) => isStillBlocked(pool, hold))) return this.#lastBlocked.next
     this.forget()
     return this.first
   }
@@ -44,28 +44,29 @@ class Rank {
    */
   look(pool: Pool, place: PoolQueueEntry): PoolVerdict | undefined {
     let verdict: PoolVerdict | undefined
-    if (place.hold === undefined || !isHeld(pool, place.hold)) {
+    if (place.hold === undefined || !isStillBlocked(pool, place.hold)) {
       verdict = judge(pool, place.caller.asked)
-      place.hold = holdOf(pool, place.caller.asked, verdict)
+      place.hold = blockingRuleOf(pool, place.caller.asked, verdict)
     }
-    if (place.hold !== undefined && place.previous === this.#held) this.#pass(place, place.hold)
+    if (place.hold !== undefined && place.previous === this.#lastBlocked)
+      this.#extendBlockedPrefix(place, place.hold)
     return verdict
   }
 
-  #pass(place: PoolQueueEntry, hold: Hold): void {
+  #extendBlockedPrefix(place: PoolQueueEntry, hold: RuleBlock): void {
     const isKnown = this.#holds.some(({ bound, need }) => bound === hold.bound && need === hold.need)
     if (!isKnown && this.#holds.length === HOLDS_MAX) return
     if (!isKnown) this.#holds.push(hold)
-    this.#held = place
+    this.#lastBlocked = place
   }
 
   leaves(place: PoolQueueEntry): void {
-    if (place === this.#held) this.#held = place.previous
-    if (this.#held === undefined) this.forget()
+    if (place === this.#lastBlocked) this.#lastBlocked = place.previous
+    if (this.#lastBlocked === undefined) this.forget()
   }
 
   forget(): void {
-    this.#held = undefined
+    this.#lastBlocked = undefined
     this.#holds.length = 0
   }
 }
@@ -79,7 +80,7 @@ export class WaitQueue implements PoolQueue {
   /**
    * One list of waiting requests for each priority, highest priority first. There are only a few different priorities.
    */
-  readonly #ranks: Rank[] = []
+  readonly #ranks: PriorityList[] = []
   readonly #byKey = new Map<string, PoolQueueEntry[]>()
   size = 0
 
@@ -141,7 +142,7 @@ export class WaitQueue implements PoolQueue {
    * Returns the first waiting request that the pool can grant now. Returns undefined if there is none, or if a request
    * ahead of it is waiting for free units.
    */
-  nominate(pool: Pool): LicenseCaller | undefined {
+  nominate(pool: Pool): LicenseWaiter | undefined {
     for (const rank of this.#ranks) {
       for (let place = rank.start(pool); place !== undefined; place = place.next) {
         const verdict = rank.look(pool, place)
@@ -195,12 +196,12 @@ export class WaitQueue implements PoolQueue {
     }
   }
 
-  #rankOf(priority: number): Rank {
+  #rankOf(priority: number): PriorityList {
     let at = 0
     while (at < this.#ranks.length && this.#ranks[at]!.priority > priority) at += 1
     const found = this.#ranks[at]
     if (found?.priority === priority) return found
-    const rank = new Rank(priority)
+    const rank = new PriorityList(priority)
     this.#ranks.splice(at, 0, rank)
     return rank
   }

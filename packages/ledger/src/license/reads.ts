@@ -7,16 +7,16 @@ import { UNITS_MAX } from '../limits.ts'
 import { byCodeUnits, pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { invalid, refuse } from '../result.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import { blockedNow } from './blocked.ts'
 import type { Borrow } from './borrowed.ts'
 import { isText, isWhole } from './checkout.ts'
-import { askedBy } from './consumer.ts'
+import { resolveRequest } from './consumer.ts'
 import { explain } from './explain.ts'
 import type { Grant } from './grant.ts'
 import { HOUR_MS } from './hours.ts'
 import { keptFromMs } from './keeping.ts'
-import { borrowedAs } from './lend.ts'
+import { loanById } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { ownSeat } from './own-seat.ts'
 import { INSTALLATIONS, type Pool, poolId } from './pool.ts'
@@ -265,7 +265,7 @@ export const licenseBorrowed: Read<'license.borrowed'> = (
   const { borrow, product, user, after, limit } = request
   const { borrows } = licenses
   if (borrow !== undefined) {
-    const entry = borrowedAs(licenses, borrow)
+    const entry = loanById(licenses, borrow)
     const isOwn =
       entry?.namespace === undefined ? mayUse('') || entry?.ticket === borrow : mayUse(entry.namespace)
     return entry === undefined || !isOwn
@@ -318,7 +318,7 @@ export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, name
   if (!isWhole(units, 1, UNITS_MAX))
     return invalid('units', units, expect('range', { min: 1, max: UNITS_MAX }))
   const session = known ?? ({ id: 0, namespace, client: '', installation } as Session)
-  const asked = askedBy(licenses, session, {
+  const asked = resolveRequest(licenses, session, {
     ...{ owner, feature, product, user, group, company, host, units, priority },
     ...(read.module !== undefined && { module: read.module }),
     ...requestFieldsOf(read),
@@ -349,7 +349,7 @@ export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, name
   return { ok: true, value: view }
 }
 
-function isInUse(pool: Pool, asked: Asked): boolean {
+function isInUse(pool: Pool, asked: LicenseRequest): boolean {
   const seat = ownSeat(pool, asked)
   return seat !== undefined && (seat.grantCount > 0 || seat.borrows > 0)
 }

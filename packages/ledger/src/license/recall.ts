@@ -1,7 +1,7 @@
 import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
 import type { Borrow } from './borrowed.ts'
-import { borrowedAs, giveBack } from './lend.ts'
+import { giveBack, loanById } from './lend.ts'
 
 // `license.recall` lets an administrator return a borrowed unit by the loan's id, without the borrower's secret ticket.
 
@@ -11,7 +11,7 @@ interface Looked extends Found {
 
 export const licenseRecall: SessionCommand<'license.recall', Looked> = {
   look({ licenses }, _session, { borrow }) {
-    const entry = borrowedAs(licenses, borrow)
+    const entry = loanById(licenses, borrow)
     return entry === undefined ? refuse('unknownBorrow', { borrow }) : { ok: true, entry }
   },
 

@@ -1,7 +1,7 @@
 import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
 import type { Borrow } from './borrowed.ts'
-import { borrowedBy, giveBack } from './lend.ts'
+import { giveBack, loanByTicket } from './lend.ts'
 
 // `license.returnBorrowed` returns a borrowed unit before the loan ends. Any client that has the loan's ticket may do
 // this.
@@ -12,7 +12,7 @@ interface Looked extends Found {
 
 export const licenseReturnBorrowed: SessionCommand<'license.returnBorrowed', Looked> = {
   look({ licenses }, _session, { borrow }) {
-    const entry = borrowedBy(licenses, borrow)
+    const entry = loanByTicket(licenses, borrow)
     return entry === undefined ? refuse('unknownBorrow', { borrow }) : { ok: true, entry }
   },
 

@@ -54,7 +54,7 @@ type Named = 'user' | 'group' | 'host' | 'company'
  * A license rule as applied to one pool, with the number of units that the consumers matching the rule use in that
  * pool.
  */
-export interface Bound {
+export interface CountedRule {
   readonly rule: LicenseRule
   used: number
 }
@@ -70,20 +70,20 @@ const TYPES: readonly string[] = ['user', 'group', 'host', 'company', 'network',
  * look-ups, so a thousand rules for a thousand users cost no more than one rule.
  */
 export class PoolRules {
-  readonly #byUser = new Map<string, Bound[]>()
-  readonly #byGroup = new Map<string, Bound[]>()
-  readonly #byCompany = new Map<string, Bound[]>()
-  readonly #byHost = new Map<string, Bound[]>()
-  readonly #networks: { readonly network: Network; readonly bound: Bound }[] = []
-  readonly #patterns: { readonly type: Named; readonly parts: string[]; readonly bound: Bound }[] = []
+  readonly #byUser = new Map<string, CountedRule[]>()
+  readonly #byGroup = new Map<string, CountedRule[]>()
+  readonly #byCompany = new Map<string, CountedRule[]>()
+  readonly #byHost = new Map<string, CountedRule[]>()
+  readonly #networks: { readonly network: Network; readonly bound: CountedRule }[] = []
+  readonly #patterns: { readonly type: Named; readonly parts: string[]; readonly bound: CountedRule }[] = []
   readonly #isPatternLevel: boolean
-  readonly #all: Bound[] = []
-  readonly bounds: readonly Bound[]
+  readonly #all: CountedRule[] = []
+  readonly bounds: readonly CountedRule[]
   /** True if the pool has an `include` rule. Only consumers that match such a rule may then use the product. */
   readonly includes: boolean
   /** The number of reserved units that are not in use, summed over all `reserve` rules of the pool. */
   unfilled = 0
-  readonly #found: Bound[] = []
+  readonly #found: CountedRule[] = []
 
   /**
    * @param spell normalizes the names in the rules (such as their letter case), so that they match the names in
@@ -111,7 +111,7 @@ export class PoolRules {
    * Returns the rules that apply to this identity (user, group, company, host). The next call overwrites the returned
    * array.
    */
-  match(subject: Subject): readonly Bound[] {
+  match(subject: Subject): readonly CountedRule[] {
     const { user, group, company } = subject
     const host = this.#hostOf(subject.host)
     const found = this.#found
@@ -129,7 +129,7 @@ export class PoolRules {
     return found
   }
 
-  #networksOf(host: string): Bound[] {
+  #networksOf(host: string): CountedRule[] {
     const address = parseAddress(host)
     if (address === undefined) return []
     return this.#networks.filter(({ network }) => isIn(network, address)).map(({ bound }) => bound)
@@ -153,7 +153,7 @@ export class PoolRules {
    * Returns true if the rule `bound` applies to this identity. It is cheaper than `match` when many identities are
    * tested against one rule.
    */
-  isAbout(bound: Bound, subject: Subject): boolean {
+  isAbout(bound: CountedRule, subject: Subject): boolean {
     const { type, value } = bound.rule.subject
     if (type === 'all') return true
     if (type === 'network' || value.includes('*') || subject.hostAddress !== undefined)
@@ -179,7 +179,7 @@ export class PoolRules {
    * matching `exclude` rule, or an `include` rule if the requester matches none. Returns undefined if the requester is
    * allowed.
    */
-  exclusion(bounds: readonly Bound[]): LicenseRule | undefined {
+  exclusion(bounds: readonly CountedRule[]): LicenseRule | undefined {
     let isIncluded = !this.includes
     for (const { rule } of bounds) {
       if (rule.kind === 'exclude') return rule
@@ -217,32 +217,32 @@ export class PoolRules {
     return this.#isPatternLevel ? unmapped(host) : host
   }
 
-  #mapOf(type: Named): Map<string, Bound[]> {
+  #mapOf(type: Named): Map<string, CountedRule[]> {
     if (type === 'user') return this.#byUser
     if (type === 'group') return this.#byGroup
     return type === 'host' ? this.#byHost : this.#byCompany
   }
 }
 
-export function unfilledOf({ rule, used }: Bound): number {
+export function unfilledOf({ rule, used }: CountedRule): number {
   return rule.kind === 'reserve' ? Math.max(0, rule.amount! - used) : 0
 }
 
 /** Returns the `max` rule that `need` more units would break, or undefined if there is none. */
-export function overMax(bounds: readonly Bound[], need: number): LicenseRule | undefined {
+export function overMax(bounds: readonly CountedRule[], need: number): LicenseRule | undefined {
   for (const { rule, used } of bounds) {
     if (rule.kind === 'max' && used + need > rule.amount!) return rule
   }
   return undefined
 }
 
-function add(map: Map<string, Bound[]>, value: string, bound: Bound): void {
+function add(map: Map<string, CountedRule[]>, value: string, bound: CountedRule): void {
   const list = map.get(value)
   if (list === undefined) map.set(value, [bound])
   else list.push(bound)
 }
 
-function push(found: Bound[], bounds: readonly Bound[] | undefined): void {
+function push(found: CountedRule[], bounds: readonly CountedRule[] | undefined): void {
   if (bounds === undefined) return
   for (const bound of bounds) found.push(bound)
 }

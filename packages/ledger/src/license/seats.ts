@@ -1,7 +1,7 @@
 import type { Core } from '../core.ts'
 import { COUNTING_LEVEL, TENANT_LEVEL } from '../levels.ts'
 import { SEAT_NAMESPACES_MAX } from '../limits.ts'
-import type { Asked } from './asked.ts'
+import type { LicenseRequest } from './asked.ts'
 import { arm, Deadline, disarm } from './deadline.ts'
 import type { Grant } from './grant.ts'
 import { ownSeat } from './own-seat.ts'
@@ -15,7 +15,7 @@ import type { PoolVerdict } from './verdict.ts'
  * A snapshot of a lingering seat (released units that are still kept for their consumer), taken before a check-out so
  * that the check-out can be rolled back.
  */
-export interface Kept {
+export interface LingeringSnapshot {
   readonly seat: Seat
   readonly units: number
   readonly deadlineMs: number
@@ -42,7 +42,7 @@ export class Seats {
    * Returns the seat (the consumer's counted units) for a request that the pool has accepted. It shares, enlarges or
    * reuses an existing seat, or creates a new one.
    */
-  seatFor(asked: Asked, pool: Pool, verdict: PoolVerdict): Seat {
+  seatFor(asked: LicenseRequest, pool: Pool, verdict: PoolVerdict): Seat {
     const seat = this.#seatFor(asked, pool, verdict)
     if (seat.assigned) this.addNamespace(seat, asked.session.namespace)
     return seat
@@ -59,7 +59,7 @@ export class Seats {
     this.#core.rows.mark(seat)
   }
 
-  #seatFor(asked: Asked, pool: Pool, verdict: PoolVerdict): Seat {
+  #seatFor(asked: LicenseRequest, pool: Pool, verdict: PoolVerdict): Seat {
     const units = asked.unitsOf(pool)
     const key = asked.keyIn(pool)
     const own = ownSeat(pool, asked)
@@ -77,7 +77,7 @@ export class Seats {
     }
     const resting = verdict === 'reused' ? (own ?? pool.firstResting) : undefined
     if (resting !== undefined) {
-      this.#wake(resting)
+      this.#stopResting(resting)
       this.makeRoom(pool, units)
       resting.units = units
       resting.subject = asked.subject
@@ -98,7 +98,7 @@ export class Seats {
   }
 
   /** Makes a unit that a user has borrowed also serve that user's sign-in, so that the sign-in needs no second unit. */
-  #takeOver(seat: Seat, asked: Asked): void {
+  #takeOver(seat: Seat, asked: LicenseRequest): void {
     const { pool } = seat
     const key = asked.keyIn(pool)
     const other = key === undefined ? undefined : pool.seats.get(key)
@@ -132,7 +132,7 @@ export class Seats {
    * Returns a snapshot of the lingering seat (released units still kept for their consumer) that this check-out would
    * take again. Returns undefined if the consumer has no such seat.
    */
-  keptFor(asked: Asked, pool: Pool): Kept | undefined {
+  keptFor(asked: LicenseRequest, pool: Pool): LingeringSnapshot | undefined {
     const key = asked.keyIn(pool)
     const seat = key === undefined ? undefined : pool.seats.get(key)
     if (seat?.state !== 'lingering' || seat.deadline === undefined) return undefined
@@ -144,7 +144,15 @@ export class Seats {
    * Rolls back a check-out that took a lingering seat (released units still kept for their consumer). The seat lingers
    * again, until its original deadline.
    */
-  keepAgain({ seat, units, deadlineMs, assignedBy, namespaces, sinceMs, askedLingerMs }: Kept): 'lingering' {
+  keepAgain({
+    seat,
+    units,
+    deadlineMs,
+    assignedBy,
+    namespaces,
+    sinceMs,
+    askedLingerMs,
+  }: LingeringSnapshot): 'lingering' {
     const { pool } = seat
     if (seat.assigned) {
       seat.assigned = false
@@ -232,7 +240,7 @@ export class Seats {
    */
   leave(seat: Seat): void {
     if (!seat.isIdle) return
-    if (seat.isUnused || !this.#lingers(seat, seat.pool.spec.reassignMs)) this.releaseIdle(seat)
+    if (seat.isUnused || !this.#startLingering(seat, seat.pool.spec.reassignMs)) this.releaseIdle(seat)
   }
 
   /** Records that the named user has used the assigned unit, by clearing `isUnused`. */
@@ -260,7 +268,7 @@ export class Seats {
    *
    * @param askedMs the time that the application requested, if a rule has made the time longer
    */
-  #lingers(seat: Seat, ms = 0, askedMs?: number): boolean {
+  #startLingering(seat: Seat, ms = 0, askedMs?: number): boolean {
     if (ms === 0) return false
     const { pool } = seat
     seat.state = 'lingering'
@@ -330,7 +338,7 @@ export class Seats {
     const mayLinger = seat.key !== undefined && !seat.isLease
     const byRuleMs = mayLinger ? (pool.rules?.lingerMs(subject) ?? 0) : 0
     const lingerMs = mayLinger ? Math.max(asked, byRuleMs) : 0
-    if (this.#lingers(seat, Math.max(lingerMs, reassignMs), byRuleMs > asked ? asked : undefined))
+    if (this.#startLingering(seat, Math.max(lingerMs, reassignMs), byRuleMs > asked ? asked : undefined))
       return 'lingering'
     const { reuseMs, reuseFrom } = pool.spec
     const untilMs = (reuseFrom === 'acquire' ? seat.takenMs : core.timeMs) + reuseMs
@@ -434,7 +442,7 @@ export class Seats {
     this.#core.rows.mark(seat)
   }
 
-  #wake(seat: Seat): void {
+  #stopResting(seat: Seat): void {
     seat.pool.removeResting(seat)
     seat.state = 'held'
     seat.restOrder = 0
@@ -444,7 +452,7 @@ export class Seats {
   /** Deletes a seat and its stored row. The seat's units must already have been subtracted from the units in use. */
   #free(seat: Seat): void {
     const { pool } = seat
-    if (seat.state === 'resting') this.#wake(seat)
+    if (seat.state === 'resting') this.#stopResting(seat)
     else if (seat.deadline !== undefined) this.#disarm(seat)
     pool.removeSeat(seat)
     this.#core.rows.remove(seat)

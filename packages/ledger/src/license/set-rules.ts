@@ -34,7 +34,7 @@ export const licenseRules: SessionCommand<'license.rules'> = {
     core.emitValue('license.rules', session.namespace, '', session.id, '', String(version))
     history.write('license.rules', { by: session.who, value: String(version) })
     licenses.forgetOld()
-    return { ok: true, value: { version, ended: obey(licenses) } }
+    return { ok: true, value: { version, ended: applyRulesToGrants(licenses) } }
   },
 }
 
@@ -42,7 +42,7 @@ export const licenseRules: SessionCommand<'license.rules'> = {
  * Applies the new license rules to existing grants and waiting requests, and returns the number of grants that were
  * ended. Grants are processed in the order of their ids, which is the same on every member.
  */
-function obey(licenses: Licenses): number {
+function applyRulesToGrants(licenses: Licenses): number {
   const { core } = licenses
   const ending: Grant[] = []
   for (const grant of licenses.grants.table) {

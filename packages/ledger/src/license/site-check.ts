@@ -1,5 +1,5 @@
 import type { Read } from '../operation.ts'
-import { leaseTroubles, PATIENCE_MS } from './site-leases.ts'
+import { CONTACT_GRACE_MS, leaseTroubles } from './site-leases.ts'
 import { issuedAtSite, openConflicts, unfetchedRanges } from './site-numbers.ts'
 import { sitesOf } from './tenants.ts'
 
@@ -14,7 +14,7 @@ export const siteCheck: Read<'site.check'> = (state, { own }, _namespace, wallMs
   const conflicts = [
     ...((isSite && terms?.conflicts) || []),
     ...licenses.sites.list().flatMap((site) => {
-      const isSilent = site.cluster !== '' && wallMs - site.contactMs > PATIENCE_MS
+      const isSilent = site.cluster !== '' && wallMs - site.contactMs > CONTACT_GRACE_MS
       return [...openConflicts(sequences, site), ...(isSilent ? unfetchedRanges(sequences, site) : [])]
     }),
   ]

@@ -8,7 +8,7 @@ import { subjectIn } from './rules.ts'
 // unit, so that the site can fetch more units for them.
 
 /** The causes of refusal that more license units from the central cluster would fix. */
-const SHORT: readonly string[] = ['exhausted', 'reservedForOthers', 'notDistributed', 'timeout']
+const SHORTAGE_CAUSES: readonly string[] = ['exhausted', 'reservedForOthers', 'notDistributed', 'timeout']
 /**
  * The time for which a refusal counts as demand for more units. A user who still wants to sign in is assumed to retry
  * within this time.
@@ -22,7 +22,7 @@ const DENIALS_SEEN_MAX = 2_000
  */
 export function noteShortage({ core, validity }: Licenses, pool: Pool | undefined, cause: string): void {
   if (validity.key?.delegation === undefined || core.level < SITE_CHECK_LEVEL) return
-  if (pool?.installation === 'production' && SHORT.includes(cause))
+  if (pool?.installation === 'production' && SHORTAGE_CAUSES.includes(cause))
     core.emit('site.short', '', pool.label, 0, '')
 }
 
@@ -72,7 +72,7 @@ function recentShortages({ denials, validity }: Licenses, wallMs: number): Denia
   if (validity.key?.delegation === undefined) return []
   return denials
     .list(undefined, DENIALS_SEEN_MAX)
-    .denials.filter(({ atMs, cause }) => atMs >= wallMs - RECENT_MS && SHORT.includes(cause))
+    .denials.filter(({ atMs, cause }) => atMs >= wallMs - RECENT_MS && SHORTAGE_CAUSES.includes(cause))
     .filter(({ installation }) => installation === 'production')
 }
 

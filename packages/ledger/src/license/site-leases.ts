@@ -13,14 +13,14 @@ type Lease = ResultOf<'site.check'>['leases'][number]
  * The time for which a site (a remote cluster) may fail to contact the central cluster before a problem is reported. A
  * site tries every 30 seconds, and a change of leader or a restart takes less than this time.
  */
-export const PATIENCE_MS = 10 * 60_000
+export const CONTACT_GRACE_MS = 10 * 60_000
 
 /**
  * Returns true if the renewal of a leased license unit is overdue. A unit is normally renewed when a third of its lease
  * has passed, and some delay is tolerated.
  */
 function isLate(leftMs: number, leaseMs: number): boolean {
-  return leftMs < (leaseMs * 2) / 3 - Math.min(PATIENCE_MS, leaseMs / 6)
+  return leftMs < (leaseMs * 2) / 3 - Math.min(CONTACT_GRACE_MS, leaseMs / 6)
 }
 
 export function hasLeaseEnded({ delegated, validity }: Licenses, pool: Pool | undefined): boolean {
@@ -94,7 +94,7 @@ function atCenter({ core, sites, validity }: Licenses, site: Site, pool: Pool, w
     )
     .sort((a, b) => a.entry.untilWallMs - b.entry.untilWallMs)
   if (units.length === 0)
-    return wallMs - site.contactMs > PATIENCE_MS ? [{ kind: 'ended', endMs: 0, count: 0 }] : []
+    return wallMs - site.contactMs > CONTACT_GRACE_MS ? [{ kind: 'ended', endMs: 0, count: 0 }] : []
   const nowMs = validity.nowMs() + (wallMs - core.wallMs)
   const late = [...new Map(units.map(({ unit, entry }) => [unit, entry])).values()].find(
     ({ sinceMs, untilWallMs }) =>

@@ -2,7 +2,7 @@ import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { SITE_COUNTERS_MAX, SITE_RANGES_MAX, SITE_SPANS_MAX } from '../limits.ts'
 import { nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import type { AuthorizedRange } from '../sequence/authorized.ts'
-import { isAt } from '../sequence/hand-over.ts'
+import { isAssignedToSite } from '../sequence/hand-over.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import { type Sequences, scopeOf } from '../sequence/sequences.ts'
 import {
@@ -192,7 +192,7 @@ function isNext(sequences: Sequences, conflict: Stored): boolean {
 }
 
 function isUsableBy(site: Site, range: AuthorizedRange): boolean {
-  return isAt(range, site.name) && (range.cluster ?? site.cluster) === site.cluster
+  return isAssignedToSite(range, site.name) && (range.cluster ?? site.cluster) === site.cluster
 }
 
 /**
@@ -203,7 +203,7 @@ export function unfetchedRanges({ authorized }: Sequences, site: Site): Conflict
   return [...authorized.values()].flatMap(({ key, ranges }) => {
     const [namespace = '', name = '', company = '', branch = ''] = key.split('\0')
     return ranges
-      .filter((range) => isAt(range, site.name) && range.cluster === undefined)
+      .filter((range) => isAssignedToSite(range, site.name) && range.cluster === undefined)
       .map(({ from, to }) => ({
         kind: 'notFetched',
         site: site.name,
@@ -250,7 +250,7 @@ function rangesAt(sequences: Sequences, counter: CounterName): readonly Authoriz
 }
 
 function rangesOfSite(sequences: Sequences, site: Site, counter: CounterName): AuthorizedRange[] {
-  return rangesAt(sequences, counter).filter((range) => isAt(range, site.name))
+  return rangesAt(sequences, counter).filter((range) => isAssignedToSite(range, site.name))
 }
 
 function keyOf({ namespace, name, company, branch }: CounterName): string {

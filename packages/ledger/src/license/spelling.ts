@@ -8,8 +8,8 @@ import type { Subject } from './rules.ts'
 /**
  * Returns the identity with normalized user, group, company and host names. Returns the same object if no name changes.
  */
-export function spelled(subject: Subject, isCaseSensitive: boolean): Subject {
-  const user = spelledUser(subject.user, isCaseSensitive)
+export function normalizedSubject(subject: Subject, isCaseSensitive: boolean): Subject {
+  const user = normalizedUser(subject.user, isCaseSensitive)
   const group = plain(subject.group)
   const company = plain(subject.company)
   // Host names are never case-sensitive.
@@ -19,7 +19,7 @@ export function spelled(subject: Subject, isCaseSensitive: boolean): Subject {
   return isSame ? subject : { ...subject, user, group, company, host }
 }
 
-export function spelledUser(user: string, isCaseSensitive: boolean): string {
+export function normalizedUser(user: string, isCaseSensitive: boolean): string {
   const name = plain(user)
   return isCaseSensitive ? name : foldCase(name)
 }

@@ -4,9 +4,9 @@ import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import { TENANT_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
-import { isAt } from '../sequence/hand-over.ts'
+import { isAssignedToSite } from '../sequence/hand-over.ts'
 import type { Sequences } from '../sequence/sequences.ts'
-import { borrowedAs } from './lend.ts'
+import { loanById } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { namespacesOfSeat } from './seat.ts'
 import type { Site } from './sites.ts'
@@ -35,7 +35,7 @@ function namespacesOfSite({ sequences }: State, site: Site | undefined): readonl
   if (site === undefined) return []
   const all = new Set<string>()
   for (const { key, ranges } of sequences.authorized.values())
-    if (ranges.some((range) => isAt(range, site.name))) all.add(namespaceOf(key))
+    if (ranges.some((range) => isAssignedToSite(range, site.name))) all.add(namespaceOf(key))
   return all.size === 0 && site.namespace !== undefined ? [site.namespace] : [...all]
 }
 
@@ -72,7 +72,7 @@ export function namespacesOfLicense(
       )
     case 'license.returnBorrowed':
     case 'license.borrowToken':
-      return listOf(borrowedAs(licenses, request.borrow)?.namespace)
+      return listOf(loanById(licenses, request.borrow)?.namespace)
     case 'license.unassign': {
       const installation = licenses.sessions.table.get(session)?.installation ?? 'production'
       const seat = licenses.catalog

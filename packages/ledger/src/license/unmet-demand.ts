@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { DAILY_USE_LEVEL } from '../levels.ts'
-import type { Asked } from './asked.ts'
-import { judge, unitsHad } from './judge.ts'
+import type { LicenseRequest } from './asked.ts'
+import { judge, unitsOfConsumer } from './judge.ts'
 import type { Licenses } from './licenses.ts'
-import type { LicenseCaller, Pool } from './pool.ts'
+import type { LicenseWaiter, Pool } from './pool.ts'
 
 // This file records the daily demand for license units that was not met. It is unknown how long a refused consumer
 // would have worked, so the consumer counts as lacking units until it gets them or the day ends. With that many
@@ -13,13 +13,13 @@ import type { LicenseCaller, Pool } from './pool.ts'
  * Records, in today's usage row, the units that a refused or waiting request lacks. `waiter` is given if the request
  * waits.
  */
-export function noteUnmet(licenses: Licenses, asked: Asked, waiter?: LicenseCaller): void {
+export function noteUnmet(licenses: Licenses, asked: LicenseRequest, waiter?: LicenseWaiter): void {
   const pool = poolToEnlarge(licenses, asked, waiter)
   const row = pool && licenses.days.open(pool)
   if (pool === undefined || row === undefined) return
   const consumer = consumerOf(pool, asked)
-  const units = Math.max(1, asked.unitsOf(pool) - unitsHad(pool, asked))
-  if (waiter === undefined || lastingKey(pool, asked) !== undefined) {
+  const units = Math.max(1, asked.unitsOf(pool) - unitsOfConsumer(pool, asked))
+  if (waiter === undefined || stableConsumerKey(pool, asked) !== undefined) {
     row.setLack(consumer, Math.max(units, row.lackOf(consumer)))
   } else {
     // Count this waiting request separately from others of the same user, because requests that wait at the same time
@@ -35,7 +35,7 @@ export function noteUnmet(licenses: Licenses, asked: Asked, waiter?: LicenseCall
  * Moves the unmet demand of a request that leaves the queue to the request's consumer. The consumer counts as lacking
  * these units until it is served.
  */
-export function noteWaitEnded({ days, core }: Licenses, { asked, order }: LicenseCaller): void {
+export function noteWaitEnded({ days, core }: Licenses, { asked, order }: LicenseWaiter): void {
   for (const pool of asked.pools) {
     const row = days.find(pool)
     const units = row?.lackOf(-order) ?? 0
@@ -51,7 +51,7 @@ export function noteWaitEnded({ days, core }: Licenses, { asked, order }: Licens
  * Clears today's unmet demand of the request's consumer, in all pools that could serve the request. Call it before the
  * request gets its units from any of them.
  */
-export function noteServed({ days, core }: Licenses, asked: Asked): void {
+export function noteServed({ days, core }: Licenses, asked: LicenseRequest): void {
   for (const pool of asked.pools) {
     const row = days.find(pool)
     if (row === undefined || row.lackedUnits === 0) continue
@@ -67,7 +67,7 @@ export function noteServed({ days, core }: Licenses, asked: Asked): void {
  * runs every hour and at each change of the license key. So a day without changes also gets a row, and requests that
  * have waited since yesterday count for today.
  */
-export function noteDay(licenses: Licenses, waiting: readonly LicenseCaller[]): void {
+export function noteDay(licenses: Licenses, waiting: readonly LicenseWaiter[]): void {
   for (const pool of licenses.catalog.poolList) if (pool.peaks.units > 0) licenses.days.measure(pool)
   for (const waiter of waiting) noteUnmet(licenses, waiter.asked, waiter)
 }
@@ -79,8 +79,8 @@ export function noteDay(licenses: Licenses, waiting: readonly LicenseCaller[]): 
  */
 function poolToEnlarge(
   { core, validity }: Licenses,
-  asked: Asked,
-  waiter: LicenseCaller | undefined,
+  asked: LicenseRequest,
+  waiter: LicenseWaiter | undefined,
 ): Pool | undefined {
   if (core.level < DAILY_USE_LEVEL || validity.refusal() !== undefined) return undefined
   const short = asked.pools.filter((pool) => {
@@ -95,15 +95,15 @@ function poolToEnlarge(
  * Returns the key that identifies the request's consumer in this pool. Returns undefined if the key contains the
  * session or the owner, because a retry may then have a different key.
  */
-function lastingKey(pool: Pool, asked: Asked): string | undefined {
+function stableConsumerKey(pool: Pool, asked: LicenseRequest): string | undefined {
   const isPassing = pool.spec.consumerKey.some((part) => part === 'session' || part === 'owner')
   return isPassing ? undefined : asked.keyIn(pool)
 }
 
 /** Returns a hash that identifies the consumer of a request, and is the same for all retries of that consumer. */
-function consumerOf(pool: Pool, asked: Asked): number {
+function consumerOf(pool: Pool, asked: LicenseRequest): number {
   const { user, host, isRequest } = asked.subject
   const person = user || `${host}\0${isRequest ? '' : asked.owner}`
-  const name = lastingKey(pool, asked) ?? `${asked.session.namespace}\0${person}`
+  const name = stableConsumerKey(pool, asked) ?? `${asked.session.namespace}\0${person}`
   return Number.parseInt(createHash('sha256').update(name).digest('hex').slice(0, 12), 16)
 }

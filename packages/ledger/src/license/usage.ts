@@ -3,7 +3,7 @@ import type { Core } from '../core.ts'
 import type { HashTable } from '../hash-table.ts'
 import { FEATURE_LEVEL, WHOLE_REFUSAL_LEVEL } from '../levels.ts'
 import { HOUR_MS } from './hours.ts'
-import { type Keeping, keptFromMs } from './keeping.ts'
+import { keptFromMs, type UsageRetention } from './keeping.ts'
 import type { PeakMeter } from './peak-meter.ts'
 import type { UsageRowValue } from './row-shapes.ts'
 import { type Consumer, UsageRow } from './usage-row.ts'
@@ -41,7 +41,7 @@ const BUDGET_PER_ROW = 1_500
 const MACHINES_MAX = 256
 
 /** The license usage of one hour that a program granted itself in emergency mode, while the cluster was unreachable. */
-export interface UseAlone {
+export interface EmergencyUse {
   readonly hourMs: number
   readonly unitMs: number
   readonly checkouts: number
@@ -73,7 +73,7 @@ export class Account {
 
 export class UsageLog {
   readonly #core: Core
-  readonly #keeping: Keeping
+  readonly #keeping: UsageRetention
   /** The usage rows, by hour and then by row key. */
   readonly #hours = new Map<number, Map<string, UsageRow>>()
   /** The hours that have usage rows, oldest first. */
@@ -82,7 +82,7 @@ export class UsageLog {
   #hour = 0
   #hourOfMs = 0
 
-  constructor(core: Core, keeping: Keeping) {
+  constructor(core: Core, keeping: UsageRetention) {
     this.#core = core
     this.#keeping = keeping
   }
@@ -183,7 +183,7 @@ export class UsageLog {
    *
    * @returns false if no usage is kept for that hour
    */
-  gaveAlone(pool: UsedPool & { readonly peaks: PeakMeter }, by: string, use: UseAlone): boolean {
+  gaveAlone(pool: UsedPool & { readonly peaks: PeakMeter }, by: string, use: EmergencyUse): boolean {
     const { wallMs } = this.#core
     if (use.hourMs < keptFromMs(this.#core, this.#keeping) || use.hourMs > wallMs) return false
     const hour = Math.floor(use.hourMs / HOUR_MS)
@@ -208,7 +208,7 @@ export class UsageLog {
     const { hour } = this
     let rose = false
     if (meter.hour !== hour) {
-      this.#turn(meter, hour)
+      this.#beginHour(meter, hour)
       rose = true
     } else if (meter.row?.gone !== false) {
       meter.row = this.#open(hour, meter.product, meter.key, undefined)
@@ -238,7 +238,7 @@ export class UsageLog {
    * Moves a peak meter to a new hour. The units that are still in use become the initial peak of that hour, and the
    * peak of each skipped hour in which nothing changed.
    */
-  #turn(meter: PeakMeter, hour: number): void {
+  #beginHour(meter: PeakMeter, hour: number): void {
     const { usageDays } = this.#keeping
     const before = meter.hour
     meter.hour = hour

@@ -347,7 +347,7 @@ export class Validity implements Row {
     core.rows.mark(record)
     if (isLicense && core.level >= COUNTING_LEVEL) this.#dropReplacedBodies(body)
     while (this.keys.length > KEYS_MAX) {
-      const oldest = this.keys.findIndex((key) => !this.#isInForce(key))
+      const oldest = this.keys.findIndex((key) => !this.#mustKeep(key))
       core.rows.remove(this.keys.splice(oldest, 1)[0]!)
     }
   }
@@ -371,7 +371,7 @@ export class Validity implements Row {
    * Returns true if the record of a key must be kept. That is the case for a license key that is not replaced, and for
    * an emergency key of the last three months, which counts toward the limit on emergency days.
    */
-  #isInForce(record: KeyRecord): boolean {
+  #mustKeep(record: KeyRecord): boolean {
     if (this.hasSchedule && record.license !== undefined) return true
     if (record.view.kind === 'license') return record.view.serial === this.key?.serial
     return this.recentDays(dayOf(this.nowMs(), 0)).includes(record.view.validFrom)
@@ -412,7 +412,7 @@ export class Validity implements Row {
     const wasReason = this.#reason
     const couldNot = this.refusal() !== undefined
     if (this.hasSchedule) this.#followSchedule()
-    const nextMs = this.#judge()
+    const nextMs = this.#updateState()
     if (this.#deadline !== undefined) core.timers.clear(this.#deadline)
     this.#deadline = undefined
     if (nextMs !== undefined) this.#arm(core.timeMs + Math.min(nextMs - this.nowMs(), DAY_MS))
@@ -434,22 +434,22 @@ export class Validity implements Row {
    * Sets the validity state of the license, its reason and its end. Returns the next calendar time at which the state
    * may change, or undefined if there is none.
    */
-  #judge(): number | undefined {
+  #updateState(): number | undefined {
     const { key } = this
     if (key === undefined) {
-      this.#become('unlicensed', '', 0)
+      this.#setState('unlicensed', '', 0)
       return undefined
     }
     const now = this.nowMs()
     const { state, startMs, contingencyMs, endMs } = this.#plan?.validity() ?? validityAt(key, now)
     const toleranceDays = key.onlineValidation?.toleranceDays ?? Number.POSITIVE_INFINITY
     const toleratedMs = this.#validatedMs + toleranceDays * DAY_MS
-    if (this.#restriction !== '') this.#become('restricted', this.#restriction, endMs)
-    else if (state === 'notYet') this.#become('restricted', 'notYet', endMs)
-    else if (state === 'expired') this.#become('expired', 'ended', endMs)
-    else if (state === 'contingency') this.#become('contingency', 'endsSoon', endMs)
-    else if (now >= toleratedMs) this.#become('contingency', 'notValidated', endMs)
-    else this.#become('valid', '', endMs)
+    if (this.#restriction !== '') this.#setState('restricted', this.#restriction, endMs)
+    else if (state === 'notYet') this.#setState('restricted', 'notYet', endMs)
+    else if (state === 'expired') this.#setState('expired', 'ended', endMs)
+    else if (state === 'contingency') this.#setState('contingency', 'endsSoon', endMs)
+    else if (now >= toleratedMs) this.#setState('contingency', 'notValidated', endMs)
+    else this.#setState('valid', '', endMs)
     const moments = [startMs, contingencyMs, endMs, toleratedMs, this.upcoming[0]?.startMs ?? endMs]
     const { emergency } = this
     if (emergency !== undefined) {
@@ -458,7 +458,7 @@ export class Validity implements Row {
       // that license key may be forged.
       const isDoubtful = this.#core.level >= COUNTING_LEVEL && this.#restriction !== ''
       const isUseless = this.#state === 'valid' || this.#state === 'contingency' || isDoubtful
-      if (!isUseless && day.state === 'valid') this.#become('emergency', emergency.day, day.endMs)
+      if (!isUseless && day.state === 'valid') this.#setState('emergency', emergency.day, day.endMs)
       moments.push(day.startMs, day.endMs)
     }
     let next: number | undefined
@@ -468,7 +468,7 @@ export class Validity implements Row {
     return next
   }
 
-  #become(state: ValidityState, reason: string, endMs: number): void {
+  #setState(state: ValidityState, reason: string, endMs: number): void {
     this.#state = state
     this.#reason = reason
     this.#endMs = endMs

@@ -10,7 +10,7 @@ import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
-import { mayHoldMore, OVERDUE_MS } from '../wait/overdue.ts'
+import { mayHoldUnlistedLock, OVERDUE_MS } from '../wait/overdue.ts'
 import { reportRefused, reportWaitEnded } from './contention.ts'
 import { checkLineCount, countsOfLines, type LockLine, type Merged, mergeLines } from './lines.ts'
 import { type Lock, LockClaim } from './lock.ts'
@@ -27,7 +27,7 @@ import { Passing } from './passing.ts'
 // - If all requested locks are re-entered, the answer has the largest of their tokens. Otherwise all get one new token.
 // - A request that must wait takes none of its locks. It joins the queue of every lock, including the free ones.
 
-const ONCE: readonly number[] = Object.freeze([1])
+const SINGLE_GRANT_COUNTS: readonly number[] = Object.freeze([1])
 
 interface Looked extends Found, Merged {
   /** For each requested name, the existing lock, or its table key if no such lock exists yet. */
@@ -142,7 +142,7 @@ function grant(
   const belonging = request.ofTask === true ? belongingOf(locks, request) : 'owner'
   if (request.locks.length === 1) {
     const count = locks.hold(locks.open(found[0]!), owner, wanted[0]!.mode === 'exclusive', token, belonging)
-    return { ok: true, value: { token, counts: count === 1 ? ONCE : [count] } }
+    return { ok: true, value: { token, counts: count === 1 ? SINGLE_GRANT_COUNTS : [count] } }
   }
   const counts = wanted.map(({ mode }, at) => {
     return locks.hold(locks.open(found[at]!), owner, mode === 'exclusive', token, belonging)
@@ -198,7 +198,7 @@ function wait(
   const { waitMs } = request
   const knowsTasks = core.level >= TASK_LEVEL
   const owner = session.owner(request.owner)
-  const getsOverdue = waitMs < 0 && core.level >= OVERDUE_LEVEL && mayHoldMore(owner, request.within)
+  const getsOverdue = waitMs < 0 && core.level >= OVERDUE_LEVEL && mayHoldUnlistedLock(owner, request.within)
   const timerMs = getsOverdue ? OVERDUE_MS : waitMs
   const fields = {
     order: core.nextOrder(),

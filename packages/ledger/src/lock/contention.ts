@@ -99,7 +99,8 @@ export function reportRefused(
 export function reportWaitEnded(core: Core, { claims, owner, sinceMs }: Waiter): void {
   for (const claim of claims) {
     const hold = (claim.resource as Lock).firstHold
-    if (hold !== undefined && isKeptOut(claim, hold)) report(core, hold, owner.session, owner.name, sinceMs)
+    if (hold !== undefined && isBlockedByHold(claim, hold))
+      report(core, hold, owner.session, owner.name, sinceMs)
   }
 }
 
@@ -124,7 +125,7 @@ function report(
 
 function contentionOf(core: Core, hold: LockHold): LockContention {
   let first = hold.resource.firstClaim
-  while (first !== undefined && !isKeptOut(first, hold)) first = first.next
+  while (first !== undefined && !isBlockedByHold(first, hold)) first = first.next
   return {
     namespace: hold.owner.session.namespace,
     hold: hold.order,
@@ -143,7 +144,7 @@ function namesOf(hold: LockHold): LockNames {
   let queued = 0
   for (let claim = lock.firstClaim; claim !== undefined; claim = claim.next) {
     const { id, owner: other, sinceMs, waitMs } = claim.waiter
-    if (isSuccessor(other, owner)) continue
+    if (isMinimumTimeKeeper(other, owner)) continue
     queued += 1
     if (queued > WAITERS_SHOWN_MAX) continue
     const { id: session, client } = other.session
@@ -152,8 +153,8 @@ function namesOf(hold: LockHold): LockNames {
   return { name: nameOf(lock.key), holder: hold.view(), holderCount: lock.holdCount, queued, waiters }
 }
 
-function isKeptOut(claim: Claim, hold: LockHold): boolean {
-  return claim.isBlockedBy(hold) && !isSuccessor(claim.waiter.owner, hold.owner)
+function isBlockedByHold(claim: Claim, hold: LockHold): boolean {
+  return claim.isBlockedBy(hold) && !isMinimumTimeKeeper(claim.waiter.owner, hold.owner)
 }
 
 /**
@@ -161,7 +162,7 @@ function isKeptOut(claim: Claim, hold: LockHold): boolean {
  * queues a session without a connection behind itself, with the same client and owner names. No work waits in that
  * session, so it is not contention.
  */
-function isSuccessor({ name, session }: Owner, holder: Owner): boolean {
+function isMinimumTimeKeeper({ name, session }: Owner, holder: Owner): boolean {
   return (
     session.detached &&
     !holder.session.detached &&

@@ -16,7 +16,7 @@ export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
     let downgraded = 0
     for (const hold of new Set(holds)) {
       if (!hold.exclusive) continue
-      hold.sharedCount = core.level < OVERLAP_LEVEL ? hold.count : sharedAfter(hold, request)
+      hold.sharedCount = core.level < OVERLAP_LEVEL ? hold.count : sharedCountAfter(hold, request)
       core.rows.mark(hold.resource)
       if (hold.sharedCount < hold.count) continue
       locks.share(hold)
@@ -30,7 +30,7 @@ export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
  * Returns how many grants of a hold are shared after a downgrade request. A request with neither `token` nor `mode`
  * downgrades all grants.
  */
-function sharedAfter(hold: LockHold, { token, mode }: RequestOf<'lock.downgrade'>): number {
+function sharedCountAfter(hold: LockHold, { token, mode }: RequestOf<'lock.downgrade'>): number {
   if (token === undefined && mode === undefined) return hold.count
   const wasShared = mode === 'shared' || (token !== undefined && token < hold.upgradeToken)
   // Downgrading an exclusive grant adds one to the count of the lock's shared grants. If the grant was already shared,

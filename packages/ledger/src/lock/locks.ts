@@ -60,7 +60,7 @@ export class Locks {
       hold.count += 1
       if (!exclusive || hold.exclusive) return hold.count
       hold.exclusive = true
-      this.#granted(lock, owner, token)
+      this.#emitGranted(lock, owner, token)
       return hold.count
     }
     const first = new LockHold(owner, core.nextOrder(), lock, token, core.wallMs, exclusive)
@@ -68,11 +68,11 @@ export class Locks {
     first.isScoped = belonging === 'scope'
     lock.addHold(first)
     owner.session.lockCount += 1
-    this.#granted(lock, owner, token)
+    this.#emitGranted(lock, owner, token)
     return 1
   }
 
-  #granted(lock: Lock, owner: Owner, token: number): void {
+  #emitGranted(lock: Lock, owner: Owner, token: number): void {
     const { session } = owner
     this.core.emitToken('lock.granted', session.namespace, nameOf(lock.key), session.id, owner.name, token)
   }
@@ -104,7 +104,7 @@ export class Locks {
     lock.removeHold(hold)
     session.lockCount -= 1
     core.emitToken('lock.released', session.namespace, nameOf(lock.key), session.id, owner.name, hold.token)
-    if (delayMs > 0) this.#rest(lock, delayMs)
+    if (delayMs > 0) this.#startLockDelay(lock, delayMs)
     if (lock.firstHold === undefined && lock.firstClaim === undefined && lock.delay === undefined) {
       this.vanish(lock)
       return
@@ -113,7 +113,7 @@ export class Locks {
     this.waiters.touch(lock)
   }
 
-  #rest(lock: Lock, delayMs: number): void {
+  #startLockDelay(lock: Lock, delayMs: number): void {
     const { core } = this
     const deadlineMs = core.timeMs + delayMs
     if (lock.delay !== undefined) {

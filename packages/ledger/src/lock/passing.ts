@@ -16,7 +16,7 @@ export class Passing {
    * A cache of whether each queued request waits for a lock of the requesting task. A request for many locks is in many
    * queues, and is checked only once.
    */
-  readonly #known = new Map<Waiter, boolean>()
+  readonly #waitsForTaskCache = new Map<Waiter, boolean>()
   #stepsLeft: number
 
   /** @param within the fencing tokens of the locks that the requesting task holds */
@@ -33,7 +33,7 @@ export class Passing {
       // Never overtake a waiting request of the same owner. That request would be answered first, but with re-entrance
       // count 2, and clients interpret this order as a lost lock. Also stop at the step limit.
       if (waiter.owner === this.#owner || this.#stepsLeft <= 0) return false
-      closesCycle ||= this.#known.get(waiter) ?? this.#waitsForTask(waiter)
+      closesCycle ||= this.#waitsForTaskCache.get(waiter) ?? this.#waitsForTask(waiter)
       this.#stepsLeft -= 1
     }
     return closesCycle
@@ -45,7 +45,7 @@ export class Passing {
       return hold !== undefined && claim.isBlockedBy(hold) && (!hold.isOfTask || hold.isNamedIn(this.#within))
     })
     this.#stepsLeft -= waiter.claims.length
-    this.#known.set(waiter, found)
+    this.#waitsForTaskCache.set(waiter, found)
     return found
   }
 }

@@ -1,13 +1,13 @@
 import { page } from '../capacity/page.ts'
 import { nameKey, nameOf } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { holdersAsked, holdersOf, queueOf } from '../shown.ts'
+import { filteredHolders, holdersOf, queueOf } from '../shown.ts'
 
 export const lockGet: Read<'lock.get'> = ({ locks }, { name, ...asked }, namespace) => {
   const lock = locks.table.get(nameKey(namespace, name))
   const { limits } = locks.core
   if (lock === undefined) return { ok: true, value: { name, holders: [], queue: [] } }
-  const view = { name, ...holdersAsked(lock, limits, asked), ...queueOf(lock, limits) }
+  const view = { name, ...filteredHolders(lock, limits, asked), ...queueOf(lock, limits) }
   if (lock.delay === undefined) return { ok: true, value: view }
   return { ok: true, value: { ...view, delayMs: lock.delay.deadlineMs - locks.core.timeMs } }
 }

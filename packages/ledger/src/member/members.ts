@@ -174,9 +174,9 @@ export class Members {
    */
   declare(member: Member, { place, witness, preferred, chosen }: Declaration, by: string): void {
     if (place !== undefined && place !== (member.place ?? ''))
-      this.#declared(member, place === '' ? 'noPlace' : 'place', by, place)
+      this.#recordDeclaration(member, place === '' ? 'noPlace' : 'place', by, place)
     if (witness !== undefined && witness !== (member.witness ?? false))
-      this.#declared(member, witness ? 'witness' : 'noWitness', by)
+      this.#recordDeclaration(member, witness ? 'witness' : 'noWitness', by)
     member.place = place ?? member.place
     member.witness = witness ?? member.witness
     member.chosen = chosen ?? member.chosen
@@ -195,10 +195,10 @@ export class Members {
   #prefer(member: Member, preferred: boolean, by: string): void {
     if (member.preferred === preferred) return
     member.preferred = preferred
-    this.#declared(member, preferred ? 'preferred' : 'notPreferred', by)
+    this.#recordDeclaration(member, preferred ? 'preferred' : 'notPreferred', by)
   }
 
-  #declared({ name }: Member, reason: string, by: string, value = ''): void {
+  #recordDeclaration({ name }: Member, reason: string, by: string, value = ''): void {
     this.#history.write('member.declared', { name, by, value, reason })
   }
 

@@ -1,4 +1,4 @@
-import type { Asked } from '../license/asked.ts'
+import type { LicenseRequest } from '../license/asked.ts'
 import type { Catalog } from '../license/catalog.ts'
 import { decidingRule, judge } from '../license/judge.ts'
 import type { Pool } from '../license/pool.ts'
@@ -17,7 +17,7 @@ export class Origins {
     this.#catalog = catalog
   }
 
-  moved(asked: Asked, held: Pool, to: Pool): void {
+  moved(asked: LicenseRequest, held: Pool, to: Pool): void {
     const reason = this.take(asked, held)
     if (reason === undefined) return
     if (!this.#arrivals.has(to)) this.#arrivals.set(to, [])
@@ -29,7 +29,7 @@ export class Origins {
    * it. If the product is exhausted by holders that moved in from other products, the reason of one of them is
    * returned, and is used only once.
    */
-  take(asked: Asked, held: Pool): Reason | undefined {
+  take(asked: LicenseRequest, held: Pool): Reason | undefined {
     const { id: product, name } = held.spec
     const pool = this.#catalog.pools.get(held.id)
     if (pool === undefined) return { cause: 'notInContract', product, name }

@@ -1,6 +1,6 @@
 import type { Grant } from '../license/grant.ts'
 import type { Pool } from '../license/pool.ts'
-import { type Bound, type Subject, unfilledOf } from '../license/rules.ts'
+import { type CountedRule, type Subject, unfilledOf } from '../license/rules.ts'
 
 interface Reserved {
   readonly units: number
@@ -10,7 +10,7 @@ interface Reserved {
 
 /** Finds the license holders for whom a `reserve` rule guarantees a unit, in whatever order the users sign in. */
 export class Reserves {
-  readonly #contested = new Set<Bound>()
+  readonly #contested = new Set<CountedRule>()
   readonly #totals = new Map<Pool, Reserved>()
 
   /**
@@ -37,7 +37,7 @@ export class Reserves {
     return Math.max(ifAllSignOut, ifOthersStay) <= pool.inForce
   }
 
-  #sum(bounds: readonly Bound[]): Reserved {
+  #sum(bounds: readonly CountedRule[]): Reserved {
     const sum = { units: 0, unfilled: 0 }
     for (const bound of bounds) {
       sum.units += bound.rule.amount!
@@ -47,6 +47,6 @@ export class Reserves {
   }
 }
 
-function isReserve({ rule }: Bound): boolean {
+function isReserve({ rule }: CountedRule): boolean {
   return rule.kind === 'reserve'
 }

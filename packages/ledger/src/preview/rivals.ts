@@ -12,14 +12,14 @@ import type { Steps } from './types.ts'
  * The limit that a refused check-out has reached: the total of a pool, a `max` rule in that pool, or the per-host limit
  * of the host with this name.
  */
-type Limit = Pool | LicenseRule | string
+type ReachedLimit = Pool | LicenseRule | string
 
 /**
  * Finds the license holders that got a unit in the preview's simulation, but would be refused with another order of
  * sign-ins.
  */
 export class Rivals {
-  readonly #reached = new Map<Pool, Map<Limit, Set<Affected>>>()
+  readonly #reached = new Map<Pool, Map<ReachedLimit, Set<Affected>>>()
   readonly #served: (readonly [real: Grant, scratch: Grant])[] = []
   readonly #reserves: Reserves
 
@@ -36,8 +36,8 @@ export class Rivals {
    *
    * @returns true if this was not recorded before
    */
-  refusedAt(pool: Pool, limit: Limit, group: Affected): boolean {
-    const limits = this.#reached.get(pool) ?? new Map<Limit, Set<Affected>>()
+  refusedAt(pool: Pool, limit: ReachedLimit, group: Affected): boolean {
+    const limits = this.#reached.get(pool) ?? new Map<ReachedLimit, Set<Affected>>()
     const groups = limits.get(limit) ?? new Set<Affected>()
     if (groups.has(group)) return false
     this.#reached.set(pool, limits.set(limit, groups.add(group)))

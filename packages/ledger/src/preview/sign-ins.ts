@@ -1,8 +1,8 @@
 import type { LicenseRule } from '../contract.ts'
 import { Session } from '../graph.ts'
-import type { Asked } from '../license/asked.ts'
+import type { LicenseRequest } from '../license/asked.ts'
 import { licenseCheckout } from '../license/checkout.ts'
-import { askedBy } from '../license/consumer.ts'
+import { resolveRequest } from '../license/consumer.ts'
 import { isWaitable } from '../license/explain.ts'
 import type { Grant } from '../license/grant.ts'
 import { judge, roomFor } from '../license/judge.ts'
@@ -25,7 +25,7 @@ import type { Steps } from './types.ts'
 const RULE_WEIGHT = 100_000
 
 /** The options for one simulated order in which the current license holders sign in again. */
-export interface Order {
+export interface SignInOrder {
   /** If true, each holder keeps its current product, provided that the product has a free unit for it. */
   readonly staysPut?: boolean
   /**
@@ -67,7 +67,7 @@ export class SignIns {
    */
   *run(
     { grants, named, waiters }: Holders,
-    { staysPut, ruled }: Order,
+    { staysPut, ruled }: SignInOrder,
     occupy: () => Steps<(grant: Grant) => void>,
   ): Steps<boolean> {
     const keptOrder = this.#state.core.order
@@ -113,7 +113,7 @@ export class SignIns {
    * take no unit. Holders with a choice of products come next, because they may take the only product of another
    * holder. Leases come last, and take the remaining units.
    */
-  *#inWorstOrder(grants: readonly Grant[], ruled: Order['ruled']): Steps<Grant[][]> {
+  *#inWorstOrder(grants: readonly Grant[], ruled: SignInOrder['ruled']): Steps<Grant[][]> {
     const { catalog } = this.#state.licenses
     const batches = new Map<number, Grant[]>()
     for (const grant of grants) {
@@ -159,7 +159,7 @@ export class SignIns {
     return table.get(answer.value.grant)
   }
 
-  #noteChoice({ held }: SignIn, asked: Asked): void {
+  #noteChoice({ held }: SignIn, asked: LicenseRequest): void {
     const { chosen, pools, subject } = asked
     for (const pool of pools)
       if (pool !== chosen || pool.id !== held?.id) this.#reserves.contest(pool, subject)
@@ -191,9 +191,9 @@ export class SignIns {
     }
   }
 
-  #askedBy(holder: SignIn): Asked | undefined {
+  #askedBy(holder: SignIn): LicenseRequest | undefined {
     if (holder.request.op === 'license.lease') return undefined
-    const asked = askedBy(this.#state.licenses, this.#sessionOf(holder), holder.request)
+    const asked = resolveRequest(this.#state.licenses, this.#sessionOf(holder), holder.request)
     return asked.ok ? asked : undefined
   }
 
@@ -231,7 +231,7 @@ export function isLimit({ kind }: LicenseRule): boolean {
   return kind === 'reserve' || kind === 'max'
 }
 
-function prefer(asked: Asked, { id }: Pool): void {
+function prefer(asked: LicenseRequest, { id }: Pool): void {
   const pool = asked.pools.find((each) => each.id === id)
   if (asked.verdict === 'free' && pool !== undefined && judge(pool, asked) === 'free') asked.chosen = pool
 }

@@ -6,7 +6,7 @@ import { Effects } from './effects.ts'
 import { type Holders, signInOfGrant } from './holders.ts'
 import { fillShare, keepSeat } from './kept-seats.ts'
 import { type ScratchInput, scratchAt } from './scratch.ts'
-import { isLimit, type Order, SignIns } from './sign-ins.ts'
+import { isLimit, type SignInOrder, SignIns } from './sign-ins.ts'
 import type { LicenseChange, Steps } from './types.ts'
 
 export interface Trial {
@@ -22,7 +22,7 @@ export interface Trial {
  * The further orders of sign-ins to simulate if `reserve` rules, `max` rules or per-host limits exist. The order then
  * decides which holder gets which product, and which reserved units are used.
  */
-const ORDERS_UNDER_LIMITS: readonly Order[] = [
+const ORDERS_UNDER_LIMITS: readonly SignInOrder[] = [
   { ruled: 'last', isOneByOne: true },
   { ruled: 'first', isOneByOne: true },
   { ruled: 'last' },
@@ -34,9 +34,9 @@ const ORDERS_UNDER_LIMITS: readonly Order[] = [
  * them.
  */
 export function* effectsOf(trial: Trial): Steps<Effects> {
-  const { effects, hasMoved, hasLimits } = yield* play(trial, {})
+  const { effects, hasMoved, hasLimits } = yield* simulateOrder(trial, {})
   const orders = [...(hasMoved ? [{ staysPut: true }] : []), ...(hasLimits ? ORDERS_UNDER_LIMITS : [])]
-  for (const order of orders) yield* effects.merge((yield* play(trial, order)).effects)
+  for (const order of orders) yield* effects.merge((yield* simulateOrder(trial, order)).effects)
   if (hasLimits) yield* addFirstComers(trial, effects)
   return effects
 }
@@ -61,9 +61,9 @@ function* addFirstComers({ terms, holders, change, timeMs }: Trial, effects: Eff
   }
 }
 
-function* play(
+function* simulateOrder(
   { terms, holders, change, timeMs, namesMax }: Trial,
-  order: Order,
+  order: SignInOrder,
 ): Steps<{ readonly effects: Effects; readonly hasMoved: boolean; readonly hasLimits: boolean }> {
   const state = yield* scratchAt(terms, change, timeMs)
   const { licenses } = state

@@ -1,7 +1,7 @@
 import type { Core, Interruption, Service } from '../core.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
-import { changeService, ENTRY_GAP_MS_MAX, isEntryGap } from './interruptions.ts'
+import { changeServiceRecord, ENTRY_GAP_MS_MAX, isEntryGap } from './interruptions.ts'
 
 // A mark is a signed record of how far the cluster has come, which a client shows when it reconnects. A mark that is
 // not in this cluster's log proves that a second history exists. The second history is a harmless copy if it began with
@@ -65,7 +65,7 @@ export const clusterCopyUsed: Duty<'cluster.copyUsed'> = ({ core, history }, { c
   const service = core.lineage?.service
   if (service === undefined || isKnown(service, startMs, index)) return DONE
   const others = service.copies.filter((copy) => copy.startMs !== startMs)
-  changeService(core, { copies: [...others, { startMs, index }].slice(-COPIES_MAX) })
+  changeServiceRecord(core, { copies: [...others, { startMs, index }].slice(-COPIES_MAX) })
   history.write('cluster.copyUsed', { name: client })
   return DONE
 }

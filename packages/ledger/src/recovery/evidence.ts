@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/protocol'
-import { isClosed, type NewCounter } from '../core.ts'
+import { blocksNewCounters, type NewCounter } from '../core.ts'
 import type { Database } from '../database/database.ts'
 import { surveyOf } from '../database/survey.ts'
 import { byCodeUnits, nameKey, nameOf, namespaceOf } from '../names.ts'
@@ -24,7 +24,7 @@ export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope
     nowMs,
     level: core.level,
     ...(core.loss && { heldMs: Math.max(0, Math.floor(core.loss.wallMs)) }),
-    isClosed: isClosed(core.loss, namespace),
+    isClosed: blocksNewCounters(core.loss, namespace),
     ...(isReleasing && { isReleasing }),
   }
   if (name === undefined || scope === undefined) {
@@ -74,7 +74,7 @@ function newCountersOf(
       refused.some((one) => one.sequenceKey === sequenceKey),
   )
   return {
-    isClosed: isClosed(loss, namespace) || hasMisfit,
+    isClosed: blocksNewCounters(loss, namespace) || hasMisfit,
     refused: refused.map(named),
     floors: floors.map((one) => ({ ...named(one), value: one.value })),
   }

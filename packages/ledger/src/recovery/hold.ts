@@ -1,4 +1,4 @@
-import { type Core, isClosed, type Loss } from '../core.ts'
+import { blocksNewCounters, type Core, type Loss } from '../core.ts'
 import { resetSurveys } from '../database/survey.ts'
 import { gapReasons } from '../frozen-texts.ts'
 import type { WorkOf } from '../job/jobs.ts'
@@ -149,5 +149,5 @@ function holdSince(
 export function closedNamespaces({ sequences, core: { loss } }: State): string[] {
   if (loss === undefined) return []
   const used = new Set([...sequences.table.namespaces(), ...sequences.databases.namespaces()])
-  return [...used].filter((namespace) => isClosed(loss, namespace)).sort(byCodeUnits)
+  return [...used].filter((namespace) => blocksNewCounters(loss, namespace)).sort(byCodeUnits)
 }

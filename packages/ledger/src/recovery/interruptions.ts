@@ -24,7 +24,7 @@ const TIME_MS_MAX = 2 ** 48 - 1
  * Begins the record of the cluster's interruptions. Its first item is an interruption of zero length, so that the
  * cluster and all its later copies have one item in common.
  */
-export function beginService(core: Core): void {
+export function beginServiceRecord(core: Core): void {
   const { lineage, level, wallMs } = core
   if (level < INTERRUPTION_LEVEL || lineage === undefined || lineage.service !== undefined) return
   core.lineage = { ...lineage, service: { interruptions: [interruptionOf(wallMs, wallMs)], copies: [] } }
@@ -39,7 +39,7 @@ export function noteInterruption(core: Core): void {
   const { interruptions = [] } = core.lineage?.service ?? {}
   const interruption = interruptionOf(core.wallMsBefore, core.wallMs)
   if (interruptions.at(-1)?.startMs === interruption.startMs) return
-  changeService(core, { interruptions: [...interruptions, interruption].slice(-INTERRUPTIONS_MAX) })
+  changeServiceRecord(core, { interruptions: [...interruptions, interruption].slice(-INTERRUPTIONS_MAX) })
 }
 
 /** Returns true if the cluster has served without an interruption from `wallMs` until now. */
@@ -51,19 +51,19 @@ export function noteResumedSession(core: Core, { openedMs }: Session): void {
   const { interruptions = [] } = core.lineage?.service ?? {}
   const last = interruptions.at(-1)
   if (last === undefined || last.isSurvived || Math.floor(openedMs) > last.stopMs) return
-  changeService(core, { interruptions: [...interruptions.slice(0, -1), { ...last, isSurvived: true }] })
+  changeServiceRecord(core, { interruptions: [...interruptions.slice(0, -1), { ...last, isSurvived: true }] })
 }
 
 export const clusterCutOff: Duty<'cluster.cutOff'> = ({ core, sessions }) => {
   if (!hasProduction(sessions.table.values()) && openCutOff(core) === undefined)
-    changeService(core, { cutOff: { fromMs: core.wallMs } })
+    changeServiceRecord(core, { cutOff: { fromMs: core.wallMs } })
   return DONE
 }
 
 export function noteOpenedSession(core: Core, { installation }: Session): void {
   const cutOff = openCutOff(core)
   if (cutOff !== undefined && installation === 'production')
-    changeService(core, { cutOff: { ...cutOff, toMs: core.wallMs } })
+    changeServiceRecord(core, { cutOff: { ...cutOff, toMs: core.wallMs } })
 }
 
 export function hasProduction(sessions: Iterable<Session>): boolean {
@@ -72,10 +72,10 @@ export function hasProduction(sessions: Iterable<Session>): boolean {
 }
 
 /**
- * Updates the record of the cluster's interruptions and known copies. Does nothing if `beginService` has not created
+ * Updates the record of the cluster's interruptions and known copies. Does nothing if `beginServiceRecord` has not created
  * that record yet.
  */
-export function changeService(core: Core, change: Partial<Service>): void {
+export function changeServiceRecord(core: Core, change: Partial<Service>): void {
   const { lineage } = core
   if (lineage?.service !== undefined)
     core.lineage = { ...lineage, service: { ...lineage.service, ...change } }

@@ -2,7 +2,7 @@ import type { Core } from '../core.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 import { numberOf } from './incarnation.ts'
-import { beginService } from './interruptions.ts'
+import { beginServiceRecord } from './interruptions.ts'
 
 // A cluster that starts from old copies of its data uses the same Raft terms and indexes a second time. Only a random
 // number for each term distinguishes the two histories, so the ledger keeps the random numbers of its latest terms
@@ -40,7 +40,7 @@ export const marksBegun: Duty<'marks.begun'> = ({ core }, { key, nonce }) => {
   if (core.lineage !== undefined) return DONE
   core.lineage = { key, terms: [] }
   noteTerm(core, nonce)
-  beginService(core)
+  beginServiceRecord(core)
   return DONE
 }
 

@@ -86,7 +86,7 @@ export interface Restored {
  */
 export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Restored {
   const { incarnation, wallMs, by, members } = restoration
-  const core = new Core(nobody, defaultLimits)
+  const core = new Core(silentSink, defaultLimits)
   const state = new State(core, takeOver)
   restoreRows(state, rows)
   const index = restoration.index + 1
@@ -131,4 +131,4 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   }
 }
 
-const nobody: Sink = { answer: () => {}, event: () => {} }
+const silentSink: Sink = { answer: () => {}, event: () => {} }

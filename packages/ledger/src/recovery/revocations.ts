@@ -19,7 +19,10 @@ export function laterRevocations(
   for (const [name, row] of others.flatMap((rows) => [...clientsIn(rows)])) {
     const before = later.get(name) ?? own.get(name) ?? NEW_CLIENT
     const after = merged(before, row)
-    if ((hasRevoked(before) || hasRevoked(after)) && verdictsOf(after) !== verdictsOf(before))
+    if (
+      (hasRevoked(before) || hasRevoked(after)) &&
+      revocationFingerprint(after) !== revocationFingerprint(before)
+    )
       later.set(name, after)
   }
   return new Map([...later].sort(([one], [other]) => byCodeUnits(one, other)))
@@ -37,7 +40,7 @@ function clientsIn(rows: Iterable<RowEntry>): Map<string, ClientRow> {
  * Returns a text of all facts that decide which certificates and tokens of a client are refused, so that two rows can
  * be compared.
  */
-function verdictsOf({ entries, revocation }: ClientRow): string {
+function revocationFingerprint({ entries, revocation }: ClientRow): string {
   const exceptions = entries.filter(({ isRevoked }) => isRevoked !== (revocation !== undefined))
   return JSON.stringify([revocation?.count, exceptions.map(({ serial }) => serial).sort()])
 }

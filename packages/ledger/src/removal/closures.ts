@@ -60,7 +60,7 @@ export function labelOf(key: string): string {
  * Returns true if the name of a closure (the record of a removal) is a pattern, and not one exact sequence name: it
  * ends with `*`, or selects companies and branches. Each request for a number must check all patterns of its namespace.
  */
-function isWide(name: string): boolean {
+function isPatternName(name: string): boolean {
   return name.endsWith('*') || name.includes('\0')
 }
 
@@ -125,7 +125,7 @@ export class Closures {
   /** Returns the refusal `sequenceRemoved` if the sequence's name matches a removed name or pattern. */
   checkName(sequenceKey: string): Refusal | undefined {
     if (this.table.size === 0) return undefined
-    const [pattern] = this.#of(sequenceKey)
+    const [pattern] = this.#matchingClosures(sequenceKey)
       .filter(({ value, scope }) => value.isRemoved && scope === undefined)
       .map((one) => one.pattern)
       .sort(byCodeUnits)
@@ -138,7 +138,7 @@ export class Closures {
   }
 
   closedBefore(sequenceKey: string): string | undefined {
-    return this.#of(sequenceKey)
+    return this.#matchingClosures(sequenceKey)
       .flatMap(({ value }) => value.before ?? [])
       .sort(byCodeUnits)
       .at(-1)
@@ -150,7 +150,7 @@ export class Closures {
    */
   endedOf(sequenceKey: string): { closedBefore?: string; removed?: ScopePattern[] } {
     const closedBefore = this.closedBefore(sequenceKey)
-    const removed = this.#of(sequenceKey)
+    const removed = this.#matchingClosures(sequenceKey)
       .filter(({ value }) => value.isRemoved)
       .sort((a, b) => byCodeUnits(a.key, b.key))
       .map(({ scope }) => ({ company: '*', branch: '*', ...scope }))
@@ -180,7 +180,7 @@ export class Closures {
   }
 
   #checkScope(sequenceKey: string, asked: ScopePattern): Refusal | undefined {
-    const [closure] = this.#of(sequenceKey)
+    const [closure] = this.#matchingClosures(sequenceKey)
       .filter(({ scope }) => scope !== undefined && fitsScope(asked, scope))
       .sort((a, b) => byCodeUnits(a.key, b.key))
     if (closure === undefined) return undefined
@@ -200,7 +200,8 @@ export class Closures {
   checkGone(sequenceKey: string, scopeKey: string, counter: Counter | undefined): Refusal | undefined {
     if (this.table.size === 0) return undefined
     const isGone =
-      counter === undefined || this.#of(sequenceKey).some(({ value }) => value.cut === counter.key)
+      counter === undefined ||
+      this.#matchingClosures(sequenceKey).some(({ value }) => value.cut === counter.key)
     return isGone ? this.check(sequenceKey, scopeKey, undefined) : undefined
   }
 
@@ -229,7 +230,7 @@ export class Closures {
     const added = patterns.filter((pattern) => !this.table.has(nameKey(namespace, pattern)))
     if (this.table.in(namespace).size + added.length > CLOSURES_MAX)
       return refuse('namesExceeded', { max: CLOSURES_MAX })
-    const wide = this.#patterns.in(namespace).size + added.filter(isWide).length
+    const wide = this.#patterns.in(namespace).size + added.filter(isPatternName).length
     return wide > PATTERNS_MAX ? refuse('namesExceeded', { max: PATTERNS_MAX }) : undefined
   }
 
@@ -276,7 +277,7 @@ export class Closures {
   link(key: string, value: ClosureRow): Closure {
     const closure = new Closure(key, value)
     this.table.set(key, closure)
-    if (isWide(nameOf(key))) this.#patterns.set(key, closure)
+    if (isPatternName(nameOf(key))) this.#patterns.set(key, closure)
     if (value.removed !== undefined) this.unfinished.add(closure)
     return closure
   }
@@ -290,13 +291,13 @@ export class Closures {
    * Returns the closures (removed names and closed periods) whose name or pattern matches the sequence, in no
    * particular order.
    */
-  #of(sequenceKey: string): readonly Closure[] {
+  #matchingClosures(sequenceKey: string): readonly Closure[] {
     if (this.table.size === 0) return NONE
     const namespace = namespaceOf(sequenceKey)
     if (this.table.in(namespace).size === 0) return NONE
     const name = nameOf(sequenceKey)
     const own = this.table.get(sequenceKey)
-    const found = own === undefined || isWide(name) ? [] : [own]
+    const found = own === undefined || isPatternName(name) ? [] : [own]
     for (const one of this.#patterns.in(namespace).values())
       if (fitsPattern(name, one.pattern)) found.push(one)
     return found

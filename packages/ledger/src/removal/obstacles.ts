@@ -9,7 +9,7 @@ import { endOfPeriodMs, periodOf } from '../sequence/period.ts'
 import type { Reconciliation } from '../sequence/reconciliation.ts'
 import type { Counter, Sequence } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
-import { type Item, isGoing, partsOf, type Selection } from './selection.ts'
+import { type Item, partsOf, type Selection, willBeRemoved } from './selection.ts'
 
 // This file finds the obstacles that prevent the removal of a sequence or counter: it is still in use, or it has open
 // work such as an undeclared gap.
@@ -40,9 +40,9 @@ export function checkItem(
   item: Item,
   wallMs: number,
 ): Refusal | undefined {
-  if (item.kind === 'sequence') return checkEnded(item.row, selection, wallMs)
+  if (item.kind === 'sequence') return checkCurrentPeriodStaysOpen(item.row, selection, wallMs)
   if (item.kind === 'result' && selection.scope === undefined) return checkResult(item.row, selection)
-  if (!isGoing(selection, item)) return undefined
+  if (!willBeRemoved(selection, item)) return undefined
   if (item.kind === 'result') return checkResult(item.row, selection)
   if (item.kind === 'ranges') return checkRanges(state, item.row, wallMs)
   if (item.kind === 'emergency') return checkEmergency(item.row)
@@ -154,7 +154,11 @@ function checkRanges(
 }
 
 /** Refuses a removal that would close the sequence's current period, even if that period has no counter yet. */
-function checkEnded({ key, spec }: Sequence, { before }: Selection, wallMs: number): Refusal | undefined {
+function checkCurrentPeriodStaysOpen(
+  { key, spec }: Sequence,
+  { before }: Selection,
+  wallMs: number,
+): Refusal | undefined {
   const period = periodOf(wallMs, spec.utcOffsetMinutes, spec.reset)
   return endsBefore(period, before) ? obstacleAt(key, 'periodOpen', { period }) : undefined
 }

@@ -7,12 +7,12 @@ import {
   checkSelection,
   closureName,
   cursorAt,
-  isGoing,
   itemsOf,
   partsOf,
   readCursor,
   type Selection,
   sizeOf,
+  willBeRemoved,
 } from './selection.ts'
 
 // The read `sequence.removal` shows what a removal would delete, and exports the records of it, page by page. One page
@@ -40,7 +40,7 @@ export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namesp
   const page = (next?: string) => {
     const value = {
       ...counts,
-      ...restOf(state, namespace, isTenant && request.after === undefined),
+      ...otherTenantCounts(state, namespace, isTenant && request.after === undefined),
       names: [...names],
       ...(drawnMs > 0 && { drawnMs: Math.floor(drawnMs) }),
       state: stateOf(state, namespace, request),
@@ -50,7 +50,7 @@ export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namesp
   }
   for (const item of itemsOf(state, namespace, request, cursor)) {
     if (isFull()) return page(cursorAt(item))
-    const goes = isGoing(request, item)
+    const goes = willBeRemoved(request, item)
     let offset = cursorAt(item, cursor.offset) === request.after ? cursor.offset : 0
     if (offset === 0) {
       const obstacle = checkItem(state, request, item, wallMs)
@@ -78,7 +78,7 @@ export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namesp
   return page()
 }
 
-function restOf({ semaphores, sequences }: State, namespace: string, isCounted: boolean) {
+function otherTenantCounts({ semaphores, sequences }: State, namespace: string, isCounted: boolean) {
   if (!isCounted) return { semaphores: 0, databases: 0 }
   return {
     semaphores: semaphores.table.in(namespace).size,

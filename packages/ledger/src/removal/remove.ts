@@ -17,10 +17,10 @@ import {
   cursorAt,
   END,
   type Item,
-  isGoing,
   itemsOf,
   readCursor,
   sizeOf,
+  willBeRemoved,
 } from './selection.ts'
 
 // The operation `sequence.remove` deletes one batch of at most `stepMax` rows or records of closed sequences. Each row
@@ -66,7 +66,8 @@ export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
     for (const item of items) removeItem(state, item)
     if (items[0]?.kind === 'sequence') forgetTestDatabases(sequences, namespace)
     if (cut !== undefined) sequences.gaps.removeLast(cut, core.limits.stepMax)
-    const next = rest ?? (isTenant && (after !== END || removeRest(state, namespace)) ? END : undefined)
+    const next =
+      rest ?? (isTenant && (after !== END || removeOtherTenantData(state, namespace)) ? END : undefined)
     const isUnfinished = closure.value.removed !== undefined || items.length > 0
     const removed = (closure.value.removed ?? 0) + counters.length
     const earlierCut = closure.value.cut
@@ -76,7 +77,7 @@ export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
         cut?.key ?? (earlierCut !== undefined && sequences.counters.has(earlierCut) ? earlierCut : undefined),
     })
     if (next === undefined && isUnfinished) {
-      forgetExpected(sequences)
+      dropClosedMissingCounters(sequences)
       const reason = isTenant ? 'tenant' : scope ? 'counters' : before === undefined ? 'sequences' : 'periods'
       history.record('sequence.removed', session, { name, value: String(removed), reason, namespace })
     }
@@ -91,7 +92,7 @@ function batchOf(state: State, namespace: string, request: Request, closure: Clo
   const items: Item[] = []
   let left = limits.stepMax
   for (const item of itemsOf(state, namespace, request, cursor)) {
-    const goes = isGoing(request, item)
+    const goes = willBeRemoved(request, item)
     const size = goes ? sizeOf(item) : 1
     const isFull = size > left && left < limits.stepMax
     if (isFull || item.kind !== (items[0] ?? item).kind)
@@ -174,7 +175,7 @@ function forgetTestDatabases({ testDatabases, table }: Sequences, namespace: str
  * Drops closed counters from the lists of missing counters that the cluster has kept since a restore, because closed
  * counters can never be created again.
  */
-function forgetExpected({ core, closures }: Sequences): void {
+function dropClosedMissingCounters({ core, closures }: Sequences): void {
   const { refused, floors } = core.loss ?? {}
   const isOpen = (one: NewCounter) => closures.check(one.sequenceKey, one.scopeKey, undefined) === undefined
   if (refused !== undefined) changeLoss(core, { refused: refused.filter(isOpen) })
@@ -185,7 +186,7 @@ function forgetExpected({ core, closures }: Sequences): void {
  * Removes one batch of a tenant's other data: clients' reports of committed numbers, databases, or semaphore
  * definitions. Returns true if there was anything to remove.
  */
-function removeRest(
+function removeOtherTenantData(
   { sequences: { claims, databases }, semaphores, core }: State,
   namespace: string,
 ): boolean {

@@ -116,7 +116,7 @@ export function* itemsOf(
   }
 }
 
-export function isGoing({ before, scope }: Selection, item: Item): boolean {
+export function willBeRemoved({ before, scope }: Selection, item: Item): boolean {
   if (scope !== undefined) {
     // The row of a sequence and the row of its database binding have no company in their key, so a removal by company
     // and branch never deletes them.

@@ -2,7 +2,7 @@ import { page } from '../capacity/page.ts'
 import { nameKey, nameOf } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { refuse } from '../result.ts'
-import { holdersAsked, queueOf } from '../shown.ts'
+import { filteredHolders, queueOf } from '../shown.ts'
 
 export const semaphoreGet: Read<'semaphore.get'> = ({ semaphores }, { name, ...asked }, namespace) => {
   const semaphore = semaphores.table.get(nameKey(namespace, name))
@@ -16,7 +16,7 @@ export const semaphoreGet: Read<'semaphore.get'> = ({ semaphores }, { name, ...a
       total,
       used,
       explicit,
-      ...holdersAsked(semaphore, limits, asked),
+      ...filteredHolders(semaphore, limits, asked),
       ...queueOf(semaphore, limits),
     },
   }

@@ -1,5 +1,5 @@
 import { expect } from '@tranca/messages'
-import { isClosed } from '../core.ts'
+import { blocksNewCounters } from '../core.ts'
 import { heavyStepMax, type Step } from '../job/step.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { ACCEPTED_MAX, NAME_LENGTH_MAX, REASON_LENGTH_MAX } from '../limits.ts'
@@ -34,7 +34,7 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
     const sequence = sequences.table.get(nameKey(namespace, name))
     if (name !== '' && sequence === undefined) return sequences.unknown(namespace, name)
     const accepted = core.loss?.accepted ?? []
-    const isNew = name === '' && isClosed(core.loss, namespace)
+    const isNew = name === '' && blocksNewCounters(core.loss, namespace)
     if (isNew && accepted.length >= ACCEPTED_MAX) return refuse('namesExceeded', { max: ACCEPTED_MAX })
     const parent = sequence?.key ?? namespace
     return checkClaims(sequences, namespace, `${parent}\0`) ?? { ok: true, parent, isNew }

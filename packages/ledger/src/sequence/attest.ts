@@ -7,7 +7,7 @@ import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { countBetween } from './digits.ts'
 import type { Counter } from './sequence.ts'
-import { cap, type Sequences, scopeOf } from './sequences.ts'
+import { type Sequences, scopeOf, toSafeCount } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // The operation `sequence.attest`. The ledger writes a report on the numbers of one counter for an auditor. The ledger
@@ -88,12 +88,17 @@ function reportOf(
   const isUsed = ({ filed }: (typeof records)[number]) => level >= DECLARED_LEVEL && filed?.state === 'used'
   const [used, gaps] = [records.filter(isUsed), records.filter((one) => !isUsed(one))]
   const gapCount = gaps.reduce((sum, { count }) => sum + count, 0)
-  const issued = cap(countBetween(from, last, digits))
+  const issued = toSafeCount(countBetween(from, last, digits))
   const open = free.size + reserved.size + inDoubt.length
   const missing = databases
     .lostOf(counter)
     .sort((a, b) => byCodeUnits(a.from, b.from) || a.database - b.database)
-    .map(({ from, to, database }) => ({ from, to, count: cap(countBetween(from, to, digits)), database }))
+    .map(({ from, to, database }) => ({
+      from,
+      to,
+      count: toSafeCount(countBetween(from, to, digits)),
+      database,
+    }))
   const report = {
     report: 'tranca numbers 1',
     sequence: nameOf(sequence.key),

@@ -5,10 +5,10 @@ import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { checkReason } from '../session/end.ts'
-import { type AuthorizedRange, withOwn } from './authorized.ts'
+import { type AuthorizedRange, withLocalRanges } from './authorized.ts'
 import { countBetween, isValue } from './digits.ts'
 import { checkHandedOver, withClusters } from './hand-over.ts'
-import { type CounterLookup, cap, type Sequences } from './sequences.ts'
+import { type CounterLookup, type Sequences, toSafeCount } from './sequences.ts'
 
 // The operation `sequence.authorize`. An administrator enters the ranges of numbers that the tax authority has
 // authorized for a counter. Numbers that were already issued are not affected.
@@ -41,7 +41,7 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', CounterLook
     sequences.authorize(`${sequenceKey}\0${scopeKey}`, withClusters(rangesAt(sequences, place), ranges))
     const last = counter?.last ?? ''
     let left = 0n
-    for (const { from, to, site } of withOwn(ranges)) {
+    for (const { from, to, site } of withLocalRanges(ranges)) {
       if (site === undefined && to > last)
         left += countBetween(from > last ? from : last, to, 'decimal') - (from > last ? 0n : 1n)
     }
@@ -57,7 +57,7 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', CounterLook
       reason,
       namespace: session.namespace,
     })
-    return { ok: true, value: { count: cap(left) } }
+    return { ok: true, value: { count: toSafeCount(left) } }
   },
 }
 

@@ -80,7 +80,7 @@ export class Authorization implements Row {
  * assigned to another site, all numbers outside these ranges belong to the local cluster, and are added as ranges that
  * never expire. Any other list is returned unchanged.
  */
-export function withOwn(ranges: readonly AuthorizedRange[]): readonly AuthorizedRange[] {
+export function withLocalRanges(ranges: readonly AuthorizedRange[]): readonly AuthorizedRange[] {
   const width = ranges[0]?.from.length ?? 0
   if (ranges.some(({ site }) => site === undefined)) return ranges
   const all: AuthorizedRange[] = []
@@ -127,9 +127,9 @@ export interface Drawn {
  * A function that chooses the next free (returned) number to issue between `from` and `to`. It returns undefined if it
  * chooses none.
  */
-type Choice = (from: string, to: string) => string | undefined
+type FreeNumberChooser = (from: string, to: string) => string | undefined
 
-export interface Ended {
+export interface NoAuthorizedNumber {
   readonly cause: 'rangeExpired' | 'rangeExhausted'
   /** The day on which the next authorized range becomes valid, if that day is in the future. */
   readonly opensOn?: string
@@ -154,10 +154,10 @@ export function draw(
     isNew: boolean
     free: FreeNumbers | undefined
     day: string
-    choose?: Choice
+    choose?: FreeNumberChooser
   },
-): Drawn | Ended {
-  const ranges = withOwn(authorization.ranges)
+): Drawn | NoAuthorizedNumber {
+  const ranges = withLocalRanges(authorization.ranges)
   const freeLost = free === undefined ? [] : expiredFree(ranges, free, day)
   const back = firstUsable(ranges, day, choose)
   if (back !== undefined) return { ...back, isFree: true, freeLost, skipped: [] }
@@ -212,7 +212,7 @@ function expiredFree(ranges: readonly AuthorizedRange[], free: FreeNumbers, day:
 function firstUsable(
   ranges: readonly AuthorizedRange[],
   day: string,
-  choose: Choice,
+  choose: FreeNumberChooser,
 ): Pick<Drawn, 'value' | 'prefix'> | undefined {
   for (const { from, to, prefix, site, validFrom, validUntil } of ranges) {
     if (site !== undefined || validFrom > day || validUntil < day) continue

@@ -1,5 +1,5 @@
 import { isHeld } from '../database/held-doubts.ts'
-import { changeGuesses } from '../frozen/failure-rule.ts'
+import { updateFailureRecords } from '../frozen/failure-rule.ts'
 import type { Session } from '../graph.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
@@ -7,11 +7,11 @@ import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
 import { setFailing } from './failing.ts'
 import type { Counter, Reservation } from './sequence.ts'
-import { findOpen, remember, type Settled } from './settle.ts'
+import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.confirm` marks a reserved number as permanently used.
 
-export const sequenceConfirm: SessionCommand<'sequence.confirm', Settled> = {
+export const sequenceConfirm: SessionCommand<'sequence.confirm', SettlementTarget> = {
   look({ sequences }, session, request) {
     const found = findOpen(sequences, session, request, 'confirmed')
     const needsHash = found.ok && found.open?.counter.sequence.isChained === true
@@ -67,7 +67,7 @@ export function endConfirmed(
   const { counter } = open
   if (counter.failing?.value === value) setFailing(sequences, counter)
   if ((counter.failures ?? counter.rollbacks) !== undefined)
-    changeGuesses(sequences, counter, (memory) => memory.noteConfirmation(value))
-  remember(sequences, open, 'confirmed', session, owner, '')
+    updateFailureRecords(sequences, counter, (memory) => memory.noteConfirmation(value))
+  recordSettlement(sequences, open, 'confirmed', session, owner, '')
   core.emitValue('sequence.confirmed', session.namespace, name, session.id, owner, value)
 }

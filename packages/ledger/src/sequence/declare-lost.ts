@@ -10,7 +10,7 @@ import { cutOut } from './emergency-records.ts'
 import { lookAtGap } from './gap.ts'
 import { byMonth, issuedMs } from './gap-dates.ts'
 import { type Counter, Gap } from './sequence.ts'
-import { cap } from './sequences.ts'
+import { toSafeCount } from './sequences.ts'
 
 // The operation `sequence.declareLost`. A database was set back to an earlier state, and has lost the documents with a
 // range of numbers. These numbers become gap records, which can be declared to the tax authority. Repeating the
@@ -87,7 +87,7 @@ function redeclare(
     const [part] = new Ranges(digits, [record.from, record.to]).take(range)
     if (part === undefined) continue
     cutOut(state, counter, gap, part)
-    const count = cap(countBetween(part.from, part.to, digits))
+    const count = toSafeCount(countBetween(part.from, part.to, digits))
     // Keep the protocol (receipt) number of an earlier declaration, so that an auditor can still find the tax
     // authority's answer.
     const kept = filing?.protocol ? { filing: { ...filing, state: 'reopened' as const } } : {}

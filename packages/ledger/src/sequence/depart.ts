@@ -3,14 +3,14 @@ import { NAME_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid } from '../result.ts'
 import { Doubt } from './doubts.ts'
-import { findOpen, type Settled } from './settle.ts'
+import { findOpen, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.depart` reports that the document with a reserved number is being sent out, for example to
 // the tax authority. The number is then in doubt: whatever happens to its owner, the number never becomes free
 // automatically (rule O25 in docs/internals/invariants.md).
 
-interface Leaving extends Settled {
-  readonly open: NonNullable<Settled['open']>
+interface Leaving extends SettlementTarget {
+  readonly open: NonNullable<SettlementTarget['open']>
 }
 
 export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {

@@ -9,7 +9,7 @@ import { countBetween, isValue } from './digits.ts'
 import { cutOut } from './emergency-records.ts'
 import { isOpenFiling, RECONCILE } from './filing.ts'
 import { type Counter, Gap } from './sequence.ts'
-import { cap } from './sequences.ts'
+import { toSafeCount } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // The operation `sequence.documented` reports that the application's documents do have certain numbers, although the
@@ -46,9 +46,9 @@ export const sequenceDocumented: SessionCommand<'sequence.documented', Looked> =
     for (const range of found) databases.forget(counter, range)
     const changed = [
       ...found,
-      ...(repair ? ranges.flatMap((one) => withdraw(state, session, counter, one)) : []),
+      ...(repair ? ranges.flatMap((one) => removeFromOpenGaps(state, session, counter, one)) : []),
     ]
-    const count = cap(changed.reduce((sum, { from, to }) => sum + countBetween(from, to, digits), 0n))
+    const count = toSafeCount(changed.reduce((sum, { from, to }) => sum + countBetween(from, to, digits), 0n))
     if (count > 0) {
       const ends = changed.flatMap(({ from, to }) => [from, to]).sort()
       const change = `${ends[0]}..${ends.at(-1)} (${count})`
@@ -63,7 +63,7 @@ export const sequenceDocumented: SessionCommand<'sequence.documented', Looked> =
  * open if it was never filed with the tax authority, or was rejected or reopened. Returns the parts that it has
  * removed.
  */
-function withdraw(state: State, { client }: Session, counter: Counter, range: Range): Range[] {
+function removeFromOpenGaps(state: State, { client }: Session, counter: Counter, range: Range): Range[] {
   const { core } = state
   const { digits } = counter.sequence.spec
   const taken: Range[] = []
@@ -84,7 +84,7 @@ function withdraw(state: State, { client }: Session, counter: Counter, range: Ra
     // the declaration. In that case a record stays, so that an auditor can find the protocol (receipt) number.
     if (record.wasConfirmed && protocol === '') continue
     const filing = { state: 'used', protocol, code, client, owner: RECONCILE, wallMs: core.wallMs } as const
-    const count = cap(countBetween(part.from, part.to, digits))
+    const count = toSafeCount(countBetween(part.from, part.to, digits))
     const used = new Gap(counter.key, core.nextOrder(), { ...record, ...part, count, filing })
     state.sequences.gaps.add(counter, used)
   }

@@ -5,7 +5,7 @@ import type { State } from '../state.ts'
 import { advance, countBetween, successor } from './digits.ts'
 import { TWICE } from './emergencies.ts'
 import { type Counter, Gap } from './sequence.ts'
-import { cap } from './sequences.ts'
+import { toSafeCount } from './sequences.ts'
 
 /** The owner name on the gap records that are written for numbers issued in emergency mode (without the cluster). */
 export const EMERGENCY = 'emergency'
@@ -30,7 +30,7 @@ export interface Run {
  * Returns true if the gap record says that its numbers were used in emergency mode, and were not also issued by the
  * cluster.
  */
-export function isPlainlyUsed({ record }: Gap): boolean {
+export function isUsedOnlyInEmergency({ record }: Gap): boolean {
   return record.owner === EMERGENCY && record.reason === reasons.used
 }
 
@@ -77,7 +77,7 @@ export function cutOut(
   const { digits } = counter.sequence.spec
   const { record } = gap
   const part = (from: string, to: string): GapRecord => {
-    return { ...record, from, to, count: cap(countBetween(from, to, digits)) }
+    return { ...record, from, to, count: toSafeCount(countBetween(from, to, digits)) }
   }
   const before = countBetween(record.from, run.from, digits) - 1n
   if (before > 0n) {

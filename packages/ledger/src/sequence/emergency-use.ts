@@ -11,14 +11,14 @@ import { Doubt } from './doubts.ts'
 import {
   EMERGENCY,
   type EmergencyNumberVerdict,
-  isPlainlyUsed,
+  isUsedOnlyInEmergency,
   type Run,
   recordRun,
 } from './emergency-records.ts'
 import { RECONCILE } from './filing.ts'
 import type { Counter, Gap, Reservation } from './sequence.ts'
 import { type CounterLookup, nextNew } from './sequences.ts'
-import { remember } from './settle.ts'
+import { recordSettlement } from './settle.ts'
 
 // The operation `sequence.emergencyUse` reports numbers that programs have issued without the cluster, so that the
 // cluster never issues them. Each machine reports its own numbers, in any order and any number of times. A skipped
@@ -51,7 +51,7 @@ interface Report {
 }
 
 /** The filing states in which a gap may already have been declared to the tax authority as unused numbers. */
-const declared: ReadonlySet<string | undefined> = new Set(['exported', 'filed', 'accepted'])
+const declaredFilingStates: ReadonlySet<string | undefined> = new Set(['exported', 'filed', 'accepted'])
 
 export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looked> = {
   look({ core, sequences, emergencies }, session, request) {
@@ -70,7 +70,7 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
       )
     if (!found.ok && found.cause !== 'unknownSequence') return found
     const place = found.ok ? found : undefined
-    const misfit = valuesOf(request).find((value) => !fits(value, place))
+    const misfit = valuesOf(request).find((value) => !isValidValue(value, place))
     const bad =
       (place && sequences.checkRoom(place)) ??
       (misfit === undefined ? undefined : emergencies.checkRoom(session.namespace))
@@ -81,7 +81,7 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
     const sequenceKey = nameKey(session.namespace, request.name)
     if (isGone) state.emergencies.noteAfterEnd(sequenceKey, request.scope, valuesOf(request))
     const isSettled = misfit === undefined || !state.emergencies.stop(sequenceKey, request.scope, misfit)
-    const twice = place === undefined ? [] : settle(state, session, request, place)
+    const twice = place === undefined ? [] : applyEmergencyReport(state, session, request, place)
     return { ok: true, value: { twice, isSettled } }
   },
 }
@@ -90,21 +90,29 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
  * Applies a report of emergency numbers to its counter: moves the counter past them, and records which are used and
  * which are unused. Returns the numbers that were issued twice.
  */
-function settle(state: State, session: Session, request: Request, place: CounterLookup): string[] {
+function applyEmergencyReport(
+  state: State,
+  session: Session,
+  request: Request,
+  place: CounterLookup,
+): string[] {
   const sorted = (values: readonly string[]) =>
-    [...new Set(values)].filter((value) => fits(value, place)).sort(byCodeUnits)
+    [...new Set(values)].filter((value) => isValidValue(value, place)).sort(byCodeUnits)
   const largest = sorted(valuesOf(request)).at(-1)
   if (largest === undefined) return []
   const { isRecorded } = request
-  const unsure = isRecorded || place.counter === undefined ? [] : openEnd(state, place.counter, largest)
-  const counter = moveOn(state, session, place, largest)
+  const unsure =
+    isRecorded || place.counter === undefined ? [] : trailingOpenRanges(state, place.counter, largest)
+  const counter = advanceToLargest(state, session, place, largest)
   const report = { state, session, counter, isRecorded }
   const used = sorted(request.used)
   const twice = recordAll(report, used, (value, gap) => judgeUsed(report, value, gap))
-  for (const [from, to] of unsure) retire(report, from, to)
+  for (const [from, to] of unsure) recordOpenAsUsed(report, from, to)
   const isUsed = new Set(used)
   const unused = sorted(request.unused).filter((value) => !isUsed.has(value))
-  recordAll(report, unused, (_value, gap) => (gap !== undefined && isPlainlyUsed(gap) ? 'unused' : undefined))
+  recordAll(report, unused, (_value, gap) =>
+    gap !== undefined && isUsedOnlyInEmergency(gap) ? 'unused' : undefined,
+  )
   return twice
 }
 
@@ -112,7 +120,7 @@ function settle(state: State, session: Session, request: Request, place: Counter
  * Moves the counter forward to the largest number that was issued in emergency mode. All numbers that the counter skips
  * are recorded as used.
  */
-function moveOn(state: State, session: Session, place: CounterLookup, largest: string): Counter {
+function advanceToLargest(state: State, session: Session, place: CounterLookup, largest: string): Counter {
   const before = place.counter?.last
   if (before !== undefined && before >= largest) return place.counter!
   const next = nextNew(place.counter, place.spec)!
@@ -129,7 +137,11 @@ function moveOn(state: State, session: Session, place: CounterLookup, largest: s
  * program continues after the last stored document, so a machine that has not reported yet may have issued these
  * numbers. The result is a list of ranges, in which each reserved or in-doubt number is a separate range.
  */
-function openEnd({ sequences }: State, counter: Counter, largest: string): (readonly [string, string])[] {
+function trailingOpenRanges(
+  { sequences }: State,
+  counter: Counter,
+  largest: string,
+): (readonly [string, string])[] {
   const top = largest < counter.last ? largest : counter.last
   const doubts = sequences.doubts.of(counter)
   const singles = [...counter.reserved.values(), ...doubts].map(({ value }) => [value, value] as const)
@@ -147,12 +159,12 @@ function openEnd({ sequences }: State, counter: Counter, largest: string): (read
  * Records the numbers of the range that are still free, reserved or in doubt as used in emergency mode. A number whose
  * document was sent out stays in doubt, because the sender of the document must settle it.
  */
-function retire({ state, session, counter }: Report, from: string, to: string): void {
+function recordOpenAsUsed({ state, session, counter }: Report, from: string, to: string): void {
   const open = openOf(state, counter, from)
   if (open !== undefined) {
     if (isSent(open)) return
-    end(state, open)
-    remember(state.sequences, open, 'confirmed', session, EMERGENCY, '')
+    endReservationOrDoubt(state, open)
+    recordSettlement(state.sequences, open, 'confirmed', session, EMERGENCY, '')
     recordRun(state, session, counter, { from, to: from, verdict: 'used' })
     return
   }
@@ -177,7 +189,7 @@ function judgeUsed(report: Report, value: string, gap: Gap | undefined): Emergen
     // emergency report arrived. Both refer to the same document, so the number was not issued twice.
     const isFound = kind === 'lost' && filing?.owner === RECONCILE && state.core.level >= EVIDENCE_LEVEL
     if (filing?.state === 'used') return owner === EMERGENCY || isFound ? undefined : 'twice'
-    return declared.has(filing?.state) || kind === 'unauthorized' ? 'twice' : 'used'
+    return declaredFilingStates.has(filing?.state) || kind === 'unauthorized' ? 'twice' : 'used'
   }
   if (counter.free.has(value)) {
     counter.free.remove(value, value)
@@ -188,11 +200,11 @@ function judgeUsed(report: Report, value: string, gap: Gap | undefined): Emergen
   // numbers recorded it (`isRecorded`), that is no conflict, because a program confirms each number that it finds in
   // the table. Without the table, the number was issued twice.
   if (open === undefined) return isRecorded ? undefined : 'twice'
-  end(state, open)
+  endReservationOrDoubt(state, open)
   // A number that was used in emergency mode was also reserved in the cluster. Record that reservation as confirmed
   // only if the database's table of numbers prevents duplicates (`isRecorded`). Without the table, the holder may be
   // about to store a second document with the number, so the holder's confirmation must fail.
-  if (isRecorded) remember(state.sequences, open, 'confirmed', session, EMERGENCY, '')
+  if (isRecorded) recordSettlement(state.sequences, open, 'confirmed', session, EMERGENCY, '')
   return !isRecorded && isSent(open) ? 'twice' : 'used'
 }
 
@@ -238,7 +250,7 @@ function isSent(open: Reservation | Doubt): boolean {
   return open instanceof Doubt && (open.binding === undefined || isHeld(open))
 }
 
-function end({ sequences }: State, open: Reservation | Doubt): void {
+function endReservationOrDoubt({ sequences }: State, open: Reservation | Doubt): void {
   if (open instanceof Doubt) sequences.doubts.remove(open)
   else sequences.endReservation(open)
 }
@@ -247,6 +259,6 @@ function valuesOf({ last, used, unused }: Request): readonly string[] {
   return [...(last === undefined ? [] : [last]), ...used, ...unused]
 }
 
-function fits(value: string, place: CounterLookup | undefined): boolean {
+function isValidValue(value: string, place: CounterLookup | undefined): boolean {
   return place !== undefined && isValue(value, place.spec.digits, place.spec.width)
 }

@@ -3,13 +3,13 @@ import type { SessionCommand } from '../operation.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
 import { countBetween } from './digits.ts'
-import { takeInUse } from './in-use.ts'
+import { markSmallerNumbersInUse } from './in-use.ts'
 import { JUMP_LEVEL, jump, lookAtJump } from './jump.ts'
 import { hasSeed, isOfEarlierPeriod, noteSeed } from './seeds.ts'
-import { type CounterLookup, cap, nextNew, type Sequences } from './sequences.ts'
+import { type CounterLookup, nextNew, type Sequences, toSafeCount } from './sequences.ts'
 
 // The operation `sequence.ensureAtLeast` reports that `value` is already in use, so new numbers must come after it. The
-// skipped numbers become one gap record. `takeInUse` decides what happens to smaller free numbers.
+// skipped numbers become one gap record. `markSmallerNumbersInUse` decides what happens to smaller free numbers.
 // A counter that does not exist yet simply begins after the value, and no gap is recorded. The size of a jump is
 // limited, so that a client with a wrong value cannot use up the sequence.
 // A value that belongs to an earlier period creates no counter. It is not refused either, because a program may report
@@ -41,7 +41,7 @@ export const sequenceEnsureAtLeast: SessionCommand<'sequence.ensureAtLeast', Loo
     const { counter } = place
     if (place.isOutdated) return { ok: true, value: { value: counter?.last ?? request.value, moved: false } }
     if (counter !== undefined && request.value <= counter.last) {
-      const taken = takeInUse(state.sequences, session, request, counter)
+      const taken = markSmallerNumbersInUse(state.sequences, session, request, counter)
       if (taken !== undefined) {
         const note = { change: `${taken.from}..${taken.to}`, reason: request.reason }
         recordCounter(state, 'sequence.gap', session, counter, note)
@@ -64,7 +64,7 @@ function checkJump(
 ): Refusal | undefined {
   const next = counter && nextNew(counter, spec)
   if (next === undefined || core.level < JUMP_LEVEL) return undefined
-  const count = cap(countBetween(next, value, spec.digits))
+  const count = toSafeCount(countBetween(next, value, spec.digits))
   const max = sequence?.jumpMax ?? core.limits.jumpMax
   return count > max ? refuse('jumpTooFar', { name, last: counter!.last, value, count, max }) : undefined
 }

@@ -23,7 +23,7 @@ type State = RequestOf<'sequence.file'>['state']
  * For each filing state of a gap, the states from which it can be reached. The empty string means that the gap has not
  * been filed. Setting the same state again is allowed, because a client may retry after a lost response.
  */
-const from: { readonly [S in State]: readonly (State | '')[] } = {
+const allowedPreviousStates: { readonly [S in State]: readonly (State | '')[] } = {
   exported: ['', 'exported', 'rejected', 'reopened'],
   filed: ['', 'exported', 'filed', 'rejected', 'reopened'],
   accepted: ['exported', 'filed', 'accepted'],
@@ -43,8 +43,8 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const sequence = sequences.table.get(nameKey(namespace, name))
     if (sequence === undefined) return sequences.unknown(namespace, name)
-    if (!Object.hasOwn(from, state))
-      return invalid('state', state, expect('anyOf', { options: Object.keys(from) }))
+    if (!Object.hasOwn(allowedPreviousStates, state))
+      return invalid('state', state, expect('anyOf', { options: Object.keys(allowedPreviousStates) }))
     if (state === 'accepted' && protocol === '') return invalid('protocol', protocol, expect('protocol'))
     if (state === 'rejected' && code === '') return invalid('code', code, expect('rejection'))
     const found = new Map<number, Gap>()
@@ -54,7 +54,7 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
       const gap = found.get(id)
       if (gap === undefined) return invalid('gaps', id, expect('gapId', { name }))
       const is = gap.record.filing?.state ?? ''
-      if (!from[state].includes(is))
+      if (!allowedPreviousStates[state].includes(is))
         return refuse('badFiling', { gap: id, is: is === '' ? 'open' : is, wanted: state })
       gaps.push(gap)
     }

@@ -1,5 +1,5 @@
 import type { Core } from '../core.ts'
-import { type Authorization, withOwn } from './authorized.ts'
+import { type Authorization, withLocalRanges } from './authorized.ts'
 import { successor } from './digits.ts'
 import { endOfPeriodMs, periodOf } from './period.ts'
 import type { MonthEnds } from './period-rows.ts'
@@ -45,7 +45,9 @@ export function dateHole(core: Core, counter: Counter): void {
  */
 export function leftOutMs(counter: Counter, value: string, authorization: Authorization | undefined): number {
   const { utcOffsetMinutes } = counter.sequence.spec
-  const range = withOwn(authorization?.ranges ?? []).find(({ from, to }) => from <= value && value <= to)
+  const range = withLocalRanges(authorization?.ranges ?? []).find(
+    ({ from, to }) => from <= value && value <= to,
+  )
   return Math.min(
     progressOf(counter).find(({ last }) => value < last)?.wallMs ?? Number.POSITIVE_INFINITY,
     endOfPeriodMs(counter.period, utcOffsetMinutes),

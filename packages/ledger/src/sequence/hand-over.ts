@@ -16,7 +16,8 @@ export function handOver({ core, authorized, table }: Sequences, site: string, c
   const own: { authorization: Authorization; range: AuthorizedRange }[] = []
   for (const authorization of authorized.values()) {
     for (const range of authorization.ranges) {
-      if (isAt(range, site) && (range.cluster ?? cluster) === cluster) own.push({ authorization, range })
+      if (isAssignedToSite(range, site) && (range.cluster ?? cluster) === cluster)
+        own.push({ authorization, range })
     }
   }
   const isNew = ({ range }: (typeof own)[number]) => range.cluster === undefined
@@ -74,7 +75,7 @@ export function withClusters(
 }
 
 function isSame(one: SiteRange, other: SiteRange): boolean {
-  return one.from === other.from && one.to === other.to && isAt(one, other.site)
+  return one.from === other.from && one.to === other.to && isAssignedToSite(one, other.site)
 }
 
 interface SiteRange {
@@ -83,6 +84,6 @@ interface SiteRange {
   readonly site?: string | undefined
 }
 
-export function isAt({ site }: Pick<SiteRange, 'site'>, name: string | undefined): boolean {
+export function isAssignedToSite({ site }: Pick<SiteRange, 'site'>, name: string | undefined): boolean {
   return site?.toLowerCase() === name?.toLowerCase()
 }

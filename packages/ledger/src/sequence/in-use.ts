@@ -19,7 +19,7 @@ import type { Sequences } from './sequences.ts'
  *
  * @returns the first and the last free number that became a gap; undefined if none did
  */
-export function takeInUse(
+export function markSmallerNumbersInUse(
   sequences: Sequences,
   session: Session,
   { value, owner, reason }: { readonly value: string; readonly owner: string; readonly reason: string },

@@ -6,7 +6,7 @@ import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue, successor } from './digits.ts'
-import { takeInUse } from './in-use.ts'
+import { markSmallerNumbersInUse } from './in-use.ts'
 import type { Counter } from './sequence.ts'
 import { type CounterLookup, nextNew, type Sequences } from './sequences.ts'
 
@@ -62,7 +62,7 @@ export function jump(
   const numbers = from === undefined ? 0n : countBetween(from, value, spec.digits)
   const before = place.counter?.last ?? ''
   const gapsFrom = sequences.core.order + 1
-  const taken = takeInUse(sequences, session, { value, owner, reason }, place.counter)
+  const taken = markSmallerNumbersInUse(sequences, session, { value, owner, reason }, place.counter)
   const counter = sequences.moveTo(place, value, session, owner)
   if (taken !== undefined) counter.jumpGapsFrom = gapsFrom
   sequences.noteFirst(place, counter, successor(value, spec.digits))

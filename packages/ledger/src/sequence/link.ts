@@ -2,14 +2,14 @@ import { expect } from '@tranca/messages'
 import type { SessionCommand } from '../operation.ts'
 import { invalid } from '../result.ts'
 import { endConfirmed } from './confirm.ts'
-import { findOpen, type Settled } from './settle.ts'
+import { findOpen, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.link` confirms a number and stores the hash of its document. The next reservation receives
 // that hash, because some countries require each document to contain the hash of the previous one.
 
 const HASH_LENGTH_MAX = 512
 
-export const sequenceLink: SessionCommand<'sequence.link', Settled> = {
+export const sequenceLink: SessionCommand<'sequence.link', SettlementTarget> = {
   look({ sequences }, session, request) {
     const { name, hash } = request
     if (typeof hash !== 'string' || hash.length < 1 || hash.length > HASH_LENGTH_MAX) {

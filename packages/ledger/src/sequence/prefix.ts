@@ -63,7 +63,7 @@ export function checkPrefixChange(sequence: Sequence, spec: SequenceSpec): Refus
   for (const period of periodsOf(sequence)) {
     for (const prefix of periodPrefixesOf(sequence)) {
       const text = prefixOf({ prefix, hasPeriodPrefix: true }, period)
-      const other = periodWith(spec, text)
+      const other = periodOfPrefixText(spec, text)
       if (other !== undefined && other !== period)
         return invalid('spec.prefix', spec.prefix, expect('prefixOfOnePeriod', { text, period, other }))
     }
@@ -82,7 +82,7 @@ export function sharedPrefixOf(sequence: Sequence, spec: SequenceSpec): string |
   if (spec.hasPeriodPrefix !== true) return spec.prefix
   // If the previous prefix was fixed text, the ledger has no record of which periods used it. So find the period for
   // which the new prefix produces that same text, and assume that every other period has used it.
-  const own = before.hasPeriodPrefix === true ? undefined : periodWith(spec, before.prefix)
+  const own = before.hasPeriodPrefix === true ? undefined : periodOfPrefixText(spec, before.prefix)
   return own !== undefined && periodsOf(sequence).some((period) => period !== own) ? before.prefix : undefined
 }
 
@@ -95,7 +95,7 @@ export function periodPrefixesOf({ spec, pastPrefixes }: Sequence): readonly str
   return [...pastPrefixes.filter((one) => one !== spec.prefix), spec.prefix].slice(-PAST_PREFIXES_MAX)
 }
 
-function periodWith(spec: SequenceSpec, text: string): string | undefined {
+function periodOfPrefixText(spec: SequenceSpec, text: string): string | undefined {
   const found = splitPeriodPrefix(spec, text)
   return found?.rest === '' ? found.period : undefined
 }

@@ -4,7 +4,7 @@ import { type Authorization, type AuthorizedRange, rangeOf } from './authorized.
 import { countBetween, successor } from './digits.ts'
 import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
-import { cap } from './sequences.ts'
+import { toSafeCount } from './sequences.ts'
 
 /**
  * The read `sequence.ranges` lists a counter's authorized ranges with their state, the count of numbers left, and a
@@ -45,7 +45,7 @@ export const sequenceRanges: Read<'sequence.ranges'> = (
 }
 
 function leftOf({ from, to }: AuthorizedRange, next: string, counter: Counter | undefined): number {
-  const fresh = next > to ? 0 : cap(countBetween(next > from ? next : from, to, 'decimal'))
+  const fresh = next > to ? 0 : toSafeCount(countBetween(next > from ? next : from, to, 'decimal'))
   let back = 0
   for (const [first, last] of counter?.free.ranges() ?? []) {
     const [begin, end] = [first > from ? first : from, last < to ? last : to]

@@ -8,7 +8,7 @@ import { ignoredSettingsOf } from './ignored-settings.ts'
 import { endOfPeriodMs } from './period.ts'
 import { lateStartOf } from './seeds.ts'
 import type { Counter, Gap, Sequence } from './sequence.ts'
-import { cap, nextFree, nextNew, type Sequences, scopeOf } from './sequences.ts'
+import { nextFree, nextNew, type Sequences, scopeOf, toSafeCount } from './sequences.ts'
 import { holesOf, strandedOf } from './stranded.ts'
 
 /**
@@ -46,7 +46,7 @@ export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }
     value: {
       ...view,
       reserved,
-      left: cap(left),
+      left: toSafeCount(left),
       ...(isFull && { reservedCount: reservations.length }),
       ...(committed && { committed }),
       ...(closedBefore && { closedBefore }),
@@ -89,7 +89,7 @@ export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, name
       ...startOf(counter),
       ...(ignoredSettings.length > 0 && { ignoredSettings }),
     }
-    return { ...view, reserved: counter.reserved.size, ...roomOf(counter), ...marks }
+    return { ...view, reserved: counter.reserved.size, ...capacityOf(counter), ...marks }
   })
   return { ok: true, value: { sequences: views, ...found.rest } }
 }
@@ -133,9 +133,9 @@ function setAsideOf({ doubts }: Sequences, namespace: string) {
   return found
 }
 
-function roomOf({ last, sequence: { spec } }: Counter) {
-  const capacity = cap(countAfter('0'.repeat(spec.width), spec.digits) + 1n)
-  return { left: cap(countAfter(last, spec.digits)), capacity }
+function capacityOf({ last, sequence: { spec } }: Counter) {
+  const capacity = toSafeCount(countAfter('0'.repeat(spec.width), spec.digits) + 1n)
+  return { left: toSafeCount(countAfter(last, spec.digits)), capacity }
 }
 
 function isNearlyUsedUp(counter: Counter, wallMs: number): boolean {
@@ -144,7 +144,7 @@ function isNearlyUsedUp(counter: Counter, wallMs: number): boolean {
   if (counter.last < '9') return false
   // Do not warn that the counter of a past period is nearly used up, because no action could clear that warning.
   if (endOfPeriodMs(scopeOf(counter).period, counter.sequence.spec.utcOffsetMinutes) < wallMs) return false
-  const { left, capacity } = roomOf(counter)
+  const { left, capacity } = capacityOf(counter)
   return left * 10 < capacity
 }
 

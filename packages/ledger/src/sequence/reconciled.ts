@@ -125,12 +125,12 @@ function positionsOf({ counters }: Sequences, sequence: Sequence): (key: string)
     if (counter === undefined) continue
     const { company, branch } = scopeOf(counter)
     const key = keyOf(sequence, company, branch)
-    padded.set(key, later(padded.get(key), counter))
+    padded.set(key, laterPosition(padded.get(key), counter))
   }
-  return (key) => later(padded.get(key), counters.lastBelow(key))
+  return (key) => laterPosition(padded.get(key), counters.lastBelow(key))
 }
 
-function later(position = '', counter: Counter | undefined): string {
+function laterPosition(position = '', counter: Counter | undefined): string {
   const own = counter === undefined ? '' : `${counter.period}\0${counter.last}`
   return own > position ? own : position
 }

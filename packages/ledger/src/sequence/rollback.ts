@@ -10,13 +10,13 @@ import { invalid, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
 import { lostReason } from './jump.ts'
-import { findOpen, remember, type Settled } from './settle.ts'
+import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.rollback` gives back a reserved number that was not used, so that the next reservation gets
 // it. A number in doubt is given back only with evidence that no document has it (rule O25 in
 // docs/internals/invariants.md), or on a report from the database for which it was reserved.
 
-export const sequenceRollback: SessionCommand<'sequence.rollback', Settled> = {
+export const sequenceRollback: SessionCommand<'sequence.rollback', SettlementTarget> = {
   look({ sequences }, session, request) {
     const { name, value, evidence = '', database } = request
     if (typeof evidence !== 'string' || evidence.length > REASON_LENGTH_MAX) {
@@ -47,14 +47,14 @@ export function endRolledBack(
   state: State,
   session: Session,
   { name, owner, value, evidence = '', database, cause }: RequestOf<'sequence.rollback'>,
-  { open }: Settled,
+  { open }: SettlementTarget,
   failure: Failure,
 ): ResultOf<'sequence.rollback'> {
   const { sequences, core } = state
   if (open === undefined) return { value }
   if (database !== undefined && evidence.trim() === '' && holdIfBehind(state, open))
     return { value, held: true }
-  remember(sequences, open, 'rolledBack', session, owner, evidence)
+  recordSettlement(sequences, open, 'rolledBack', session, owner, evidence)
   if (!(open instanceof Doubt)) {
     sequences.giveBack(open, 'rolledBack', failure, cause)
     return { value }

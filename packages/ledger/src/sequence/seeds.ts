@@ -102,7 +102,7 @@ export function lateStartOf(counter: Counter): { from: string; to: string } | un
  * Flags a counter that may have begun at a seed (initial value) from an earlier period, because feature levels below 7
  * applied a seed in every period. Call it once for each counter, when the feature level has risen.
  */
-export function findLateStart(sequences: Sequences, counter: Counter): void {
+export function flagSuspectStart(sequences: Sequences, counter: Counter): void {
   // Skip counters that have no period or are already flagged. Also skip a counter that was only imported (`jumpedFrom`
   // is empty), because it has issued no number.
   if (counter.period === '' || counter.jumpedFrom === '' || counter.isStartSuspect) return

@@ -4,10 +4,10 @@ import { rowBytes } from '../capacity/namespace.ts'
 import { SortedTable } from '../capacity/namespace-table.ts'
 import { checkNames } from '../capacity/room.ts'
 import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
-import { type Core, isClosed } from '../core.ts'
+import { blocksNewCounters, type Core } from '../core.ts'
 import { Claims } from '../database/claims.ts'
 import { Databases } from '../database/databases.ts'
-import { changeGuesses, guessFromFailure, isGuessedInUse } from '../frozen/failure-rule.ts'
+import { guessFromFailure, isGuessedInUse, updateFailureRecords } from '../frozen/failure-rule.ts'
 import type { Failure } from '../frozen/failures.ts'
 import type { Session } from '../graph.ts'
 import {
@@ -55,7 +55,7 @@ export interface CounterLookup {
   readonly period: string
 }
 
-interface Asked {
+interface CounterRequest {
   readonly name: string
   readonly scope: Scope
   readonly spec?: SequenceSpec
@@ -136,12 +136,14 @@ export class Sequences {
    * Validates the name and scope of a request, and finds its sequence and counter. A missing sequence is not an error
    * if the request includes a definition (`spec`). Changes no state.
    */
-  locate(session: Session, { name, scope, spec }: Asked): CounterLookup | Refusal {
-    if (!isPart(name) || !isName(name)) return invalid('name', name, expect('noNul'))
-    if (!isPart(scope.company)) return invalid('scope.company', scope.company, expect('textWithoutNul'))
-    if (!isPart(scope.branch)) return invalid('scope.branch', scope.branch, expect('textWithoutNul'))
+  locate(session: Session, { name, scope, spec }: CounterRequest): CounterLookup | Refusal {
+    if (!isValidKeyPart(name) || !isName(name)) return invalid('name', name, expect('noNul'))
+    if (!isValidKeyPart(scope.company))
+      return invalid('scope.company', scope.company, expect('textWithoutNul'))
+    if (!isValidKeyPart(scope.branch)) return invalid('scope.branch', scope.branch, expect('textWithoutNul'))
     const { period: given } = scope
-    if (given !== undefined && !isPart(given)) return invalid('scope.period', given, expect('textWithoutNul'))
+    if (given !== undefined && !isValidKeyPart(given))
+      return invalid('scope.period', given, expect('textWithoutNul'))
     const sequenceKey = nameKey(session.namespace, name)
     const sequence = this.table.get(sequenceKey)
     if (spec !== undefined) {
@@ -168,7 +170,7 @@ export class Sequences {
    * Finds the sequence and counter like {@link locate}, and also refuses a counter that is closed for removal. Use it
    * for operations that move the counter.
    */
-  locateOpen(session: Session, asked: Asked): CounterLookup | Refusal {
+  locateOpen(session: Session, asked: CounterRequest): CounterLookup | Refusal {
     const place = this.locate(session, asked)
     return (place.ok && this.closures.check(place.sequenceKey, place.scopeKey, place.counter)) || place
   }
@@ -339,7 +341,7 @@ export class Sequences {
     const { loss } = this.core
     if (loss === undefined) return 0
     const isExpected = loss.floors?.some((one) => one.sequenceKey === sequenceKey)
-    return isExpected || isClosed(loss, namespaceOf(sequenceKey)) ? loss.index : 0
+    return isExpected || blocksNewCounters(loss, namespaceOf(sequenceKey)) ? loss.index : 0
   }
 
   hold(counter: Counter, heldFrom: number): void {
@@ -438,7 +440,7 @@ export class Sequences {
   }
 
   #forgetRollbacks(counter: Counter, from: string, to: string): void {
-    changeGuesses(this, counter, (memory) => memory.forget(from, to))
+    updateFailureRecords(this, counter, (memory) => memory.forget(from, to))
     const { failing } = counter
     if (failing !== undefined && from <= failing.value && failing.value <= to) setFailing(this, counter)
   }
@@ -617,7 +619,7 @@ export class Sequences {
     owner: string,
   ): number {
     const { from, to, kind, reason, numbers, wasConfirmed } = gap
-    const count = cap(numbers)
+    const count = toSafeCount(numbers)
     const name = nameOf(counter.sequence.key)
     const { wallMs: recordedMs, level } = this.core
     const wallMs =
@@ -705,11 +707,11 @@ export function scopeOf({ scopeKey }: Pick<Counter, 'scopeKey'>): {
 }
 
 /** Converts a count to a `number`. The result is exact up to 2^53 - 1, and larger counts are capped at that value. */
-export function cap(count: bigint): number {
+export function toSafeCount(count: bigint): number {
   const max = BigInt(Number.MAX_SAFE_INTEGER)
   return Number(count < max ? count : max)
 }
 
-function isPart(part: string): boolean {
+function isValidKeyPart(part: string): boolean {
   return typeof part === 'string' && part.length <= 512 && !part.includes('\0')
 }

@@ -3,7 +3,7 @@ import { namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
-import { takeInUse } from './in-use.ts'
+import { markSmallerNumbersInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
 import type { CounterLookup, Sequences } from './sequences.ts'
 
@@ -38,7 +38,7 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
     const isPassed = isPassedClaim(sequences, place, value)
     const change = isPassed ? value : `${place.counter?.last || '-'} -> ${value}`
     const reached = place.counter !== undefined && value <= place.counter.last ? place.counter : undefined
-    if (!isPassed) takeInUse(sequences, session, request, reached)
+    if (!isPassed) markSmallerNumbersInUse(sequences, session, request, reached)
     const counter = reached ?? jump(sequences, session, request, place)
     // Release a counter that is on hold after a restore, because the administrator has stated the last number in use.
     if (counter.heldFrom > 0) sequences.hold(counter, 0)

@@ -12,7 +12,7 @@ import type { Settlement } from './settlements.ts'
 // The code that the operations `sequence.confirm`, `sequence.rollback` and `sequence.depart` share to find and settle a
 // reserved number.
 
-export interface Settled extends Found {
+export interface SettlementTarget extends Found {
   /**
    * The reservation or number in doubt that the request settles. It is undefined if the request is a retry, and the
    * reservation was already settled in the same way.
@@ -34,7 +34,7 @@ export function findOpen(
   session: Session,
   request: Request,
   end?: Settlement['end'],
-): Settled | Refusal {
+): SettlementTarget | Refusal {
   if (!isOwner(request.owner)) return invalid('owner', request.owner, OWNER_EXPECTED)
   const place = sequences.locate(session, request)
   if (!place.ok) return place
@@ -45,7 +45,7 @@ export function findOpen(
   if (bad !== undefined) return bad
   const { counter } = place
   const open = counter && (counter.reserved.get(value) ?? sequences.doubts.get(counter, value))
-  if (open !== undefined && isMeant(open, session, request)) return { ok: true, open }
+  if (open !== undefined && matchesRequest(open, session, request)) return { ok: true, open }
   if (id !== undefined && end !== undefined) {
     const before = sequences.settlements.get(id)
     const isSame = before?.end === end && before.value === value && before.counter === counter?.key
@@ -67,7 +67,7 @@ export function checkPeriod({ spec }: CounterLookup, { scope }: Pick<Request, 's
 }
 
 /** Records which session and owner settled a number, and whether it was confirmed or rolled back. */
-export function remember(
+export function recordSettlement(
   sequences: Sequences,
   open: Reservation | Doubt,
   end: Settlement['end'],
@@ -89,7 +89,7 @@ export function remember(
   })
 }
 
-function isMeant(open: Reservation | Doubt, session: Session, { id, owner }: Request): boolean {
+function matchesRequest(open: Reservation | Doubt, session: Session, { id, owner }: Request): boolean {
   if (open instanceof Doubt) {
     return id === undefined ? open.session === session.id && open.owner === owner : open.id === id
   }

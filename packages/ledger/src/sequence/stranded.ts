@@ -1,10 +1,10 @@
 import type { ResultOf } from '@tranca/protocol'
-import { withOwn } from './authorized.ts'
+import { withLocalRanges } from './authorized.ts'
 import { countBetween } from './digits.ts'
 import { leftOutMs } from './gap-dates.ts'
 import { endOfPeriodMs } from './period.ts'
 import type { Counter } from './sequence.ts'
-import { cap, type Sequences, scopeOf } from './sequences.ts'
+import { type Sequences, scopeOf, toSafeCount } from './sequences.ts'
 
 export type Stranded = NonNullable<ResultOf<'sequence.gaps'>['stranded']>[number]
 
@@ -37,14 +37,14 @@ export function holesOf({ authorized }: Sequences, counter: Counter, wallMs: num
   const scope = scopeOf(counter)
   const holes = [...free.ranges()].filter(([, to]) => to < last)
   const run = (from: string, to: string, cause: Stranded['cause'], endMs: number): Stranded => {
-    const count = cap(countBetween(from, to, digits))
+    const count = toSafeCount(countBetween(from, to, digits))
     const sinceMs = Math.min(endMs, freeChangedMs, leftOutMs(counter, from, authorized.get(counter.key)))
     return { scope, from, to, count, cause, wallMs: Math.max(0, sinceMs) }
   }
   const periodEndMs = endOfPeriodMs(scope.period, utcOffsetMinutes)
   if (periodEndMs < wallMs) return holes.map(([from, to]) => run(from, to, 'periodEnded', periodEndMs))
   if (freeChangedMs + IDLE_MS <= wallMs) return holes.map(([from, to]) => run(from, to, 'idle', wallMs))
-  return withOwn(authorized.get(counter.key)?.ranges ?? []).flatMap((range) => {
+  return withLocalRanges(authorized.get(counter.key)?.ranges ?? []).flatMap((range) => {
     const endMs = endOfPeriodMs(range.validUntil, utcOffsetMinutes)
     if (endMs >= wallMs) return []
     return holes

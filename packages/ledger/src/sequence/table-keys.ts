@@ -17,10 +17,10 @@ export function countersByTableKey(
     // Split the readable part of the table key into sequence name and scope. That part is truncated if it is long, and
     // each `_` in it may replace any character.
     const [name = '', ...scope] = tableKey.slice(0, tableKey.lastIndexOf('#')).split('/')
-    for (const sequence of table.from(nameKey(namespace, plainBeginning(name)))) {
+    for (const sequence of table.from(nameKey(namespace, textBeforeUnderscore(name)))) {
       const shown = readablePart(nameOf(sequence.key))
       if (scope.length === 0 ? !shown.startsWith(name) : shown !== name) continue
-      const beginning = sequence.padded.size > 0 ? '' : plainBeginning(scope.join('\0'))
+      const beginning = sequence.padded.size > 0 ? '' : textBeforeUnderscore(scope.join('\0'))
       for (const counter of counters.from(`${sequence.key}\0${beginning}`)) {
         if (counter.tableKey === tableKey) found.push(counter)
       }
@@ -29,6 +29,6 @@ export function countersByTableKey(
   return found
 }
 
-function plainBeginning(text: string): string {
+function textBeforeUnderscore(text: string): string {
   return text.split('_', 1)[0]!
 }

@@ -4,7 +4,6 @@ import { Failures, failuresField } from '../frozen/failures.ts'
 import { Rollbacks, rollbacksField } from '../frozen/rollbacks.ts'
 import { nameKey, namespaceOf } from '../names.ts'
 import {
-  complain,
   count,
   type Field,
   flag,
@@ -19,6 +18,7 @@ import {
   type Shape,
   type TypeOf,
   text,
+  throwInvalidRow,
   tuple,
 } from '../row-shape.ts'
 import { byKey, type Table } from '../table.ts'
@@ -50,7 +50,7 @@ const sequenceShape: Shape<SequenceRow> = (key, value) => {
   const bad = checkSpec(spec)
   if (bad === undefined) return spec
   const { field, value: found, expected } = bad.detail
-  return complain(key, String(field), found, String(expected))
+  return throwInvalidRow(key, String(field), found, String(expected))
 }
 
 export const sequenceTable: Table<'q', SequenceRow> = {

@@ -3,7 +3,7 @@ import type { Step } from '../job/step.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import type { State } from '../state.ts'
 import { dateHole } from './gap-dates.ts'
-import { findLateStart } from './seeds.ts'
+import { flagSuspectStart } from './seeds.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
@@ -32,7 +32,7 @@ export const upgradeStep: Step<'upgrade'> = ({ core, sequences }, work) => {
   const counters = sequences.counters.takeOfAll(work.after, core.limits.stepMax)
   for (const counter of counters) {
     dateFreeNumbers(sequences, counter)
-    findLateStart(sequences, counter)
+    flagSuspectStart(sequences, counter)
     dateHole(core, counter)
   }
   return counters.length < core.limits.stepMax ? undefined : { ...work, after: counters.at(-1)!.key }

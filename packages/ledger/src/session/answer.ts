@@ -2,7 +2,7 @@ import { rowBytes } from '../capacity/namespace.ts'
 import { FEW_LOCKS_MAX } from '../limits.ts'
 import type { Result } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
-import { withWords } from '../stored-result.ts'
+import { withExpectedText } from '../stored-result.ts'
 
 /**
  * The estimated memory of one stored answer without its content: the object itself, and its entries in the maps of its
@@ -57,7 +57,7 @@ export class StoredAnswer implements Row {
 
   /** The result in the form that the client gets, with the English text of a refusal. */
   get result(): Result {
-    return withWords(this.storedResult)
+    return withExpectedText(this.storedResult)
   }
 
   rowKey(): RowKey<'a'> {

@@ -1,7 +1,7 @@
 import type { Duty } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { endSession } from './give-up.ts'
-import { isInUse, recordLoss } from './lost.ts'
+import { isExpiryALoss, recordLoss } from './lost.ts'
 
 /**
  * Ends a session whose TTL has run out. The command is ignored if the session was resumed after the leader proposed the
@@ -12,7 +12,7 @@ export const sessionExpire: Duty<'session.expire'> = (state, operation) => {
   const isCurrent = session?.generation === operation.generation && operation.term === state.core.term
   if (session === undefined || !isCurrent) return { ok: true, value: { expired: false } }
   const waits = refuse('sessionUnknown', { session: session.id })
-  if (operation.isSilent || isInUse(session)) recordLoss(state, session, operation.isSilent)
+  if (operation.isSilent || isExpiryALoss(session)) recordLoss(state, session, operation.isSilent)
   endSession(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits })
   state.core.emit('session.expired', session.namespace, session.client, session.id, '')
   return { ok: true, value: { expired: true } }

@@ -6,7 +6,7 @@ import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { checkReason } from './end.ts'
-import { letGo } from './give-up.ts'
+import { releaseHolding } from './give-up.ts'
 
 // With `holding.forceRelease`, an administrator takes a lock, a reserved code or semaphore permits away from their
 // holder. The holder may continue to work as if it had them. Only the fencing token of a lock protects against its
@@ -29,7 +29,7 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
     for (const holding of holdings) {
       const { owner } = holding
       const { id, namespace, client } = owner.session
-      letGo(state, holding, 0, 'forced')
+      releaseHolding(state, holding, 0, 'forced')
       // Schedule a deadlock search for the owner. Another of its threads may be waiting for the released lock, and must
       // queue behind other owners from this point on.
       if (holding.isWaitedFor) state.waiters.suspect(owner)

@@ -10,7 +10,7 @@ import type { PermitHold } from '../semaphore/semaphore.ts'
 import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { endLease } from './leases.ts'
-import { isInUse, recordLoss } from './lost.ts'
+import { isExpiryALoss, recordLoss } from './lost.ts'
 
 // This file ends sessions and releases what they hold. First the session's waiting requests are refused, so that
 // nothing more is granted to it. Then its holdings are released, in the order in which they were taken. Waiting
@@ -30,7 +30,14 @@ interface Ending {
  */
 export function endSession(state: State, session: Session, ending: Ending): void {
   const { level, limits, jobs } = state.core
-  if (endWithin(state, session, ending, level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY))
+  if (
+    endAndReleaseUpTo(
+      state,
+      session,
+      ending,
+      level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY,
+    )
+  )
     return
   jobs.add({ kind: 'endSession', session: session.id, delayMs: ending.delayMs, reason: ending.reason })
 }
@@ -46,9 +53,9 @@ export function endAllSessions(state: State, onEnded: (session: Session) => void
   for (const session of [...state.sessions.table.values()]) {
     const waits = refuse('sessionUnknown', { session: session.id })
     const ending = { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits } as const
-    if (isInUse(session)) recordLoss(state, session)
+    if (isExpiryALoss(session)) recordLoss(state, session)
     const count = countHoldings(session)
-    if (endWithin(state, session, ending, left)) left -= count
+    if (endAndReleaseUpTo(state, session, ending, left)) left -= count
     else upTo = Math.max(upTo, session.id)
     onEnded(session)
   }
@@ -59,7 +66,12 @@ export function endAllSessions(state: State, onEnded: (session: Session) => void
  * Ends a session, and releases its holdings if there are at most `max`. Returns false if there are more. The caller
  * must then add a background job that releases them.
  */
-function endWithin(state: State, session: Session, { delayMs, reason, waits }: Ending, max: number): boolean {
+function endAndReleaseUpTo(
+  state: State,
+  session: Session,
+  { delayMs, reason, waits }: Ending,
+  max: number,
+): boolean {
   session.alive = false
   const waiters = [...session.waiting.values()].sort(byOrder)
   for (const waiter of waiters) state.waiters.refuse(waiter, waits)
@@ -68,7 +80,7 @@ function endWithin(state: State, session: Session, { delayMs, reason, waits }: E
   // Release all holdings, or only the license grants if a background job will release the rest. Licenses are never left
   // to the job, because the license rules expect an open session.
   for (const holding of isLong && session.grantCount === 0 ? [] : holdingsOf(session))
-    if (!isLong || holding.kind === 'grant') letGo(state, holding, delayMs, reason)
+    if (!isLong || holding.kind === 'grant') releaseHolding(state, holding, delayMs, reason)
   for (const lease of [...session.leases.values()]) endLease(core, session, lease)
   for (const answer of session.answers.values()) sessions.forget(session, answer.id)
   if (isLong) {
@@ -80,7 +92,7 @@ function endWithin(state: State, session: Session, { delayMs, reason, waits }: E
 
 export const endSessionStep: Step<'endSession'> = (state, job) => {
   const session = state.sessions.get(job.session)
-  giveBackSome(
+  releaseSomeHoldings(
     state,
     session,
     { delayMs: job.delayMs, reason: job.reason as EndReason },
@@ -94,7 +106,9 @@ export const endSessionsStep: Step<'endSessions'> = (state, job) => {
   const sessions = [...state.sessions.ending.values()].filter(({ id }) => id <= job.upTo)
   for (const session of sessions.sort((a, b) => a.id - b.id)) {
     if (left <= 0) return job
-    left -= 1 + giveBackSome(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired' }, left)
+    left -=
+      1 +
+      releaseSomeHoldings(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired' }, left)
     if (state.sessions.isKnown(session)) return job
   }
   return undefined
@@ -104,27 +118,27 @@ export const endSessionsStep: Step<'endSessions'> = (state, job) => {
  * A cache of the holdings that each ending session had when this member began to release them in steps, the oldest
  * last. It only saves sorting them again in each step.
  */
-const remaining = new WeakMap<Session, Holding[]>()
+const remainingHoldings = new WeakMap<Session, Holding[]>()
 
 /**
  * Releases at most `max` holdings of an ending session, and removes the session once it holds nothing. Returns the
  * number of released holdings.
  */
-function giveBackSome(
+function releaseSomeHoldings(
   state: State,
   session: Session,
   { delayMs, reason }: Omit<Ending, 'waits'>,
   max: number,
 ): number {
-  const holdings = remaining.get(session) ?? holdingsOf(session).reverse()
-  remaining.set(session, holdings)
+  const holdings = remainingHoldings.get(session) ?? holdingsOf(session).reverse()
+  remainingHoldings.set(session, holdings)
   let count = 0
   while (count < max && holdings.length > 0) {
     const holding = holdings.pop()!
     // Skip a holding that is no longer in its owner's list. Another session may have settled the reservation, or an
     // administrator may have forced its release.
     if (holding.previousOfOwner === undefined && holding.owner.firstHolding !== holding) continue
-    letGo(state, holding, delayMs, reason)
+    releaseHolding(state, holding, delayMs, reason)
     count += 1
   }
   if (session.owners.size === 0) state.sessions.remove(session)
@@ -165,7 +179,7 @@ const giveBack: { readonly [K in Holding['kind']]: GiveBack<Kinds[K]> } = {
   reservation: ({ sequences }, reservation, _delayMs, reason) => sequences.giveBack(reservation, reason),
 }
 
-export function letGo(state: State, holding: Holding, delayMs: number, reason: EndReason): void {
+export function releaseHolding(state: State, holding: Holding, delayMs: number, reason: EndReason): void {
   const give = giveBack[holding.kind] as GiveBack<Holding>
   give(state, holding, delayMs, reason)
 }

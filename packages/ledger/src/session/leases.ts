@@ -4,7 +4,7 @@ import { LONGEST_LEASE_LEVEL } from '../levels.ts'
 import { OwnerLease } from './owner-lease.ts'
 
 /** The time within which a caller without a connection must repeat a request that waits without a time limit. */
-const REPEATED_MS = 30_000
+const REPEAT_WAIT_WITHIN_MS = 30_000
 const LEASE_BYTES = 250
 
 /**
@@ -27,7 +27,7 @@ export function renewLease(
   const isReliedOn = core.level >= LONGEST_LEASE_LEVEL && session.owners.get(owner) !== undefined
   const leaseMs = isReliedOn ? Math.max(asked.leaseMs, knownMs) : asked.leaseMs || knownMs
   if (leaseMs === 0) return
-  const againMs = core.timeMs + REPEATED_MS
+  const againMs = core.timeMs + REPEAT_WAIT_WITHIN_MS
   let silentMs = asked.waitMs < 0 ? againMs : core.timeMs + asked.waitMs
   // Count the lease from the end of the owner's longest wait, because another of its requests may wait longer than the
   // current one.

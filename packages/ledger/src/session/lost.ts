@@ -22,6 +22,6 @@ export function recordLoss(state: State, session: Session, isSilent = false): vo
  * script may exit without closing it. A session without a connection counts only if it has licenses, because it may
  * leave its locks to expire on purpose.
  */
-export function isInUse({ detached, grantCount, owners }: Session): boolean {
+export function isExpiryALoss({ detached, grantCount, owners }: Session): boolean {
   return detached ? grantCount > 0 : owners.size > 0
 }

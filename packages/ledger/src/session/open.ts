@@ -21,7 +21,7 @@ import type { State } from '../state.ts'
 
 export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) => {
   const found = findOrOpen(state, operation, false)
-  return 'ok' in found ? found : opened(found)
+  return 'ok' in found ? found : openedAnswer(found)
 }
 
 type Opening = Omit<RequestOf<'session.open'>, 'op'>
@@ -43,7 +43,7 @@ export function findOrOpen(
   const { core } = sessions
   const key = hexOf(operation.key)
   const known = sessions.byKey.get(key)
-  if (known !== undefined) return otherSession(known, { ...operation, detached }) ?? known
+  if (known !== undefined) return checkSameSettings(known, { ...operation, detached }) ?? known
   const { sessionsMax } = core.limits
   const { namespace, client, installation, ttlMs, lockDelayMs, codesMax } = operation
   const count =
@@ -78,7 +78,10 @@ export function findOrOpen(
  * Returns a refusal if a request to open a session repeats the key of an existing session with different settings.
  * Otherwise the client would rely on settings that its session does not have (invariant O43).
  */
-function otherSession(known: Session, asked: Opening & { readonly detached: boolean }): Refusal | undefined {
+function checkSameSettings(
+  known: Session,
+  asked: Opening & { readonly detached: boolean },
+): Refusal | undefined {
   for (const field of COMPARED) {
     if (known[field] !== asked[field]) {
       return refuse('idReused', { field, have: known[field], want: asked[field] })
@@ -97,7 +100,7 @@ const COMPARED = [
   'detached',
 ] as const
 
-export function opened(session: Session): OperationResult<'session.open' | 'session.resume'> {
+export function openedAnswer(session: Session): OperationResult<'session.open' | 'session.resume'> {
   return {
     ok: true,
     value: { session: session.id, generation: session.generation, ttlMs: session.ttlMs },

@@ -2,7 +2,7 @@ import type { CommandName } from '@tranca/protocol'
 import type { Core } from '../core.ts'
 import type { ClientCommand } from '../entry.ts'
 import type { Session } from '../graph.ts'
-import { gives } from '../hardlock/duties.ts'
+import { grantingOperations } from '../hardlock/duties.ts'
 import { BLOCK_SIZE } from '../id-map.ts'
 import { type Refusal, refuse } from '../result.ts'
 
@@ -10,7 +10,7 @@ import { type Refusal, refuse } from '../result.ts'
  * The commands with which a session keeps or finishes what it already has. A session that holds something may send them
  * even when the memory for requests is full.
  */
-const finishes: ReadonlySet<string> = new Set<CommandName>([
+const finishingCommands: ReadonlySet<string> = new Set<CommandName>([
   'code.release',
   'code.releaseAll',
   'license.checkin',
@@ -42,11 +42,11 @@ export function checkOutstanding(
   if (namespaces.isJudgedByLeader) {
     const { op } = operation
     if (op === 'session.close' || op === 'session.renew') return undefined
-    if (finishes.has(op) && session.owners.size > 0) return undefined
+    if (finishingCommands.has(op) && session.owners.size > 0) return undefined
     // The memory for requests is full, so refuse new grants to a session without a connection, however few stored
     // answers it has. Such sessions never acknowledge answers, so many of them with a few answers each can fill the
     // memory.
-    if (call !== undefined && (gives.has(op) || op === 'license.checkout')) return full
+    if (call !== undefined && (grantingOperations.has(op) || op === 'license.checkout')) return full
   }
   // Choose which of the session's items count against the memory limit. Its waiting requests count only if the new
   // command may wait too. A command such as a release ends waits, so only many stored answers can cause its refusal.

@@ -4,7 +4,7 @@ import { CAPACITY_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 import type { State } from '../state.ts'
-import { letGo } from './give-up.ts'
+import { releaseHolding } from './give-up.ts'
 import { endLease } from './leases.ts'
 
 // `owner.release` releases everything that one owner holds, when a user logs out or a thread ends. The owner's waiting
@@ -39,7 +39,7 @@ export function releaseOwner(state: State, session: Session, name: string): numb
     if (later === 0 || each.kind !== 'reservation') holdings.push(each)
   if (lease !== undefined) endLease(state.core, session, lease)
   for (const waiter of waitersOf(owner)) state.waiters.refuse(waiter, refuse('canceled'))
-  for (const holding of holdings) letGo(state, holding, 0, 'ownerReleased')
+  for (const holding of holdings) releaseHolding(state, holding, 0, 'ownerReleased')
   if (later > 0) jobs.add({ kind: 'releaseNumbers', session: session.id, owner: name, upTo: order })
   return holdings.length + later
 }
@@ -51,7 +51,7 @@ export const releaseNumbersStep: Step<'releaseNumbers'> = (state, job) => {
   for (let count = 0; count < heavyStepMax(state.core.limits); count += 1) {
     const oldest = owner?.firstHolding
     if (oldest?.kind !== 'reservation' || oldest.order > job.upTo) return undefined
-    letGo(state, oldest, 0, 'ownerReleased')
+    releaseHolding(state, oldest, 0, 'ownerReleased')
   }
   return job
 }

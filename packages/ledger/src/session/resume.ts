@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import type { OpeningCommand } from '../operation.ts'
 import { noteResumedSession } from '../recovery/interruptions.ts'
 import { invalid, refuse } from '../result.ts'
-import { hexOf, opened } from './open.ts'
+import { hexOf, openedAnswer } from './open.ts'
 
 // `session.resume` continues a session on a new connection, because a broken connection does not end a session
 // (invariant O5). It raises the session's generation, so commands from the old connection and any expiry proposed
@@ -31,5 +31,5 @@ export const sessionResume: OpeningCommand<'session.resume'> = ({ sessions }, op
   }
   noteResumedSession(core, session)
   core.emit('session.resumed', session.namespace, session.client, session.id, '')
-  return opened(session)
+  return openedAnswer(session)
 }

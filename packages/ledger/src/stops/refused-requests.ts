@@ -36,7 +36,7 @@ const CHAIN_STUCK_MS = 5 * MINUTE_MS
  * request is not repeated. The time is limited because the ERP may have switched to another invoice series. Refusals
  * for a full license pool, a license rule or a programming mistake are not listed.
  */
-const MEMORY_MS: Readonly<Partial<Record<Refusal['cause'], number>>> = {
+const RETENTION_MS_BY_CAUSE: Readonly<Partial<Record<Refusal['cause'], number>>> = {
   sequenceHeld: 24 * HOUR_MS,
   unknownSequence: 15 * MINUTE_MS,
   unsettled: HOUR_MS,
@@ -76,10 +76,10 @@ export class RefusedRequests {
    * does not repeat a known one.
    */
   note(sessionId: number, command: CommandRequest, refusal: Refusal): boolean {
-    if (MEMORY_MS[refusal.cause] === undefined) return false
+    if (RETENTION_MS_BY_CAUSE[refusal.cause] === undefined) return false
     const { core, sequences, sessions } = this.#state
     const session = sessions.table.get(sessionId)
-    const request = smallestOf(command, refusal)
+    const request = minimalRequestOf(command, refusal)
     if (session === undefined || request === undefined) return false
     if (isForTests(this.#state, session.namespace, session.installation)) return false
     const key = keyOf(session, request)
@@ -104,7 +104,7 @@ export class RefusedRequests {
    */
   lasting(wallMs: number): RefusedRequest[] {
     for (const [key, refused] of this.#all) {
-      const found = look(this.#state, refused)
+      const found = recheckRequest(this.#state, refused)
       if (found.ok || !isSame(refused, found, wallMs)) this.#all.delete(key)
     }
     return [...this.#all.values()].filter(
@@ -132,7 +132,7 @@ export function isForTests(
  * query that takes no unit. A block of numbers may be refused while single numbers are still available. Returns
  * undefined for requests that are not tracked.
  */
-function smallestOf(command: CommandRequest, { detail }: Refusal): Request | undefined {
+function minimalRequestOf(command: CommandRequest, { detail }: Refusal): Request | undefined {
   const request = (
     command.op === 'bundle' ? { ...command.parts[Number(detail.part)], owner: command.owner } : command
   ) as CommandRequest
@@ -157,7 +157,11 @@ function keyOf({ namespace }: Session, request: Request): string {
 }
 
 function isSame({ refusal, lastMs }: RefusedRequest, { cause, detail }: Refusal, wallMs: number): boolean {
-  return cause === refusal.cause && detail.id === refusal.detail.id && wallMs - lastMs <= MEMORY_MS[cause]!
+  return (
+    cause === refusal.cause &&
+    detail.id === refusal.detail.id &&
+    wallMs - lastMs <= RETENTION_MS_BY_CAUSE[cause]!
+  )
 }
 
 /**
@@ -165,7 +169,7 @@ function isSame({ refusal, lastMs }: RefusedRequest, { cause, detail }: Refusal,
  * because only the leader runs it. A refused license query is not recorded as a denial, so the check is safe for
  * licenses too.
  */
-function look(state: State, { session, request }: RefusedRequest): Found | Refusal {
+function recheckRequest(state: State, { session, request }: RefusedRequest): Found | Refusal {
   if (request.op === 'license.checkout') return licenseCheckout.look(state, session, request)
   if (request.op === 'sequence.next') return sequenceNext.look(state, session, request)
   return sequenceReserve.look(state, session, request)

@@ -99,7 +99,7 @@ function heldStops(state: State, wallMs: number): Stop[] {
   const named: Counter[] = []
   let count = 0
   for (const group of sequences.heldCounters.groups()) {
-    if (!isNeeded(state, group.values().next().value!, wallMs)) continue
+    if (!isWorthReporting(state, group.values().next().value!, wallMs)) continue
     count += group.size
     for (const counter of group) {
       if (named.length === NAMED_MAX) break
@@ -120,7 +120,7 @@ function heldStops(state: State, wallMs: number): Stop[] {
  * Returns true if a stopped counter is worth reporting. A counter of a past period or of a test namespace is not,
  * unless all counters are on hold.
  */
-function isNeeded(state: State, counter: Counter, wallMs: number): boolean {
+function isWorthReporting(state: State, counter: Counter, wallMs: number): boolean {
   if (state.sequences.held === state.sequences.counters.size) return true
   const endMs = endOfPeriodMs(scopeOf(counter).period, counter.sequence.spec.utcOffsetMinutes)
   return endMs >= wallMs && !isForTests(state, namespaceOf(counter.key))
@@ -139,7 +139,7 @@ function unsettledStops(state: State): Stop[] {
 
 function failingStops(state: State, wallMs: number): Stop[] {
   return [...state.sequences.withFailing]
-    .filter((counter) => isStuck(counter, wallMs) && isNeeded(state, counter, wallMs))
+    .filter((counter) => isStuck(counter, wallMs) && isWorthReporting(state, counter, wallMs))
     .map((counter) => {
       const { value, sinceMs } = counter.failing!
       // When a block of numbers is rolled back, only the failures of its last number are counted. So report the
@@ -205,7 +205,9 @@ function refusalStops(state: State, refused: RefusedRequest, wallMs: number): St
   if (cause !== 'sequenceHeld' && cause !== 'unknownSequence') return [ofCounter]
   if (counter === undefined) return [{ ...ofCounter, cause: 'counterMissing' }]
   // Use a count of 0 if `heldStops` already counts this held counter, so that it is not counted twice.
-  return [{ ...ofCounter, count: isNeeded(state, counter, wallMs) ? 0 : 1, of: sequences.counters.size }]
+  return [
+    { ...ofCounter, count: isWorthReporting(state, counter, wallMs) ? 0 : 1, of: sequences.counters.size },
+  ]
 }
 
 function counterNameOf(counter: Counter): CounterName {

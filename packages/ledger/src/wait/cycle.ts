@@ -33,13 +33,13 @@ export function cycleOf(
   isBehind: readonly boolean[],
 ): Cycle {
   let victim = waiters[0]!
-  for (const waiter of waiters) if (isRatherVictim(waiter, victim)) victim = waiter
+  for (const waiter of waiters) if (isBetterVictim(waiter, victim)) victim = waiter
   const passer = waiters.find(
     ({ claims }, at) => isBehind[at] && !isBehind.at(at - 1) && claims[0]?.resource.kind === 'lock',
   )
   return { victim, members, passer }
 }
 
-function isRatherVictim(a: Waiter, b: Waiter): boolean {
+function isBetterVictim(a: Waiter, b: Waiter): boolean {
   return a.priority < b.priority || (a.priority === b.priority && a.order > b.order)
 }

@@ -22,7 +22,7 @@ export class DeadlockSearch {
   readonly #stepsMax: number
   readonly #queue: Waiter[] = []
   readonly #knots: KnotSearch
-  #search = 0
+  #searchId = 0
   #steps = 0
   /** The number of search steps that each edge costs, for the waiting request whose edges are being followed. */
   #weight = 1
@@ -50,7 +50,7 @@ export class DeadlockSearch {
    */
   canCloseLate(owner: Owner): boolean {
     if (owner.firstWaiter === undefined) return false
-    return this.canClose(owner) || waitersOf(owner).some(isAhead)
+    return this.canClose(owner) || waitersOf(owner).some(hasWaiterBehind)
   }
 
   /**
@@ -66,7 +66,7 @@ export class DeadlockSearch {
       // Repeat the search from single requests of the owner. A search from several requests at once cannot detect a
       // cycle that ends at the queue position or the task's lock of one particular request.
       for (const start of starts) {
-        const mayClose = isAhead(start) || start.within.length > 0 || start.isOverdue
+        const mayClose = hasWaiterBehind(start) || start.within.length > 0 || start.isOverdue
         const late = mayClose ? this.#round(owner, [start]).cycle : undefined
         if (late !== undefined) return late
       }
@@ -75,7 +75,7 @@ export class DeadlockSearch {
   }
 
   #round(owner: Owner, starts: readonly Waiter[]): Round {
-    this.#search += 1
+    this.#searchId += 1
     for (const start of starts) this.#add(start, undefined)
     const cycle = this.#walk(owner, starts.length === 1 ? starts[0] : undefined)
     const hasChoice = this.#queue.some((waiter) => waiter.hasChoice)
@@ -90,15 +90,15 @@ export class DeadlockSearch {
       this.#weight = queue[at]!.stepWeight
       for (const claim of queue[at]!.claims) {
         for (let hold = claim.resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
-          if (this.#isTooFar()) return undefined
+          if (this.#countStepAndCheckLimit()) return undefined
           if (!claim.isBlockedBy(hold)) continue
           const closes = start === undefined ? hold.owner === owner && !hold.isOfTask : hold.isKeptBy(start)
-          if (closes) return circle(claim)
+          if (closes) return buildCycle(claim)
           this.#addKeepersOf(hold, claim)
         }
         for (const { waiter } of claim.ahead()) {
-          if (this.#isTooFar()) return undefined
-          if (waiter === start) return circle(claim)
+          if (this.#countStepAndCheckLimit()) return undefined
+          if (waiter === start) return buildCycle(claim)
           this.#add(waiter, claim)
         }
       }
@@ -106,7 +106,7 @@ export class DeadlockSearch {
     return undefined
   }
 
-  #isTooFar(): boolean {
+  #countStepAndCheckLimit(): boolean {
     this.#steps += this.#weight
     return this.#steps > this.#stepsMax
   }
@@ -119,8 +119,8 @@ export class DeadlockSearch {
   }
 
   #add(waiter: Waiter, from: Claim | undefined): void {
-    if (waiter.seenBy === this.#search) return
-    waiter.seenBy = this.#search
+    if (waiter.seenBy === this.#searchId) return
+    waiter.seenBy = this.#searchId
     waiter.cameFrom = from
     this.#queue.push(waiter)
   }
@@ -132,7 +132,7 @@ interface Round {
   readonly hasChoice: boolean
 }
 
-function isAhead({ claims }: Waiter): boolean {
+function hasWaiterBehind({ claims }: Waiter): boolean {
   return claims.some(({ next }) => next !== undefined)
 }
 
@@ -140,7 +140,7 @@ function isAhead({ claims }: Waiter): boolean {
  * Builds the deadlock cycle that the search has found, by following the path back from the waiting request that closes
  * the cycle to the first request.
  */
-function circle(last: Claim): Cycle {
+function buildCycle(last: Claim): Cycle {
   const claims: Claim[] = []
   const members: CycleMember[] = []
   for (let claim: Claim | undefined = last; claim !== undefined; claim = claim.waiter.cameFrom) {

@@ -63,7 +63,7 @@ export class KnotSearch {
         const step = { waiter, obstacle }
         const { ahead, hold } = obstacle
         const isKept = hold === undefined || starts.every((start) => hold.isKeptBy(start))
-        if (ahead === undefined && obstacle.owner === owner && isKept) return circle(step, cameFrom)
+        if (ahead === undefined && obstacle.owner === owner && isKept) return buildCycle(step, cameFrom)
         for (const each of nextOf(obstacle)) {
           if (stuck.has(each) && !cameFrom.has(each)) cameFrom.set(each, step)
         }
@@ -85,7 +85,7 @@ export class KnotSearch {
     for (const claim of waiter.claims) {
       this.#addObstaclesOf(claim, isStuck, found)
     }
-    const lacks = waiter.lackBecauseOf((owner) => this.#holds(threadsOf(owner), isStuck))
+    const lacks = waiter.lackBecauseOf((owner) => this.#isAnyStuck(nonLicenseWaitersOf(owner), isStuck))
     for (const { owner, name, product } of lacks) found.push({ owner, ahead: undefined, name, product })
     return found
   }
@@ -94,17 +94,18 @@ export class KnotSearch {
     const name = nameOf(claim.resource.key)
     for (let hold = claim.resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
       const { owner } = hold
-      if (!this.#holds(keepersOf(hold), isStuck) || !claim.isBlockedBy(hold)) continue
+      if (!this.#isAnyStuck(keepersOf(hold), isStuck) || !claim.isBlockedBy(hold)) continue
       found.push({ owner, hold, ahead: undefined, name, product: undefined })
     }
     for (const { waiter: ahead } of claim.ahead()) {
       if (this.#steps > this.#stepsMax) return
-      if (this.#holds([ahead], isStuck)) found.push({ owner: ahead.owner, ahead, name, product: undefined })
+      if (this.#isAnyStuck([ahead], isStuck))
+        found.push({ owner: ahead.owner, ahead, name, product: undefined })
     }
   }
 
   /** Returns whether any of these waiting requests is stuck, which keeps its owner from releasing what it holds. */
-  #holds(waiters: readonly Waiter[], isStuck: (waiter: Waiter) => boolean): boolean {
+  #isAnyStuck(waiters: readonly Waiter[], isStuck: (waiter: Waiter) => boolean): boolean {
     this.#steps += this.#weight
     // Beyond the step limit, assume that the owner can release what it holds. The search may then miss a deadlock, but
     // never reports a false one.
@@ -134,7 +135,7 @@ interface Step {
 }
 
 /** Returns the owner's waiting requests, except those for license units. */
-function threadsOf(owner: Owner): Waiter[] {
+function nonLicenseWaitersOf(owner: Owner): Waiter[] {
   return waitersOf(owner).filter(({ hasChoice }) => !hasChoice)
 }
 
@@ -148,10 +149,10 @@ function keepersOf(hold: ResourceHold): Waiter[] {
  */
 function nextOf({ owner, ahead, hold }: Obstacle): Waiter[] {
   if (ahead !== undefined) return [ahead]
-  return hold === undefined ? threadsOf(owner) : keepersOf(hold)
+  return hold === undefined ? nonLicenseWaitersOf(owner) : keepersOf(hold)
 }
 
-function circle(last: Step, cameFrom: ReadonlyMap<Waiter, Step | undefined>): Cycle {
+function buildCycle(last: Step, cameFrom: ReadonlyMap<Waiter, Step | undefined>): Cycle {
   const waiters: Waiter[] = []
   const members: CycleMember[] = []
   const isBehind: boolean[] = []

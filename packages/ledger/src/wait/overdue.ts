@@ -11,7 +11,7 @@ export const OVERDUE_MS = 10_000
  * Returns whether the requesting task may hold a lock whose token it has not listed in `within`. An empty list means
  * that the task certainly holds no lock.
  */
-export function mayHoldMore(owner: Owner, within: readonly number[] | undefined): boolean {
+export function mayHoldUnlistedLock(owner: Owner, within: readonly number[] | undefined): boolean {
   if (within?.length === 0) return false
   for (let held = owner.firstHolding; held !== undefined; held = held.nextOfOwner) {
     if (!(held instanceof ResourceHold) || !held.isOfTask || held.isScoped) continue

@@ -32,7 +32,7 @@ export class Passers {
  * these queues together. Otherwise an earlier request would be answered first, but with re-entrance count 2, and
  * clients interpret this order as a lost lock.
  */
-export function withOwnAhead(waiter: Waiter): Waiter[] {
+export function withEarlierOwnWaiters(waiter: Waiter): Waiter[] {
   const found: Waiter[] = []
   const wanted = new Set<Resource>()
   for (let each: Waiter | undefined = waiter; each !== undefined; each = each.previousOfOwner) {

@@ -9,13 +9,13 @@ import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
 import { Candidates } from './candidates.ts'
 import { DeadlockSearch } from './deadlock.ts'
-import { Passers, withOwnAhead } from './passers.ts'
+import { Passers, withEarlierOwnWaiters } from './passers.ts'
 
 /**
  * Returns true for the refusal `namespaceBusy`. That answer must not be stored, because the caller retries the request
  * under the same idempotency key.
  */
-export function isRepeatable(result: Result): boolean {
+export function isBusyRefusal(result: Result): boolean {
   return !result.ok && result.cause === 'namespaceBusy'
 }
 
@@ -39,14 +39,14 @@ export class Waiters {
    * The owners that need a deadlock search at the end of the current command. They already wait, and a change of their
    * holds or queue positions may have closed a cycle.
    */
-  readonly #suspects: Owner[] = []
+  readonly #ownersToSearch: Owner[] = []
   readonly #search: DeadlockSearch
   /**
    * The waiting request that the current command has just created. If its wait ends within that command, `Ledger.apply`
    * returns the answer, instead of sending it to the answer callback.
    */
   #applying: Waiter | undefined = undefined
-  #early: Result | undefined = undefined
+  #immediateResult: Result | undefined = undefined
 
   constructor(core: Core, hardlocks: Hardlocks) {
     this.#core = core
@@ -105,8 +105,8 @@ export class Waiters {
   suspect(owner: Owner): void {
     // Skip an owner that was just scheduled for a deadlock search, so that a release of many locks causes only one
     // search.
-    if (this.#suspects.at(-1) === owner) return
-    if (this.#search.canCloseLate(owner)) this.#suspects.push(owner)
+    if (this.#ownersToSearch.at(-1) === owner) return
+    if (this.#search.canCloseLate(owner)) this.#ownersToSearch.push(owner)
   }
 
   /** Ends a waiting request with a refusal. */
@@ -124,7 +124,7 @@ export class Waiters {
 
   timeout(waiter: Waiter): void {
     if (waiter.waitMs < 0) this.#markOverdue(waiter)
-    else this.refuse(waiter, this.#isClosedFor(waiter) ? refuse('noHardlock') : waiter.timeout())
+    else this.refuse(waiter, this.#isBlockedByHardlock(waiter) ? refuse('noHardlock') : waiter.timeout())
   }
 
   #markOverdue(waiter: Waiter): void {
@@ -136,7 +136,7 @@ export class Waiters {
 
   /** Returns whether a waiting request can be granted now. */
   canGo(waiter: Waiter): boolean {
-    return !this.#isClosedFor(waiter) && waiter.isFree()
+    return !this.#isBlockedByHardlock(waiter) && waiter.isFree()
   }
 
   /**
@@ -144,7 +144,7 @@ export class Waiters {
    * too long. The request keeps its place in the queue until a hardlock is back. License check-outs have a separate
    * rule.
    */
-  #isClosedFor(waiter: Waiter): boolean {
+  #isBlockedByHardlock(waiter: Waiter): boolean {
     return this.#hardlocks.isOverForWaiters && !waiter.hasChoice
   }
 
@@ -169,10 +169,11 @@ export class Waiters {
    */
   settle(): void {
     for (;;) {
-      const isSettled = this.#touched.length === 0 && this.#lines.length === 0 && this.#suspects.length === 0
+      const isSettled =
+        this.#touched.length === 0 && this.#lines.length === 0 && this.#ownersToSearch.length === 0
       if (isSettled && this.#candidates.isEmpty) return
       this.#grantAll()
-      const suspect = this.#suspects.shift()
+      const suspect = this.#ownersToSearch.shift()
       if (suspect !== undefined) this.#breakCycles(suspect, undefined)
     }
   }
@@ -182,9 +183,9 @@ export class Waiters {
    * command. Returns undefined if it still waits.
    */
   takeEarly(): Result | undefined {
-    const early = this.#early
+    const early = this.#immediateResult
     this.#applying = undefined
-    this.#early = undefined
+    this.#immediateResult = undefined
     return early
   }
 
@@ -261,11 +262,11 @@ export class Waiters {
 
   #complete(waiter: Waiter, result: Result): void {
     if (waiter === this.#applying) {
-      this.#early = result
+      this.#immediateResult = result
       return
     }
     const { session } = waiter.owner
-    if (waiter.request !== '' && isRepeatable(result)) session.requests.delete(waiter.request)
+    if (waiter.request !== '' && isBusyRefusal(result)) session.requests.delete(waiter.request)
     else if (session.alive) this.remember(session, waiter.id, waiter.body, result, waiter.request)
     this.#core.sink.answer(session.id, waiter.id, result)
   }
@@ -286,7 +287,7 @@ export class Waiters {
   }
 
   #letPass(passer: Waiter): void {
-    for (const waiter of withOwnAhead(passer)) {
+    for (const waiter of withEarlierOwnWaiters(passer)) {
       if (waiter.isPassing) continue
       waiter.isPassing = true
       this.#passers.add(waiter)

@@ -22,7 +22,7 @@ import { FieldError } from '@tranca/license-key/shape'
 import type { AdminRequest, DutyRequest, ResultOf } from '@tranca/protocol'
 import type { UsageReport } from '../licenses/usage-report.ts'
 import { nonceAt, vendorInForce } from '../licenses/vendor-key.ts'
-import type { VendorLine } from '../licenses/vendor-line.ts'
+import type { VendorClient } from '../licenses/vendor-line.ts'
 import { type Refusal, refuse } from '../parts/refusal.ts'
 import { activateRequestOf, keyPairOf, refreshRequestOf, type Sender, uuidOf } from './identity.ts'
 import { askService, askSuccessions, type ServiceAnswer, type ServiceFailure } from './service.ts'
@@ -43,7 +43,7 @@ export type ActivationAdminRequest = Extract<AdminRequest, { op: `activation.${s
 export interface ActivationHandlerOptions {
   readonly ledger: () => Ledger
   readonly configured: Configured
-  readonly line: VendorLine
+  readonly line: VendorClient
   /**
    * The setting `license.validation.sendUsage`: whether usage reports are sent to the vendor. If it is undefined, the
    * vendor's terms of use decide.
@@ -67,7 +67,7 @@ export interface RefreshOptions {
 }
 
 /** The options for processing a response of the vendor's license service. */
-interface Taking {
+interface ResponseOptions {
   readonly by: string
   readonly dryRun?: boolean
   readonly sentDay?: number | undefined
@@ -99,21 +99,21 @@ export class ActivationHandler {
   handle(request: ActivationAdminRequest, by: string): Promise<ActivationOutcome> {
     switch (request.op) {
       case 'activation.activate':
-        return this.#inTurn(() => this.#activate(request, by))
+        return this.#runSerially(() => this.#activate(request, by))
       case 'activation.refresh':
         return this.refresh({ by, dryRun: request.dryRun, sendUsage: request.sendUsage })
       case 'activation.emergency':
-        return this.#inTurn(() => this.#emergency(request.reason, by))
+        return this.#runSerially(() => this.#emergency(request.reason, by))
       case 'activation.release':
-        return this.#inTurn(() => this.#release(by))
+        return this.#runSerially(() => this.#release(by))
       case 'activation.request':
-        return this.#inTurn(() => this.#request(request))
+        return this.#runSerially(() => this.#request(request))
     }
   }
 
   /** Requests a license key for the coming days from the vendor's service, and installs that key. */
   refresh(options: RefreshOptions): Promise<ActivationOutcome> {
-    return this.#inTurn(() => this.#refresh(options))
+    return this.#runSerially(() => this.#refresh(options))
   }
 
   /**
@@ -121,7 +121,7 @@ export class ActivationHandler {
    * vendor and brings the response back.
    */
   installAnswer(file: string, { dryRun, by }: { dryRun: boolean; by: string }): Promise<Result> {
-    return this.#inTurn(async () => {
+    return this.#runSerially(async () => {
       const { configured, ledger } = this.#options
       const vendor = vendorInForce(configured.vendor, ledger())
       const { binding, begun, asked } = ledger().identity ?? {}
@@ -151,7 +151,7 @@ export class ActivationHandler {
    * Runs `work` after all earlier requests to the vendor have finished. Two concurrent refresh requests would use up
    * two values of the refresh counter.
    */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #runSerially<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work)
     this.#last = result.catch(() => {})
     return result
@@ -286,7 +286,7 @@ export class ActivationHandler {
     isUsageAsked = false,
   ): Promise<{ ok: true; signed: SignedRequest<RefreshRequest>; sentDay: number | undefined } | Refusal> {
     const { ledger, propose, sender, usage, wallMs } = this.#options
-    if (!isSpeaking(ledger())) return refuse('notActivated')
+    if (!hasActiveInstallationId(ledger())) return refuse('notActivated')
     const asked = await propose({
       op: 'activation.asked',
       nonce: this.#nonce(),
@@ -324,7 +324,7 @@ export class ActivationHandler {
   ): ActivationRequest | undefined {
     const { ledger, wallMs } = this.#options
     const { identity } = ledger()
-    if (identity?.binding === undefined || !isSpeaking(ledger())) return undefined
+    if (identity?.binding === undefined || !hasActiveInstallationId(ledger())) return undefined
     const { clusterUuid, binding } = identity
     const { installationId, lastNonce } = binding
     const sentAt = new Date(wallMs()).toISOString()
@@ -358,7 +358,7 @@ export class ActivationHandler {
   async #exchange(
     request: ActivationRequest,
     choice: VendorChoice,
-    taking: Taking,
+    taking: ResponseOptions,
   ): Promise<ActivationOutcome> {
     const read = await this.#ask(request, choice)
     if (!read?.ok || read.answer.refusal !== undefined) return refusalOf(read)
@@ -378,7 +378,7 @@ export class ActivationHandler {
    */
   async #accept(
     answer: ActivationAnswer,
-    { by, dryRun = false, sentDay, service }: Taking,
+    { by, dryRun = false, sentDay, service }: ResponseOptions,
   ): Promise<ActivationOutcome> {
     const { installKey, propose } = this.#options
     if (answer.refusal !== undefined) return refusalOf({ ok: true, answer, url: '' })
@@ -453,7 +453,7 @@ export class ActivationHandler {
  * Returns true if the cluster has an installation id that it may use at the vendor's service. Returns false if the
  * cluster was never activated, has released the id, or is a test copy of another cluster.
  */
-export function isSpeaking({ identity }: Pick<Ledger, 'identity'>): boolean {
+export function hasActiveInstallationId({ identity }: Pick<Ledger, 'identity'>): boolean {
   return identity?.binding !== undefined && identity.binding.end === undefined
 }
 

@@ -4,7 +4,7 @@ import type { Sentence } from '@tranca/tool/sentences'
 import { usageReport } from '../licenses/usage-report.ts'
 import type { ValidationFailure } from '../licenses/validation-answer.ts'
 import type { Vendor } from '../licenses/vendor-key.ts'
-import { VendorLine } from '../licenses/vendor-line.ts'
+import { VendorClient } from '../licenses/vendor-line.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
@@ -13,13 +13,13 @@ import {
   type ActivationAdminRequest,
   ActivationHandler,
   type ActivationOutcome,
-  isSpeaking,
+  hasActiveInstallationId,
 } from './activation-handler.ts'
 import { dueMs, RefreshSchedule } from './refresh-schedule.ts'
 import { type Configured, urlsInForce } from './vendor-choice.ts'
 
 /** The interval at which the leader checks whether the daily refresh of the license key is due. */
-const LOOK_MS = 1_000
+const DUE_CHECK_INTERVAL_MS = 1_000
 /**
  * The hour of the daily license key refresh if the configuration has no `license.validation`. It equals the default in
  * the configuration schema.
@@ -50,11 +50,11 @@ export class Activation implements Part {
   readonly #context: NodeContext
   readonly #ports: ActivationPorts
   readonly #handler: ActivationHandler
-  readonly #line: VendorLine
+  readonly #line: VendorClient
   readonly #schedule = new RefreshSchedule()
   readonly #configured: Configured
   readonly #hour: number
-  #lookMs = Number.NEGATIVE_INFINITY
+  #lastDueCheckMs = Number.NEGATIVE_INFINITY
   #isRefreshing = false
   #openRequests = 0
 
@@ -67,7 +67,7 @@ export class Activation implements Part {
     const { url, alternativeUrl, hour = DEFAULT_HOUR, sendUsage, timeoutMs = 10_000 } = service ?? {}
     this.#hour = hour
     this.#configured = { vendor, urls: [url, alternativeUrl].filter((each) => each !== undefined) }
-    this.#line = new VendorLine({ clock, fetch, proxy: vendor?.proxy, timeoutMs })
+    this.#line = new VendorClient({ clock, fetch, proxy: vendor?.proxy, timeoutMs })
     this.#handler = new ActivationHandler({
       ledger,
       configured: this.#configured,
@@ -87,7 +87,7 @@ export class Activation implements Part {
   }
 
   async handle(request: ActivationAdminRequest, by: string): Promise<Result> {
-    const outcome = await this.#beforeRefresh(() => this.#handler.handle(request, by))
+    const outcome = await this.#withRefreshSuspended(() => this.#handler.handle(request, by))
     if (request.op !== 'activation.refresh') return outcome
     if (outcome.ok) return { ok: true, value: { ...outcome.value, nextMs: this.#nextMs() } }
     if (!request.dryRun) await this.#keepRefusal(outcome)
@@ -106,14 +106,14 @@ export class Activation implements Part {
   }
 
   installAnswer(file: string, options: { dryRun: boolean; by: string }): Promise<Result> {
-    return this.#beforeRefresh(() => this.#handler.installAnswer(file, options))
+    return this.#withRefreshSuspended(() => this.#handler.installAnswer(file, options))
   }
 
   /**
    * Runs an administrator's request, and suspends the daily refresh of the license key meanwhile. An activation takes
    * several Raft entries. Between them, the daily refresh would seem due and would fetch a second key.
    */
-  async #beforeRefresh<T>(request: () => T | Promise<T>): Promise<T> {
+  async #withRefreshSuspended<T>(request: () => T | Promise<T>): Promise<T> {
     this.#openRequests += 1
     try {
       return await request()
@@ -125,11 +125,12 @@ export class Activation implements Part {
   tick(): void {
     const { environment, ledger, logger, replica } = this.#context
     const now = environment.clock.nowMs()
-    if (this.#isRefreshing || this.#openRequests > 0 || now - this.#lookMs < LOOK_MS) return
-    this.#lookMs = now
+    if (this.#isRefreshing || this.#openRequests > 0 || now - this.#lastDueCheckMs < DUE_CHECK_INTERVAL_MS)
+      return
+    this.#lastDueCheckMs = now
     const [first, ...others] = urlsInForce(this.#configured, ledger())
     if (first === undefined || replica()?.isServing !== true || !this.#ports.isCalendarReported()) return
-    if (!isSpeaking(ledger()) || !this.#schedule.isDue(this.#times(), now)) return
+    if (!hasActiveInstallationId(ledger()) || !this.#schedule.isDue(this.#times(), now)) return
     this.#isRefreshing = true
     const url = this.#schedule.urlOf([first, ...others])
     this.#handler
@@ -142,7 +143,7 @@ export class Activation implements Part {
   }
 
   warnings(): Sentence[] {
-    if (!isSpeaking(this.#context.ledger())) return []
+    if (!hasActiveInstallationId(this.#context.ledger())) return []
     const { calendarMs, validatedMs, failure } = this.#validity()
     const days = Math.floor((calendarMs - validatedMs) / DAY_MS)
     if (days < LATE_DAYS) return []

@@ -12,7 +12,7 @@ import { FieldError } from '@tranca/license-key/shape'
 import type { FetchAnswer } from '../environment/fetch.ts'
 import { otherKeyReason, type ValidationFailure } from '../licenses/validation-answer.ts'
 import { currentKeyIds, type Vendor } from '../licenses/vendor-key.ts'
-import { codeOf, type VendorLine } from '../licenses/vendor-line.ts'
+import { codeOf, type VendorClient } from '../licenses/vendor-line.ts'
 
 export interface ServiceFailure {
   readonly ok: false
@@ -34,7 +34,7 @@ export type ServiceAnswer =
   | ServiceFailure
 
 export interface AskOptions {
-  readonly line: VendorLine
+  readonly line: VendorClient
   readonly urls: readonly string[]
   readonly vendor: Vendor
   /** The cluster's private key, which signs the request to the vendor. */
@@ -99,7 +99,7 @@ function readAnswer(
  * verifying them. Returns an empty list if the service does not respond, or is too old to provide them.
  */
 export async function askSuccessions(
-  line: VendorLine,
+  line: VendorClient,
   urls: readonly string[],
 ): Promise<readonly Succession[]> {
   for (const url of urls) {

@@ -2,7 +2,7 @@ import type { Sentence } from '@tranca/tool/sentences'
 import { type AddressMachine, type AddressState, VirtualAddress } from '@tranca/virtual-address'
 import { addressPlace, addressTimes, type VirtualAddressConfig } from '../config/virtual-address.ts'
 import { limits } from '../limits.ts'
-import type { Successors } from '../members/hand-overs.ts'
+import type { FollowsLeader } from '../members/hand-overs.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
@@ -27,14 +27,14 @@ const NOT_ANNOUNCED =
  * Manages the virtual IP address, the single address that ERP servers use for the cluster. This member's machine holds
  * the address while the member is the leader, if the machine is able to.
  */
-export class Address implements Part, Successors {
+export class Address implements Part, FollowsLeader {
   readonly #context: NodeContext
   readonly #config: VirtualAddressConfig
   readonly #machine: AddressMachine
   readonly #peers: Pick<PeerHub, 'send'>
   readonly #handOver: () => Promise<void>
   /** The error message for each member whose configuration has a different virtual IP address, by member id. */
-  readonly #others = new Map<number, Sentence>()
+  readonly #addressConflicts = new Map<number, Sentence>()
   #address: VirtualAddress | undefined
   #waitTicks = 0
   /**
@@ -133,7 +133,7 @@ export class Address implements Part, Successors {
     this.#watchHelper()
     this.#watchAnnouncements()
     this.#watchLease()
-    this.#makeRoom()
+    this.#handOverIfUnable()
   }
 
   /**
@@ -171,7 +171,7 @@ export class Address implements Part, Successors {
   /**
    * Transfers leadership if this leader's machine cannot take the virtual IP address and another member's machine can.
    */
-  #makeRoom(): void {
+  #handOverIfUnable(): void {
     if (this.#waitTicks > 0) {
       this.#waitTicks--
       return
@@ -216,16 +216,16 @@ export class Address implements Part, Successors {
   disagreement({ id, name, virtualAddress: theirs }: Hello): string | undefined {
     const own = this.#config.address
     if (theirs === '' || theirs === own) {
-      this.#others.delete(id)
+      this.#addressConflicts.delete(id)
       return undefined
     }
     const problem = say('addressesDiffer', { name, theirs, self: this.#context.name, own })
-    this.#others.set(id, problem)
+    this.#addressConflicts.set(id, problem)
     return String(problem)
   }
 
   complaints(): Sentence[] {
-    const found = [...this.#others.values()]
+    const found = [...this.#addressConflicts.values()]
     const trouble = this.#trouble
     return trouble !== undefined && this.#context.replica()?.isServing ? [...found, trouble] : found
   }

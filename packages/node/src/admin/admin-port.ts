@@ -1,6 +1,6 @@
 import { listenAddresses } from '../config/load.ts'
 import type { NodeContext } from '../parts/context.ts'
-import type { Part, Patiently } from '../parts/part.ts'
+import type { ListenWithRetry, Part } from '../parts/part.ts'
 import type { Security } from '../security/security.ts'
 import { type AdminServer, startAdminServer } from './http.ts'
 import type { NodeReport } from './node-report.ts'
@@ -34,7 +34,7 @@ export class AdminPort implements Part {
     return this.#server?.port ?? 0
   }
 
-  async listen(patiently: Patiently): Promise<void> {
+  async listen(patiently: ListenWithRetry): Promise<void> {
     const { admin } = listenAddresses(this.#context.config)
     if (admin === undefined) return
     const pages = adminPages({

@@ -134,7 +134,7 @@ export class FindingRounds implements Part {
     const end = (round: FindingRound): void => {
       if (this.#cancelTimer !== limit) return
       this.#pause(Math.max(PAUSE_MS, REST_FACTOR * (clock.nowMs() - beganMs)))
-      this.#take(round)
+      this.#storeFindings(round)
     }
     const fail = (err: unknown): void => {
       if (this.#cancelTimer !== limit) return
@@ -160,7 +160,7 @@ export class FindingRounds implements Part {
    * Stores the findings of one evaluation of the health rules. Earlier findings on topics that this evaluation could
    * not check are kept, because those problems may still exist.
    */
-  #take(round: FindingRound): void {
+  #storeFindings(round: FindingRound): void {
     const keys = new Set([UNKNOWN, ...round.findings].map(({ key }) => key))
     const kept = (this.#findings ?? []).filter(
       ({ key, severity, topic }) =>

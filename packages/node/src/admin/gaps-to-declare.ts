@@ -3,7 +3,7 @@ import type { Sentence } from '@tranca/tool/sentences'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
-import { rested } from './rested.ts'
+import { cachedWhenSlow } from './rested.ts'
 
 /**
  * Reports the gaps in invoice numbering that must still be declared to the tax authority. The deadline is the 10th of
@@ -14,7 +14,7 @@ export class GapsToDeclare implements Part {
 
   constructor(context: NodeContext) {
     const { environment, ledger, metrics } = context
-    this.#unfiled = rested(environment.clock, () => ledger().unfiledGaps(environment.clock.wallMs()))
+    this.#unfiled = cachedWhenSlow(environment.clock, () => ledger().unfiledGaps(environment.clock.wallMs()))
     metrics.gauge('tranca_gaps_to_declare', 'Gap records that must be declared and are not yet', () => {
       return this.#unfiled().count
     })

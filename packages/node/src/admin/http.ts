@@ -10,7 +10,7 @@ import { limits } from '../limits.ts'
 import type { Access, Principal } from '../security/access.ts'
 import type { Credentials } from '../security/credentials.ts'
 import { ANONYMOUS, type Restriction } from '../security/rights.ts'
-import { Seats } from './seats.ts'
+import { ConnectionLimiter } from './seats.ts'
 
 export interface AdminPage {
   /** The HTTP status code. */
@@ -57,7 +57,7 @@ export async function startAdminServer(
   { allowTls12 = false } = {},
 ): Promise<AdminServer> {
   const { host, port } = parseAddress(address, { listen: true })
-  const seats = new Seats(limits.adminConnectionsMax)
+  const seats = new ConnectionLimiter(limits.adminConnectionsMax)
   const server = serverFor(security.adminCredentials, allowTls12, (request, response) => {
     seats.busy(request.socket)
     response.on('close', () => seats.idle(request.socket))

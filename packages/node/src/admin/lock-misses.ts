@@ -76,7 +76,7 @@ export class LockMisses {
       misses.senders = [{ client, owner }, ...misses.senders].slice(0, NAMED_MAX)
     this.#byHold.delete(hold)
     this.#byHold.set(hold, misses)
-    if (this.#byHold.size > limits.stuckLock.holdsMax) this.#makeRoom()
+    if (this.#byHold.size > limits.stuckLock.holdsMax) this.#evict()
   }
 
   /**
@@ -91,7 +91,7 @@ export class LockMisses {
    * Shrinks the map of failed lock requests to at most half of its limit. Released holds are removed first, so that
    * busy locks do not evict the record of a stuck lock.
    */
-  #makeRoom(): void {
+  #evict(): void {
     for (const [hold, misses] of this.#byHold) if (!this.#isHeld(hold, misses)) this.#byHold.delete(hold)
     for (const hold of this.#byHold.keys()) {
       if (this.#byHold.size <= limits.stuckLock.holdsMax / 2) return

@@ -7,12 +7,12 @@ import type { Part } from '../parts/part.ts'
  * The maximum time between two session expiries that are attributed to the same fault. Sessions have different TTLs, so
  * one fault makes them expire one after the other.
  */
-const TOGETHER_MS = 120_000
+const SAME_FAULT_MS = 120_000
 /**
  * The time for which expired sessions are reported while the cluster still has other production sessions. If it has
  * none, they are reported until a client connects.
  */
-const MEMORY_MS = 3_600_000
+const REPORT_DURATION_MS = 3_600_000
 const CLIENTS_MAX = 1_000
 const NAMES_MAX = 5
 
@@ -38,7 +38,7 @@ interface Loss {
  */
 export class LostSessions implements Part {
   readonly #context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
-  readonly #lines = new Map<number, Line>()
+  readonly #connections = new Map<number, Line>()
   /** The expired sessions, grouped by client name. */
   readonly #losses = new Map<string, Loss>()
   /**
@@ -46,8 +46,8 @@ export class LostSessions implements Part {
    * client reaches this leader.
    */
   readonly #awaited = new Set<number>()
-  #lastMs = 0
-  #before = 0
+  #lastExpiryMs = 0
+  #sessionsBeforeFault = 0
   /** True if a session has expired since the last timer tick. */
   #hasExpired = false
 
@@ -58,18 +58,18 @@ export class LostSessions implements Part {
   /** Records the connection that a production session uses from this moment on. */
   connected(session: number, line: Line): void {
     if (!this.#context.ledger().isProductionSession(session)) return
-    this.#lines.set(session, line)
+    this.#connections.set(session, line)
     this.#awaited.clear()
     this.#heardFrom(hostOf(line))
   }
 
   /** Returns true if the session has a connection to this member that its client has not closed. */
   isSilent(session: number): boolean {
-    return this.#lines.get(session)?.isSilent === true
+    return this.#connections.get(session)?.isSilent === true
   }
 
   serving(): void {
-    this.#lines.clear()
+    this.#connections.clear()
     this.#awaited.clear()
     const ledger = this.#context.ledger()
     for (const { session, detached } of ledger.liveSessions())
@@ -80,13 +80,13 @@ export class LostSessions implements Part {
     if (!this.#hasExpired) return
     this.#hasExpired = false
     const { environment, ledger, replica } = this.#context
-    const isRecent = environment.clock.nowMs() - this.#lastMs <= TOGETHER_MS
+    const isRecent = environment.clock.nowMs() - this.#lastExpiryMs <= SAME_FAULT_MS
     if (isRecent && this.#hasSilent && !ledger().hasProductionSessions)
       replica()?.proposeDuty({ op: 'cluster.cutOff' })
   }
 
   installed(): void {
-    this.#lines.clear()
+    this.#connections.clear()
     this.#losses.clear()
   }
 
@@ -98,9 +98,9 @@ export class LostSessions implements Part {
       if (this.#context.replica()?.isServing) this.#losses.delete(name)
       else this.#losses.clear()
     } else if (kind === 'session.expired' || kind === 'session.closed' || kind === 'session.ended') {
-      const line = this.#lines.get(session)
+      const line = this.#connections.get(session)
       const isAwaited = this.#awaited.delete(session)
-      this.#lines.delete(session)
+      this.#connections.delete(session)
       if (kind === 'session.expired') this.#hasExpired = true
       if (kind === 'session.closed' && line) this.#heardFrom(hostOf(line))
       if (kind === 'session.expired' && (line || isAwaited) && this.#context.replica()?.isServing)
@@ -122,17 +122,17 @@ export class LostSessions implements Part {
 
   #report(): object {
     const { environment, ledger } = this.#context
-    const ageMs = Math.round(environment.clock.nowMs() - this.#lastMs)
-    if (ageMs > MEMORY_MS && ledger().hasProductionSessions) this.#losses.clear()
+    const ageMs = Math.round(environment.clock.nowMs() - this.#lastExpiryMs)
+    if (ageMs > REPORT_DURATION_MS && ledger().hasProductionSessions) this.#losses.clear()
     if (this.#losses.size === 0) return {}
     // Hosts that have a live session are left out of the report of expired sessions, because a restarted machine opens
     // new sessions before its old ones expire.
-    const living = new Set([...this.#lines.values()].map(hostOf))
+    const living = new Set([...this.#connections.values()].map(hostOf))
     const all = [...this.#losses]
       .filter(([, { host }]) => host === undefined || !living.has(host))
       .toSorted(([, one], [, other]) => other.silent - one.silent)
     if (all.length === 0) {
-      if (ageMs > TOGETHER_MS) this.#losses.clear()
+      if (ageMs > SAME_FAULT_MS) this.#losses.clear()
       return {}
     }
     const sum = (field: 'count' | 'silent') => all.reduce((total, [, loss]) => total + loss[field], 0)
@@ -143,7 +143,7 @@ export class LostSessions implements Part {
       lostSessions: {
         count,
         silent: sum('silent'),
-        of: Math.max(count, this.#before),
+        of: Math.max(count, this.#sessionsBeforeFault),
         names,
         ageMs,
         machines,
@@ -159,13 +159,13 @@ export class LostSessions implements Part {
     const { environment, ledger } = this.#context
     const nowMs = environment.clock.nowMs()
     const isSilent = line === undefined || line.isSilent === true
-    const isNewFault = nowMs - this.#lastMs > TOGETHER_MS
+    const isNewFault = nowMs - this.#lastExpiryMs > SAME_FAULT_MS
     // Ignore the later expiry of a session whose connection was closed (a killed program). Recording it as a new fault
     // would erase the record of clients that are still cut off by the network.
     if (isNewFault && !isSilent && this.#hasSilent) return
     if (isNewFault) this.#losses.clear()
-    if (this.#losses.size === 0) this.#before = ledger().counts().sessions + 1
-    this.#lastMs = nowMs
+    if (this.#losses.size === 0) this.#sessionsBeforeFault = ledger().counts().sessions + 1
+    this.#lastExpiryMs = nowMs
     const key =
       this.#losses.has(name) || this.#losses.size < CLIENTS_MAX ? name : this.#losses.keys().next().value!
     const loss = this.#losses.get(key) ?? {

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
-import { rested } from './rested.ts'
+import { cachedWhenSlow } from './rested.ts'
 
 /**
  * Reports the numbers in doubt: invoice numbers whose documents were sent, but whose result nobody has reported. A
@@ -20,8 +20,8 @@ export class NumbersInDoubt implements Part {
     this.#context = context
     const { environment, ledger, metrics } = context
     const { clock } = environment
-    this.#neverReconciled = rested(clock, () => neverReconciledOf(ledger()))
-    this.#troubledDatabases = rested(clock, () => ledger().troubledDatabases(clock.wallMs()))
+    this.#neverReconciled = cachedWhenSlow(clock, () => neverReconciledOf(ledger()))
+    this.#troubledDatabases = cachedWhenSlow(clock, () => ledger().troubledDatabases(clock.wallMs()))
     metrics.gauge('tranca_numbers_in_doubt', 'Numbers whose documents were sent', () => {
       return ledger().counts().inDoubt
     })

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts'
  * Wraps a scan over all namespaces with an adaptive cache. While the scan is fast, every call runs it. After a slow
  * scan, calls return the cached result for a while, so that scanning takes only a small share of the member's time.
  */
-export function rested<T>(clock: Pick<Clock, 'nowMs'>, walk: () => T): () => T {
+export function cachedWhenSlow<T>(clock: Pick<Clock, 'nowMs'>, walk: () => T): () => T {
   let last: { readonly value: T; readonly tookMs: number; readonly untilMs: number } | undefined
   return () => {
     const beganMs = clock.nowMs()

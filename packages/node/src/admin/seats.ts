@@ -5,7 +5,7 @@ import type { Socket } from 'node:net'
  * connection that was idle for the longest time is closed. So an unknown client's unfinished handshake is closed before
  * a connection that a load balancer uses.
  */
-export class Seats {
+export class ConnectionLimiter {
   readonly #max: number
   /**
    * The idle connections, with the longest idle first; they are closed before the busy ones. The key is the remote

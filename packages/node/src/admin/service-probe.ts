@@ -31,7 +31,7 @@ interface Target {
   readonly balancer?: string | undefined
 }
 
-interface Try extends ProbeOutcome {
+interface ProbeAttempt extends ProbeOutcome {
   readonly port: Port
   readonly address: string
   readonly endMs: number
@@ -51,7 +51,7 @@ export class ServiceProbe implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'access' | 'asClient' | 'certifies'>
   readonly #adminPort: Pick<AdminPort, 'unaskedMs'>
-  readonly #last = new Map<string, Try>()
+  readonly #last = new Map<string, ProbeAttempt>()
   readonly #stopped = new AbortController()
   #round: Promise<void> | undefined
   #cancelPause: Cancel | undefined

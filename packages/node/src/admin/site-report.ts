@@ -1,6 +1,6 @@
 import type { ResultOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
-import { rested } from './rested.ts'
+import { cachedWhenSlow } from './rested.ts'
 
 /**
  * Counts the problems between a central cluster and its sites (clusters that borrow license units from it): late leases
@@ -10,7 +10,7 @@ export class SiteReport {
   readonly #check: () => ResultOf<'site.check'>
 
   constructor({ environment: { clock }, ledger, metrics }: NodeContext) {
-    this.#check = rested(clock, () => {
+    this.#check = cachedWhenSlow(clock, () => {
       const answer = ledger().query({ op: 'site.check' }, undefined, clock.wallMs())
       return answer.ok ? answer.value : { leases: [], conflicts: [] }
     })

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { LockMisses, type Misses } from './lock-misses.ts'
-import { rested } from './rested.ts'
+import { cachedWhenSlow } from './rested.ts'
 
 interface Survey {
   readonly longestWaitMs: number
@@ -53,7 +53,7 @@ export class StuckLocks implements Part {
     this.#misses = new LockMisses(
       (hold, { namespace, name }) => ledger().lockContention(namespace, name)?.hold === hold,
     )
-    this.#survey = rested(environment.clock, () => this.#walk())
+    this.#survey = cachedWhenSlow(environment.clock, () => this.#walk())
     metrics.gauge(
       'tranca_lock_wait_longest_seconds',
       'Longest time that requests have waited for one holder of a lock. Only at the leader',
@@ -88,7 +88,7 @@ export class StuckLocks implements Part {
     const { waitMs, namedMax } = limits.stuckLock
     const stuck: Ranked[] = []
     let longestWaitMs = 0
-    for (const lock of this.#wanted()) {
+    for (const lock of this.#contendedLocks()) {
       const misses = this.#misses.byHold.get(lock.hold)
       const waitedMs = Math.max(0, Math.floor(waitOf(lock, misses, nowMs)))
       longestWaitMs = Math.max(longestWaitMs, waitedMs)
@@ -108,7 +108,7 @@ export class StuckLocks implements Part {
   }
 
   /** Yields each lock that has a waiting request, or for which a request has failed during the lock's current hold. */
-  *#wanted(): Generator<LockContention> {
+  *#contendedLocks(): Generator<LockContention> {
     const ledger = this.#context.ledger()
     yield* ledger.contendedLocks()
     for (const [hold, { namespace, name }] of this.#misses.byHold) {

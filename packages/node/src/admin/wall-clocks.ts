@@ -10,14 +10,14 @@ import { say } from '../texts/reports.ts'
  * receivers keep the last `KEPT` values. The default election timeout lasts more heartbeats than this, so a starting
  * member has the others' clocks before it can become the leader.
  */
-const TELL_TICKS = 5
+const SEND_INTERVAL_TICKS = 5
 const KEPT = 8
 /**
  * The interval at which the error about this member's wrong wall clock is logged again, until the clock is corrected.
  */
-const SAY_MS = 60_000
+const LOG_INTERVAL_MS = 60_000
 
-interface Heard {
+interface ClockSamples {
   /**
    * The recent wall clock times received from another member, each minus this member's monotonic clock on arrival. So a
    * jump of this member's own wall clock does not affect them.
@@ -37,16 +37,18 @@ interface Heard {
  * people rarely notice a wrong clock before it is off by hours.
  */
 export class WallClocks implements Part {
-  readonly messages = new Map([[FrameKind.clock, (from: number, bytes: Buffer) => this.#hear(from, bytes)]])
+  readonly messages = new Map([
+    [FrameKind.clock, (from: number, bytes: Buffer) => this.#receiveClock(from, bytes)],
+  ])
   readonly #context: NodeContext
-  readonly #tell: (member: number, words: Uint8Array) => void
-  readonly #heard = new Map<number, Heard>()
+  readonly #sendClock: (member: number, words: Uint8Array) => void
+  readonly #samples = new Map<number, ClockSamples>()
   #ticks = 0
-  #saidMs = Number.NEGATIVE_INFINITY
+  #loggedMs = Number.NEGATIVE_INFINITY
 
   constructor(context: NodeContext, tell: (member: number, words: Uint8Array) => void) {
     this.#context = context
-    this.#tell = tell
+    this.#sendClock = tell
     context.metrics.gaugeBy(
       'tranca_clock_offset_seconds',
       'Wall clock of each other member minus the wall clock of this node',
@@ -56,20 +58,20 @@ export class WallClocks implements Part {
   }
 
   tick(): void {
-    if (this.#ticks++ % TELL_TICKS !== 0) return
+    if (this.#ticks++ % SEND_INTERVAL_TICKS !== 0) return
     const { config, environment, members } = this.#context
     const words = Buffer.alloc(8)
     words.writeDoubleBE(environment.clock.wallMs())
-    for (const { id } of members.all()) if (id !== config.id) this.#tell(id, words)
-    this.#sayIfWrong()
+    for (const { id } of members.all()) if (id !== config.id) this.#sendClock(id, words)
+    this.#logIfClockWrong()
   }
 
-  #sayIfWrong(): void {
+  #logIfClockWrong(): void {
     const { environment, logger } = this.#context
     const aheadMs = Math.round(this.#ownAheadMs())
     const nowMs = environment.clock.nowMs()
-    if (Math.abs(aheadMs) <= limits.clockOffsetMs || nowMs - this.#saidMs < SAY_MS) return
-    this.#saidMs = nowMs
+    if (Math.abs(aheadMs) <= limits.clockOffsetMs || nowMs - this.#loggedMs < LOG_INTERVAL_MS) return
+    this.#loggedMs = nowMs
     logger.error(
       { aheadMs },
       'the clock of this node is wrong: dates and licenses go by the clocks of the others',
@@ -119,7 +121,7 @@ export class WallClocks implements Part {
     const nowMs = environment.clock.nowMs()
     const clocks: number[] = []
     for (const id of voters) {
-      const heard = this.#heard.get(id)
+      const heard = this.#samples.get(id)
       if (id === config.id) clocks.push(environment.clock.wallMs())
       else if (heard !== undefined && nowMs - heard.atMs <= withinMs) {
         clocks.push(nowMs + Math.max(...heard.offsetsMs))
@@ -151,12 +153,12 @@ export class WallClocks implements Part {
    *
    * @throws RangeError if the bytes are not a valid time
    */
-  #hear(from: number, bytes: Buffer): void {
+  #receiveClock(from: number, bytes: Buffer): void {
     const wallMs = bytes.length === 8 ? bytes.readDoubleBE(0) : Number.NaN
     if (!(wallMs >= 0 && wallMs <= limits.wallMsMax)) throw new RangeError(`a clock that shows ${wallMs}`)
     const atMs = this.#context.environment.clock.nowMs()
-    const before = this.#heard.get(from)?.offsetsMs ?? []
-    this.#heard.set(from, { offsetsMs: [...before, wallMs - atMs].slice(-KEPT), atMs })
+    const before = this.#samples.get(from)?.offsetsMs ?? []
+    this.#samples.set(from, { offsetsMs: [...before, wallMs - atMs].slice(-KEPT), atMs })
   }
 
   /**
@@ -167,7 +169,7 @@ export class WallClocks implements Part {
     const { environment, members } = this.#context
     const ownMs = environment.clock.wallMs() - environment.clock.nowMs()
     return members.all().flatMap(({ id, name }) => {
-      const heard = this.#heard.get(id)
+      const heard = this.#samples.get(id)
       return heard === undefined ? [] : [{ id, name, aheadMs: Math.max(...heard.offsetsMs) - ownMs }]
     })
   }

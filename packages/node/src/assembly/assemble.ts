@@ -23,7 +23,7 @@ import { HeapReports } from '../memory/heap-reports.ts'
 import { MemoryGuard } from '../memory/memory-guard.ts'
 import type { NodeContext } from '../parts/context.ts'
 import { Parts } from '../parts/part.ts'
-import { watchedBy } from '../parts/probe.ts'
+import { probePart } from '../parts/probe.ts'
 import { FrameKind } from '../peers/frames.ts'
 import { rhythmOf } from '../peers/lifeline.ts'
 import type { PeerHandlers } from '../peers/peer-hub.ts'
@@ -78,7 +78,7 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
   const absences = new Absences(context, hub)
   const memoryGuard = new MemoryGuard(context, heapReports)
   return new Parts([
-    watchedBy(context.probe),
+    probePart(context.probe),
     // `sessions` must come before all components that use the cluster time, because it detects that this process was
     // paused.
     sessions,

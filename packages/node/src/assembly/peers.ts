@@ -25,7 +25,7 @@ export interface PeerParts {
  * Getters for the objects that later steps of the member's assembly construct. The objects exist before the first
  * message arrives.
  */
-interface Later {
+interface LaterParts {
   readonly handlers: () => PeerHandlers
   readonly storing: () => Storing
   readonly report: () => ReplicaReport
@@ -39,7 +39,7 @@ export function buildPeers(
   context: NodeContext,
   node: NodeControl,
   security: Security,
-  later: Later,
+  later: LaterParts,
 ): PeerParts {
   const { config, environment, logger, replica, storage } = context
   const { clock } = environment

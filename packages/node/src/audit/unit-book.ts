@@ -54,7 +54,7 @@ export class UnitBook {
    * True if the content of an earlier license key is unknown, because the ledger does not keep the bodies of replaced
    * keys. Then the audit cannot check how many units were allowed before the checkpoint.
    */
-  #hasForgotten = false
+  #hasUnknownKey = false
   #rules: RulesRow['rules'] = []
   /** The license units that another cluster has lent to this cluster, by product id. */
   #delegated: ReadonlyMap<number, number> = new Map()
@@ -105,8 +105,10 @@ export class UnitBook {
   checkFirst(): UnitExcess | undefined {
     let found: UnitExcess | undefined
     for (const account of this.#touched) {
-      const allowed = [...this.#keys.values()].map((key) => forceOf(productOf(key, account), account, []))
-      if (!this.#hasForgotten && account.units > Math.max(0, ...allowed) + this.#lentTo(account))
+      const allowed = [...this.#keys.values()].map((key) =>
+        allowedUnitsOf(productOf(key, account), account, []),
+      )
+      if (!this.#hasUnknownKey && account.units > Math.max(0, ...allowed) + this.#lentTo(account))
         found ??= this.#excess(account, this.#inForce(account))
       account.unitsBefore = account.units
     }
@@ -162,7 +164,7 @@ export class UnitBook {
 
   #takeKey(key: string, value: KeyRow | undefined): void {
     if (value === undefined) this.#keys.delete(key)
-    else if (value.body === '') this.#hasForgotten ||= !this.#keys.has(key)
+    else if (value.body === '') this.#hasUnknownKey ||= !this.#keys.has(key)
     else if (value.kind === 'license') {
       this.#keys.set(key, JSON.parse(value.body) as LicenseKey)
       this.#touchAll()
@@ -205,7 +207,7 @@ export class UnitBook {
   #inForce(account: Account): number {
     const current = this.#current()
     const product = current && productOf(current, account)
-    if (product !== undefined) return forceOf(product, account, this.#rules) + this.#lentTo(account)
+    if (product !== undefined) return allowedUnitsOf(product, account, this.#rules) + this.#lentTo(account)
     // The current license key does not have this product. The product's `nature` in the last key that had it still
     // decides whether its units are limited at all.
     const earlier = this.#lastWith(account.product)
@@ -244,7 +246,7 @@ function isCounted({ nature }: Product): boolean {
  * Returns the number of units of a product that may be in use. An overdraft rule can lower the overdraft (extra units)
  * that the license key allows, but never raise it.
  */
-function forceOf(product: Product | undefined, account: Account, rules: RulesRow['rules']): number {
+function allowedUnitsOf(product: Product | undefined, account: Account, rules: RulesRow['rules']): number {
   if (product === undefined) return 0
   if (!isCounted(product)) return Number.POSITIVE_INFINITY
   const limits = rules

@@ -2,7 +2,7 @@ import type { OperationName } from '@tranca/protocol'
 import { limits } from '../limits.ts'
 import type { Connection } from './connection.ts'
 
-interface Asked {
+interface WaitingRequest {
   readonly id: number
   readonly operation: OperationName
 }
@@ -14,12 +14,12 @@ interface Asked {
  * gateway. One connection may also wait several times, because a gateway uses one connection for all its callers.
  */
 export class CallWaits {
-  readonly #asked = new Map<string, Map<Connection, Asked[]>>()
+  readonly #waitingCalls = new Map<string, Map<Connection, WaitingRequest[]>>()
 
-  add(session: number, waitingId: number, connection: Connection, asked: Asked): void {
+  add(session: number, waitingId: number, connection: Connection, asked: WaitingRequest): void {
     const key = `${session}/${waitingId}`
-    const callers = this.#asked.get(key) ?? new Map<Connection, Asked[]>()
-    this.#asked.set(key, callers)
+    const callers = this.#waitingCalls.get(key) ?? new Map<Connection, WaitingRequest[]>()
+    this.#waitingCalls.set(key, callers)
     const known = callers.get(connection) ?? []
     callers.set(connection, known)
     known.push(asked)
@@ -28,28 +28,30 @@ export class CallWaits {
     if (known.length > limits.callsPerWaitMax) known.shift()
   }
 
-  take(session: number, waitingId: number): Iterable<readonly [Connection, Asked]> {
+  take(session: number, waitingId: number): Iterable<readonly [Connection, WaitingRequest]> {
     const key = `${session}/${waitingId}`
-    const found = this.#asked.get(key)
-    this.#asked.delete(key)
+    const found = this.#waitingCalls.get(key)
+    this.#waitingCalls.delete(key)
     return found === undefined ? [] : eachOf(found)
   }
 
   /**
    * Removes and returns all waiting requests, each with its connection. Called when this node stops being the leader.
    */
-  *takeAll(): Iterable<readonly [Connection, Asked]> {
-    for (const callers of this.#asked.values()) yield* eachOf(callers)
-    this.#asked.clear()
+  *takeAll(): Iterable<readonly [Connection, WaitingRequest]> {
+    for (const callers of this.#waitingCalls.values()) yield* eachOf(callers)
+    this.#waitingCalls.clear()
   }
 
   forget(connection: Connection): void {
-    for (const [key, callers] of this.#asked) {
-      if (callers.delete(connection) && callers.size === 0) this.#asked.delete(key)
+    for (const [key, callers] of this.#waitingCalls) {
+      if (callers.delete(connection) && callers.size === 0) this.#waitingCalls.delete(key)
     }
   }
 }
 
-function* eachOf(callers: ReadonlyMap<Connection, readonly Asked[]>): Iterable<readonly [Connection, Asked]> {
+function* eachOf(
+  callers: ReadonlyMap<Connection, readonly WaitingRequest[]>,
+): Iterable<readonly [Connection, WaitingRequest]> {
   for (const [connection, asked] of callers) for (const one of asked) yield [connection, one]
 }

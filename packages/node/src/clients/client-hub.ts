@@ -9,7 +9,7 @@ import {
 } from '@tranca/protocol'
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
-import { RareLog } from '../environment/rare-log.ts'
+import { RateLimitedLog } from '../environment/rare-log.ts'
 import type { Listener, Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
 import type { LeaderHint } from '../parts/address-book.ts'
@@ -29,7 +29,7 @@ import { Reception } from './reception.ts'
 import { SessionCommands } from './session-commands.ts'
 import { ShownMarks } from './shown-marks.ts'
 import { Turns } from './turns.ts'
-import { Unfinished } from './unfinished.ts'
+import { PartialFrames } from './unfinished.ts'
 import type { WatchHub } from './watch-hub.ts'
 import { WatchRequests } from './watch-requests.ts'
 
@@ -48,11 +48,11 @@ export class ClientHub implements ConnectionHost {
   readonly access: Access
   readonly #relays: Relays
   readonly #reception: Reception
-  readonly #rarely: RareLog
+  readonly #rarely: RateLimitedLog
   readonly #connectionsMax: number
   readonly #connections = new Set<Connection>()
   readonly turns: Turns<Connection>
-  readonly unfinished: Unfinished<Connection>
+  readonly unfinished: PartialFrames<Connection>
   readonly #news: LeaderNews
   readonly #credentials: CredentialChecks
   readonly #marks: ShownMarks
@@ -86,14 +86,14 @@ export class ClientHub implements ConnectionHost {
     this.#clock = options.clock
     this.#connectionsMax = options.connectionsMax ?? limits.connectionsMax
     this.turns = new Turns(options.clock)
-    this.unfinished = new Unfinished(options.clock, (connection, field) => {
+    this.unfinished = new PartialFrames(options.clock, (connection, field) => {
       connection.refuse(0, 'busy', { field, max: limits.unfinishedSizeMax })
       connection.close()
     })
     this.#transport = options.transport
     this.access = options.access
     this.#relays = options.relays
-    this.#rarely = new RareLog(options.logger, options.clock)
+    this.#rarely = new RateLimitedLog(options.logger, options.clock)
     this.#reception = new Reception({ ...options, rarely: this.#rarely })
     const hub: HubState = {
       ...options,

@@ -7,7 +7,7 @@ import { connectionsMax } from '../environment/descriptors.ts'
 import type { Stream } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
-import type { Part, Patiently } from '../parts/part.ts'
+import type { ListenWithRetry, Part } from '../parts/part.ts'
 import type { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import { receiveRelay } from '../relay/relayed-stream.ts'
@@ -46,7 +46,7 @@ export class Clients implements Part {
    * The version of the cluster's credential list, and the feature level, against which the open connections were last
    * checked.
    */
-  #judged:
+  #checkedCredentials:
     | { readonly credentials: CredentialsView; readonly version: number; readonly level: number }
     | undefined
   #port = 0
@@ -128,7 +128,7 @@ export class Clients implements Part {
       : Math.min(limits.noticeMsMin + notified * limits.noticeClientMs, limits.noticeMsMax)
   }
 
-  async listen(patiently: Patiently): Promise<void> {
+  async listen(patiently: ListenWithRetry): Promise<void> {
     const { client } = listenAddresses(this.#context.config)
     this.#port = await patiently(client, () => this.#hub.listen(client))
   }
@@ -179,13 +179,13 @@ export class Clients implements Part {
 
   turnEnded(): void {
     const { credentials, level } = this.#context.ledger()
-    const judged = this.#judged
+    const judged = this.#checkedCredentials
     if (
       credentials !== judged?.credentials ||
       credentials.version !== judged.version ||
       level !== judged.level
     ) {
-      this.#judged = { credentials, version: credentials.version, level }
+      this.#checkedCredentials = { credentials, version: credentials.version, level }
       this.#hub.judgeAgain()
     }
     this.#hub.flush()

@@ -36,8 +36,8 @@ import { bindSessionKey, boundKey, withoutKey } from '../security/session-key.ts
 import { visible } from '../security/visible.ts'
 import { type Vouched, viaOf } from '../security/vouched.ts'
 import type { Share, Turns, Worker } from './turns.ts'
-import type { Unfinished } from './unfinished.ts'
-import type { Started } from './watch-hub.ts'
+import type { PartialFrames } from './unfinished.ts'
+import type { WatchHandle } from './watch-hub.ts'
 
 /**
  * The functions that a client connection needs from the hub that manages all connections. The connection passes each
@@ -46,7 +46,7 @@ import type { Started } from './watch-hub.ts'
 export interface ConnectionHost {
   readonly access: Pick<Access, 'rights'>
   readonly turns: Turns<Connection>
-  readonly unfinished: Unfinished<Connection>
+  readonly unfinished: PartialFrames<Connection>
   /** Returns the callbacks that receive the outcome of each command that this connection proposes. */
   originOf(connection: Connection): ClientProposal['origin']
   command(connection: Connection, proposal: ClientProposal): void
@@ -144,13 +144,13 @@ export class Connection implements Worker {
   #isNamed = false
   /** The namespaces that the client's credential may use, as last reported to the ledger. */
   #namedRights: readonly string[] | undefined
-  #hasAsked = false
+  #hasSentRequest = false
   #adminPending = 0
   /**
    * True while the notification of a leader change is held back, because the client still waits for the response to an
    * administrative request.
    */
-  #holdsNews = false
+  #isLeaderChangePending = false
   /**
    * The number of this connection's reads that have no response yet. At the limit, further requests wait until a read
    * finishes.
@@ -158,7 +158,7 @@ export class Connection implements Worker {
   #readsPending = 0
   /** True while received requests wait to be processed. Reading from the socket is paused during that time. */
   #isBehind = false
-  readonly #watches = new Map<number, Started>()
+  readonly #watches = new Map<number, WatchHandle>()
   /** True while watch events wait because the connection's send buffer is full. */
   #holdsEvents = false
   #lastWatch = 0
@@ -260,7 +260,7 @@ export class Connection implements Worker {
    * becomes the leader.
    */
   get standsBy(): boolean {
-    return this.#principal !== undefined && !this.#hasAsked && this.#relay === undefined
+    return this.#principal !== undefined && !this.#hasSentRequest && this.#relay === undefined
   }
 
   /**
@@ -339,7 +339,7 @@ export class Connection implements Worker {
    * change must be sent now.
    */
   adminEnded(): boolean {
-    return --this.#adminPending === 0 && this.#holdsNews
+    return --this.#adminPending === 0 && this.#isLeaderChangePending
   }
 
   /**
@@ -347,8 +347,8 @@ export class Connection implements Worker {
    * notification is held back while the client waits for the response to an administrative request.
    */
   mayHearOfLeader(): boolean {
-    this.#holdsNews = this.#adminPending > 0
-    return !this.#holdsNews
+    this.#isLeaderChangePending = this.#adminPending > 0
+    return !this.#isLeaderChangePending
   }
 
   /** Returns the id for a new watch, or undefined if the connection has reached its limit of watches. */
@@ -356,7 +356,7 @@ export class Connection implements Worker {
     return this.#watches.size < limits.watchesPerConnectionMax ? ++this.#lastWatch : undefined
   }
 
-  watches(watch: number, started: Started): void {
+  watches(watch: number, started: WatchHandle): void {
     this.#watches.set(watch, started)
   }
 
@@ -544,7 +544,7 @@ export class Connection implements Worker {
     try {
       this.#frames.feed(chunk)
     } catch (error) {
-      return this.#broken(error)
+      return this.#closeOnError(error)
     }
     if (this.#isBehind || this.#host.turns.arrived(this) || this.#isClosed) return
     this.#isBehind = true
@@ -570,7 +570,7 @@ export class Connection implements Worker {
         this.#request(body)
       }
     } catch (error) {
-      return this.#broken(error)
+      return this.#closeOnError(error)
     }
     this.#host.unfinished.note(this, { size: this.#frames.pendingSize, isAnother: isFurther })
     if (!this.#isBehind || this.#isClosed) return
@@ -592,7 +592,7 @@ export class Connection implements Worker {
     if (this.#readsPending-- === limits.connectionReadsMax && !this.#isClosed) this.#host.turns.later(this)
   }
 
-  #broken(error: unknown): void {
+  #closeOnError(error: unknown): void {
     if (error instanceof ProtocolError) {
       this.refuse(0, 'malformed', error.detail ?? { field: 'frame', value: '', expected: error.message })
     } else {
@@ -612,7 +612,7 @@ export class Connection implements Worker {
       case 'pong':
         return
       case 'unreadable':
-        this.#came(request.id)
+        this.#noteRequestId(request.id)
         this.refuse(request.id, request.cause, request.detail)
         if (request.id === 0) this.close()
         return
@@ -627,13 +627,13 @@ export class Connection implements Worker {
    */
   #admit(request: DecodedRequest, body: Buffer): void {
     const { acks, id, operation } = request
-    const unseen = this.#unseenIn(acks)
-    this.#came(id)
+    const unseen = this.#firstInvalidAck(acks)
+    this.#noteRequestId(id)
     if (this.#principal === undefined && operation.op !== 'hello') {
       this.refuse(id, 'helloFirst')
       return this.close()
     }
-    this.#hasAsked ||= operation.op !== 'hello'
+    this.#hasSentRequest ||= operation.op !== 'hello'
     if (unseen !== undefined) {
       const detail = { field: 'acks', value: unseen, ...expecting(expect('earlierIds')) }
       return this.refuse(id, 'malformed', detail)
@@ -682,7 +682,7 @@ export class Connection implements Worker {
    * Records that a request id was received, so that the client may acknowledge the id from now on. Every request gets a
    * response, even if only a refusal.
    */
-  #came(id: number): void {
+  #noteRequestId(id: number): void {
     if (id > this.#idMax) this.#idMax = id
   }
 
@@ -690,7 +690,7 @@ export class Connection implements Worker {
    * Returns the first acknowledged id that is larger than every request id received so far, or undefined if all
    * acknowledgments are valid.
    */
-  #unseenIn(acks: readonly number[]): number | undefined {
+  #firstInvalidAck(acks: readonly number[]): number | undefined {
     for (let at = 0; at < acks.length; at++) if (acks[at]! > this.#idMax) return acks[at]
     return undefined
   }

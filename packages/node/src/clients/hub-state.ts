@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
-import type { RareLog } from '../environment/rare-log.ts'
+import type { RateLimitedLog } from '../environment/rare-log.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Access } from '../security/access.ts'
 import type { ClientServices } from './client-services.ts'
@@ -19,7 +19,7 @@ export interface HubState {
   readonly access: Access
   readonly reception: Reception
   readonly logger: Logger
-  readonly rarely: RareLog
+  readonly rarely: RateLimitedLog
   readonly connections: ReadonlySet<Connection>
   readonly bySession: Map<number, Connection>
   /** Returns the namespace of a session, or undefined if this node's ledger does not have the session. */

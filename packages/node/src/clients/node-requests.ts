@@ -98,7 +98,7 @@ export class NodeRequests {
       if (connection.adminEnded()) this.#hub.reception.tellLeader(connection)
     }
     const asked = this.#hub.services.admin(request, connection.who, connection.isAdmin)
-    this.#later(connection, id, request.op, asked, done)
+    this.#answerWhenSettled(connection, id, request.op, asked, done)
     const what = adminActionOf(request)
     if (what === undefined) return
     const by = connection.who
@@ -130,7 +130,7 @@ export class NodeRequests {
       case 'health':
         return connection.answer('health', id, { health: this.#hub.services.health(connection.restriction) })
       case 'node.examine':
-        return this.#later(connection, id, request.op, this.#examine(connection))
+        return this.#answerWhenSettled(connection, id, request.op, this.#examine(connection))
       case 'node.certificates': {
         const clients = this.#hub.reception.certificates.list()
         const certificates = { ...this.#hub.services.ownCertificates(), clients }
@@ -141,12 +141,12 @@ export class NodeRequests {
       case 'node.password':
         return this.#answers.send(connection, request.op, id, this.#hub.services.ownPassword(request.name))
       case 'backup.read':
-        this.#later(connection, id, request.op, this.#readBackup(connection, request))
+        this.#answerWhenSettled(connection, id, request.op, this.#readBackup(connection, request))
         return
       case 'history.note': {
         const noted = this.#hub.services.history?.take(request, connection)
         if (noted === undefined) return connection.refuse(id, 'internal')
-        return this.#later(connection, id, request.op, noted)
+        return this.#answerWhenSettled(connection, id, request.op, noted)
       }
       case 'mark.show':
         return this.#marks.show(connection, id, request)
@@ -157,7 +157,7 @@ export class NodeRequests {
     }
   }
 
-  #later(
+  #answerWhenSettled(
     connection: Connection,
     id: number,
     op: OperationName,

@@ -8,7 +8,7 @@ import {
   limits as wireLimits,
 } from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
-import type { RareLog } from '../environment/rare-log.ts'
+import type { RateLimitedLog } from '../environment/rare-log.ts'
 import { limits } from '../limits.ts'
 import type { LeaderHint } from '../parts/address-book.ts'
 import type { ClientStream } from '../relay/relayed-stream.ts'
@@ -37,7 +37,7 @@ export class Reception {
   readonly #access: Access
   readonly #relays: Relays
   readonly #clock: Clock
-  readonly #rarely: RareLog
+  readonly #rarely: RateLimitedLog
   /** The number of connections whose `hello` was denied, and that still wait for the deliberately delayed refusal. */
   #deniedCount = 0
 
@@ -46,7 +46,7 @@ export class Reception {
     access: Access
     relays: Relays
     clock: Clock
-    rarely: RareLog
+    rarely: RateLimitedLog
   }) {
     this.#services = options.services
     this.#access = options.access
@@ -66,7 +66,7 @@ export class Reception {
       connection.refuse(id, 'unsupportedVersion', versions)
       return connection.close()
     }
-    const principal = this.#judge(connection.stream, hi)
+    const principal = this.#authenticate(connection.stream, hi)
     if (typeof principal === 'string') return this.#deny(connection, { id, hi, why: principal })
     this.#services.credentialShown?.(principal)
     this.#services.arrivals?.accepted(arrivalOf(connection.stream, hi))
@@ -80,7 +80,10 @@ export class Reception {
       this.#welcome(connection, id, version)
   }
 
-  #judge(stream: ClientStream, { auth: token, behalf }: RequestOf<'hello'>['hi']): Principal | RefusalReason {
+  #authenticate(
+    stream: ClientStream,
+    { auth: token, behalf }: RequestOf<'hello'>['hi'],
+  ): Principal | RefusalReason {
     if ('via' in stream && stream.principal)
       return (
         this.#access.whyWithdrawn(stream.principal, true) ?? this.#access.withInstallation(stream.principal)
@@ -203,7 +206,8 @@ export class Reception {
     this.#clock.after(limits.helloDeniedMs, () => {
       this.#deniedCount--
       const expected = expecting(expect('credentials'))
-      const isFinal = why === 'revoked' && this.#hasLastWord(hi) && this.#judge(stream, hi) === why
+      const isFinal =
+        why === 'revoked' && this.#mayRefuseFinally(hi) && this.#authenticate(stream, hi) === why
       const more = { ...(reason !== undefined && { reason }), ...(isFinal && { isFinal }) }
       const named = isForCaller && ofToken !== undefined && { name: ofToken }
       connection.refuse(id, 'denied', { ...expected, why, ...more, ...named })
@@ -225,7 +229,7 @@ export class Reception {
    * not yet have a new certificate of the revoked name, so its refusal is final only for a client that cannot reach the
    * leader.
    */
-  #hasLastWord({ relay }: RequestOf<'hello'>['hi']): boolean {
+  #mayRefuseFinally({ relay }: RequestOf<'hello'>['hi']): boolean {
     const leader = this.#services.leader()?.node
     return leader !== undefined && (relay === true || leader === this.#services.identity().node)
   }

@@ -95,7 +95,7 @@ export class SessionCommands {
       connection.holdAcks(proposal.acks)
       return connection.refuse(proposal.id, refusal.cause, refusal.detail)
     }
-    if (leavesName.has(operation.op)) this.#name(connection, proposal)
+    if (operationsWithActor.has(operation.op)) this.#proposeSessionName(connection, proposal)
     replica.propose(proposal)
     if (opens) this.#credentials.note(connection, 0, operation.key)
     else if (operation.op === 'session.resume')
@@ -108,7 +108,7 @@ export class SessionCommands {
    * trail and the listings then show who gave a command, and the ledger changes only what the client's credential
    * permits.
    */
-  #name(connection: Connection, { session, call }: ClientProposal): void {
+  #proposeSessionName(connection: Connection, { session, call }: ClientProposal): void {
     const replica = this.#hub.replica()!
     const { restriction, who: by } = connection
     const named = { op: 'session.named', session, by } as const
@@ -145,7 +145,7 @@ export class SessionCommands {
         if (call && this.#hub.replica()!.ledger.isRepeated)
           connection.event({ event: 'repeated', request: id })
         const changesStatus = result.ok
-          ? leavesName.has(op)
+          ? operationsWithActor.has(op)
           : this.#hub.services.commandRefused?.(session, operation as CommandRequest, result)
         if (changesStatus) this.#onStatusChange()
         this.#applied(connection, op, session, result)
@@ -258,7 +258,7 @@ export class SessionCommands {
  * The operations for which the ledger stores the identity of the client that gave the command. Administrators need that
  * identity, because the program name alone says too little.
  */
-const leavesName: ReadonlySet<OperationName> = new Set([
+const operationsWithActor: ReadonlySet<OperationName> = new Set([
   ...Object.values(operations)
     .filter(isRecorded)
     .map(({ name }) => name),

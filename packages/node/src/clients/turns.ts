@@ -39,7 +39,7 @@ export class Share {
  */
 export class Turns<W extends Worker = Worker> {
   readonly #clock: Clock
-  readonly #row = new Set<W>()
+  readonly #queue = new Set<W>()
   /**
    * The time at which the budget for client requests ends in this turn of the event loop, or 0 if no budget has been
    * started in this turn.
@@ -60,21 +60,21 @@ export class Turns<W extends Worker = Worker> {
    * the worker is not left waiting in the queue.
    */
   arrived(worker: W): boolean {
-    if (this.#row.has(worker)) return false
+    if (this.#queue.has(worker)) return false
     // Queue the connection only if this turn's budget is used up or processing is paused. So a client with few requests
     // is served at once, even while clients with many requests wait in the queue.
     if (this.isSpent || this.isHeld) this.later(worker)
     else worker.work(new Share(this))
-    return !this.#row.has(worker)
+    return !this.#queue.has(worker)
   }
 
   later(worker: W): void {
-    this.#row.add(worker)
+    this.#queue.add(worker)
     this.#schedule()
   }
 
   forget(worker: W): void {
-    this.#row.delete(worker)
+    this.#queue.delete(worker)
   }
 
   hold(): void {
@@ -83,7 +83,7 @@ export class Turns<W extends Worker = Worker> {
 
   goOn(): void {
     this.isHeld = false
-    if (this.#row.size > 0) this.#schedule()
+    if (this.#queue.size > 0) this.#schedule()
   }
 
   /**
@@ -110,13 +110,13 @@ export class Turns<W extends Worker = Worker> {
     this.isSpent = false
     this.#untilMs = 0
     if (this.isHeld) return
-    for (const worker of [...this.#row]) {
+    for (const worker of [...this.#queue]) {
       if (this.isSpent || this.isHeld) break
       // Remove the worker from the queue before it runs. If it does not finish, it adds itself again behind the other
       // workers.
-      this.#row.delete(worker)
+      this.#queue.delete(worker)
       worker.work(new Share(this))
     }
-    if (this.#row.size > 0) this.#schedule()
+    if (this.#queue.size > 0) this.#schedule()
   }
 }

@@ -11,7 +11,7 @@ interface Frame {
  * each must be completed within a time limit. When the size limit is exceeded, the connection with the oldest partial
  * frame is closed. A client that completes its frames uses the memory only briefly.
  */
-export class Unfinished<C extends object> {
+export class PartialFrames<C extends object> {
   readonly #clock: Clock
   readonly #end: (connection: C, field: string) => void
   /** The partial frame of each connection, ordered by the time at which the frame began to arrive. */
@@ -40,7 +40,7 @@ export class Unfinished<C extends object> {
       if (size === 0) return
       this.#frames.set(connection, { size, sinceMs: this.#clock.nowMs() })
       this.size += size
-      this.#cancelLook ??= this.#clock.after(limits.frameLookMs, () => this.#look())
+      this.#cancelLook ??= this.#clock.after(limits.frameLookMs, () => this.#closeExpired())
     }
     while (this.size > limits.unfinishedSizeMax) this.#endOldest('unfinished frames')
   }
@@ -55,14 +55,15 @@ export class Unfinished<C extends object> {
     this.#cancelLook = undefined
   }
 
-  #look(): void {
+  #closeExpired(): void {
     this.#cancelLook = undefined
     const untilMs = this.#clock.nowMs() - limits.frameTimeoutMs
     for (const { sinceMs } of [...this.#frames.values()]) {
       if (sinceMs > untilMs) break
       this.#endOldest('time of a frame')
     }
-    if (this.#frames.size > 0) this.#cancelLook ??= this.#clock.after(limits.frameLookMs, () => this.#look())
+    if (this.#frames.size > 0)
+      this.#cancelLook ??= this.#clock.after(limits.frameLookMs, () => this.#closeExpired())
   }
 
   #endOldest(field: string): void {

@@ -16,7 +16,7 @@ export interface WatchFilter {
 }
 
 /** The handle of a watch (a subscription to ledger events) that was accepted. */
-export interface Started {
+export interface WatchHandle {
   /**
    * Delivers the pending events until the reader's buffer is full. Call it once after the watch starts, and whenever
    * the buffer has space again.
@@ -27,7 +27,9 @@ export interface Started {
   readonly reached: () => number
 }
 
-export type WatchStart = ({ readonly ok: true } & Started) | { readonly ok: false; readonly oldest: number }
+export type WatchStart =
+  | ({ readonly ok: true } & WatchHandle)
+  | { readonly ok: false; readonly oldest: number }
 
 interface Watch<E> {
   readonly filter: WatchFilter

@@ -19,7 +19,7 @@ export function commonSettings(config: Config): Readonly<Record<string, string>>
     ...(balancer && { balancer: shortHash(balancer.toSorted().join()) }),
     access: shortHash(JSON.stringify(access)),
     'license.vendorPublicKey': license === undefined ? '' : hashOfFile(license.vendorPublicKey),
-    ...(config.http.directory && { 'http.directory': hashOfPeople(config.http.directory) }),
+    ...(config.http.directory && { 'http.directory': hashOfRoleMapping(config.http.directory) }),
   }
 }
 
@@ -45,7 +45,11 @@ export function recoverySettings(config: Config): Readonly<Record<string, string
  * Returns a hash of the LDAP settings that decide which person gets which role. The servers and service accounts are
  * left out, because they may differ between members.
  */
-function hashOfPeople({ base, groups, nameAttribute }: NonNullable<Config['http']['directory']>): string {
+function hashOfRoleMapping({
+  base,
+  groups,
+  nameAttribute,
+}: NonNullable<Config['http']['directory']>): string {
   const roles = [groups.admin, groups.keyUser, groups.monitor]
   const dns = roles.map((names) => names?.map((dn) => dn.toLowerCase()).sort())
   return shortHash(JSON.stringify([base, dns, nameAttribute]).toLowerCase())

@@ -151,7 +151,7 @@ function refuseContradictions(config: Config, file: string): void {
       `${file}: id: ${config.id} is not one of the members (${config.members.map((member) => member.id).join(', ')}), so listen.client and listen.peer are required`,
     )
   }
-  refuseOwnAddress(config, file)
+  checkVirtualAddress(config, file)
   const trouble = process.platform === 'win32' ? windowsTrouble(config.data) : undefined
   if (trouble !== undefined) {
     throw new NodeError('CONFIG_INVALID', `${file}: data: ${JSON.stringify(config.data)}: ${trouble}`)
@@ -189,7 +189,7 @@ function refuseContradictions(config: Config, file: string): void {
  * Throws if the virtual IP address conflicts with other settings: if it is a member's own address, if the client
  * listener does not cover it, or if a load balancer is configured too.
  */
-function refuseOwnAddress({ balancer, listen, members, virtualAddress }: Config, file: string): void {
+function checkVirtualAddress({ balancer, listen, members, virtualAddress }: Config, file: string): void {
   if (virtualAddress === undefined) return
   const { address } = addressPlace(virtualAddress)
   const complain = (field: string, text: string) => {

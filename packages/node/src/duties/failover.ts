@@ -25,7 +25,7 @@ export class Failover implements Part {
   readonly #cannotLead: (id: NodeId) => boolean
   readonly #sendTail: (request: VoteRequest) => void
   /** The last pre-vote request that Raft ignored because this node still followed a leader, and its arrival time. */
-  #early: { readonly request: VoteRequest; readonly atMs: number } | undefined
+  #ignoredPreVote: { readonly request: VoteRequest; readonly atMs: number } | undefined
 
   /**
    * @param cannotLead returns true for a member that is known to be unable to lead; such a member gets no turn as a
@@ -62,8 +62,8 @@ export class Failover implements Part {
     this.#context.logger.info({ leader: id, term: replica.leadership.term, what }, 'leader is gone')
     replica.forgetLeader()
     this.#standInTurn(replica, id, 0)
-    const early = this.#early
-    this.#early = undefined
+    const early = this.#ignoredPreVote
+    this.#ignoredPreVote = undefined
     const { config, environment } = this.#context
     // Replay the pre-vote request that was ignored before this node detected the loss of the leader, unless the request
     // is older than an election timeout. A distant member detects the loss much later than a near candidate, which
@@ -83,7 +83,7 @@ export class Failover implements Part {
     const replica = this.#context.replica()!
     const { role, leader, term, id } = replica.raft
     if (role === 'leader' || role === 'candidate' || request.term !== term + 1) return
-    if (leader !== 0) this.#early = { request, atMs: this.#context.environment.clock.nowMs() }
+    if (leader !== 0) this.#ignoredPreVote = { request, atMs: this.#context.environment.clock.nowMs() }
     else if (!reaches({ lastTerm: request.logTerm, lastIndex: request.index }, replica.raft)) {
       const isElectable = this.#isElectable(id)
       if (isElectable && role === 'follower') replica.campaign()

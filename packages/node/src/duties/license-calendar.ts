@@ -6,12 +6,12 @@ import type { Replica } from '../replica/replica.ts'
  * The interval at which the leader reports the date and time to the ledger. The ledger accepts a large jump of the
  * clock only after two reports that are an hour apart.
  */
-const TELL_MS = 3_600_000
+const REPORT_INTERVAL_MS = 3_600_000
 /**
  * If the members' clocks have been changed by more than this amount, the leader reports the new time to the ledger
  * without waiting for the hourly report.
  */
-const CORRECTED_MS = 600_000
+const CLOCK_CHANGE_MIN_MS = 600_000
 const PAUSE_MS = 10_000
 
 /**
@@ -70,8 +70,8 @@ export class LicenseCalendar {
     if (term === this.#term && sinceMs < PAUSE_MS) return undefined
     const wallMs = this.#medianMs()
     if (wallMs === undefined) return undefined
-    const isCorrected = Math.abs(wallMs - this.#reportedWallMs - sinceMs) > CORRECTED_MS
-    if (this.isReported && sinceMs < TELL_MS && !isCorrected) return undefined
+    const isCorrected = Math.abs(wallMs - this.#reportedWallMs - sinceMs) > CLOCK_CHANGE_MIN_MS
+    if (this.isReported && sinceMs < REPORT_INTERVAL_MS && !isCorrected) return undefined
     this.#term = term
     this.#reportedMs = now
     this.#reportedWallMs = wallMs

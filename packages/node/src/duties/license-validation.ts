@@ -10,7 +10,7 @@ import type { Fetch, FetchAnswer, HttpProxy } from '../environment/fetch.ts'
 import type { UsageReport } from '../licenses/usage-report.ts'
 import { type ReadAnswer, readAnswer, type ValidationFailure } from '../licenses/validation-answer.ts'
 import { nonceAt, SUCCESSION_LEVEL } from '../licenses/vendor-key.ts'
-import { codeOf, type NoAnswer, VendorLine } from '../licenses/vendor-line.ts'
+import { codeOf, type NoAnswer, VendorClient } from '../licenses/vendor-line.ts'
 import { limits } from '../limits.ts'
 import type { Replica } from '../replica/replica.ts'
 
@@ -61,7 +61,7 @@ const HOUR_MS = 3_600_000
  */
 export class LicenseValidation {
   readonly #options: ValidationOptions
-  readonly #line: VendorLine
+  readonly #line: VendorClient
   /**
    * The serial number of the license key whose validation this node last applied from the log. A key with another
    * serial number is validated at once.
@@ -75,7 +75,7 @@ export class LicenseValidation {
   constructor(options: ValidationOptions) {
     this.#options = options
     const { clock, config, fetch, proxy } = options
-    this.#line = new VendorLine({ clock, fetch, proxy, timeoutMs: config.timeoutMs })
+    this.#line = new VendorClient({ clock, fetch, proxy, timeoutMs: config.timeoutMs })
   }
 
   tick(): void {
@@ -127,7 +127,7 @@ export class LicenseValidation {
         this.#isAsking = false
         this.#ended(
           request,
-          readOr(answer, request, publicKeyPem, replica.ledger.successions),
+          readAnswerOrFailure(answer, request, publicKeyPem, replica.ledger.successions),
           report?.nextDay,
         )
       })
@@ -170,7 +170,7 @@ export class LicenseValidation {
   }
 }
 
-function readOr(
+function readAnswerOrFailure(
   answer: FetchAnswer | NoAnswer,
   request: ValidationRequest,
   publicKeyPem: string,

@@ -11,7 +11,7 @@ export interface LiveSession {
   readonly minLifeMs?: number | undefined
 }
 
-interface Kept {
+interface TrackedSession {
   generation: number
   ttlMs: number
   heardMs: number
@@ -27,7 +27,7 @@ interface Kept {
  */
 export class SessionKeeper {
   readonly #clock: Clock
-  readonly #sessions = new Map<number, Kept>()
+  readonly #sessions = new Map<number, TrackedSession>()
   /**
    * The earliest time at which any session can expire, so no scan is needed before then. Activity of a client only
    * moves its expiry later.

@@ -6,7 +6,7 @@ import type { Clock } from './clock.ts'
  * The error codes of `listen` that may be temporary. At boot, the network may come up after this process starts. After
  * a restart, the previous process may still hold the port.
  */
-const passing: ReadonlySet<string> = new Set([
+const temporaryErrorCodes: ReadonlySet<string> = new Set([
   'EADDRINUSE',
   'EADDRNOTAVAIL',
   'ENETDOWN',
@@ -33,7 +33,7 @@ export async function listenPatiently<T>(options: {
       return await open()
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException
-      if (patience === undefined || patience.aborted || !passing.has(code ?? '')) throw error
+      if (patience === undefined || patience.aborted || !temporaryErrorCodes.has(code ?? '')) throw error
       logger.warn({ address, code, reason: message }, 'cannot listen yet; the node tries again')
       await new Promise<void>((resolve) => {
         const cancel = clock.after(limits.listenRetryMs, resolve)

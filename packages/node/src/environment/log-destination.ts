@@ -35,7 +35,7 @@ export class LogDestination {
    * line, so that no line is split.
    */
   #current: Buffer | undefined
-  #lostUnsaid = 0
+  #unreportedLostLines = 0
   #isBusy = false
 
   constructor(fd = 1) {
@@ -46,7 +46,7 @@ export class LogDestination {
   write(line: string): void {
     if (this.#waitingSize + line.length > limits.logBacklogSizeMax) {
       this.lost++
-      this.#lostUnsaid++
+      this.#unreportedLostLines++
       return
     }
     this.#waiting.push(line)
@@ -90,10 +90,15 @@ export class LogDestination {
 
   #take(): Buffer {
     if (this.#current !== undefined) return this.#current
-    if (this.#lostUnsaid > 0) {
-      const line = { level: 40, time: Date.now(), lines: this.#lostUnsaid, msg: 'log lines were lost' }
+    if (this.#unreportedLostLines > 0) {
+      const line = {
+        level: 40,
+        time: Date.now(),
+        lines: this.#unreportedLostLines,
+        msg: 'log lines were lost',
+      }
       this.#waiting.push(`${JSON.stringify(line)}\n`)
-      this.#lostUnsaid = 0
+      this.#unreportedLostLines = 0
     }
     this.#current = Buffer.from(this.#waiting.join(''))
     this.#waiting = []

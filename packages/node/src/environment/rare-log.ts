@@ -12,7 +12,7 @@ interface Held {
  * written at once. After that, only the latest line of that kind is written, once per `limits.rareLogMs`. Its field
  * `times` is the number of lines that it represents.
  */
-export class RareLog {
+export class RateLimitedLog {
   readonly #logger: Logger
   readonly #clock: Pick<Clock, 'after'>
   readonly #held = new Map<string, Held>()

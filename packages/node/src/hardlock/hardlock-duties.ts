@@ -20,10 +20,10 @@ export class HardlockDuties {
   readonly #admin: Pick<ClusterAdmin, 'successor' | 'handOver'>
   /**
    * The Raft term in which this leader last created an escrow (a new challenge that the hardlocks of later candidates
-   * must answer). `#leftMs` is the time of that escrow.
+   * must answer). `#escrowMs` is the time of that escrow.
    */
-  #leftTerm = -1
-  #leftMs = 0
+  #escrowTerm = -1
+  #escrowMs = 0
   /** The Raft term in which this leader last tried to transfer leadership. `#triedMs` is the time of that attempt. */
   #triedTerm = -1
   #triedMs = 0
@@ -57,7 +57,7 @@ export class HardlockDuties {
       // Commit a new hardlock challenge for later candidates, but not at the very start of the term (`isEarly`), when
       // the clients are reconnecting.
       if (book.consent !== undefined && needsProofs && !mustProve && !isEarly)
-        this.#leaveEscrow(book, replica.leadership.term)
+        this.#commitEscrow(book, replica.leadership.term)
       return
     }
     const nowMs = this.#context.environment.clock.nowMs()
@@ -140,14 +140,14 @@ export class HardlockDuties {
     replica.proposeDuty({ op: 'hardlock.proved', serial, member, term, challenge, signature })
   }
 
-  #leaveEscrow(book: HardlockBook, term: number): void {
+  #commitEscrow(book: HardlockBook, term: number): void {
     const { environment, replica } = this.#context
     const nowMs = environment.clock.nowMs()
     // Wait long enough between the first two escrows (hardlock challenges that the leader commits). Once the second one
     // exists, voters stop accepting the license key's own challenges, so all members must have answered the first one
     // by then.
     const pauseMs = book.escrows.length > 1 ? limits.hardlockEscrowMs : limits.hardlockReportAgeMs
-    if (this.#leftTerm === term && nowMs - this.#leftMs < pauseMs) return
+    if (this.#escrowTerm === term && nowMs - this.#escrowMs < pauseMs) return
     const challenge = Buffer.from(randomHex(environment, proofLimits.challengeSize), 'hex')
     const question = { secret: 'family', challenge: challenge.toString('base64') } as const
     const isAsked = this.#own.ask(book, question, (answer) => {
@@ -156,7 +156,7 @@ export class HardlockDuties {
       now.proposeDuty({ op: 'hardlock.verifier', ...makeVerifier(challenge, answer) })
     })
     if (!isAsked) return
-    this.#leftTerm = term
-    this.#leftMs = nowMs
+    this.#escrowTerm = term
+    this.#escrowMs = nowMs
   }
 }

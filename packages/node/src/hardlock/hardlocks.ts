@@ -5,7 +5,7 @@ import type { DutyRequest } from '@tranca/protocol'
 import type { Eligibility, VoteRequest } from '@tranca/raft-ts'
 import type { Sentence } from '@tranca/tool/sentences'
 import { randomHex } from '../environment/environment.ts'
-import { RareLog } from '../environment/rare-log.ts'
+import { RateLimitedLog } from '../environment/rare-log.ts'
 import { limits } from '../limits.ts'
 import type { ClusterAdmin } from '../members/cluster-admin.ts'
 import { LastResort } from '../members/last-resort.ts'
@@ -38,7 +38,7 @@ export class Hardlocks implements Part {
   readonly #meetings: Meetings
   readonly #duties: HardlockDuties
   readonly #lastResort: LastResort
-  readonly #log: RareLog
+  readonly #log: RateLimitedLog
   #leaderlessMs: number
   #reportedMs = Number.NEGATIVE_INFINITY
   #reported = ''
@@ -54,7 +54,7 @@ export class Hardlocks implements Part {
    * The time since which all members exchange reports about their hardlocks (USB or TPM keys). It is infinite while the
    * feature level is too low for these reports.
    */
-  #tellingMs = Number.POSITIVE_INFINITY
+  #reportingSinceMs = Number.POSITIVE_INFINITY
 
   /**
    * @param stand is called when this member's hardlock (USB or TPM key) becomes ready, for example after a start. If
@@ -73,7 +73,7 @@ export class Hardlocks implements Part {
     this.#keeper = new BookKeeper(ledger)
     this.#reports = new Reports(clock)
     this.#lastResort = new LastResort(clock, config.timing.electionMs)
-    this.#log = new RareLog(logger, clock)
+    this.#log = new RateLimitedLog(logger, clock)
     this.#leaderlessMs = clock.nowMs()
     const consent = {
       lists: (serial: string) => this.#keeper.lists(serial) && !this.#own.isForeign(serial),
@@ -116,11 +116,11 @@ export class Hardlocks implements Part {
     [
       FrameKind.hardlock,
       (from, bytes) => {
-        if (!this.#isKnownToAll) return
+        if (!this.#usesProofs) return
         const { term, ...shown } = Reports.decode(bytes)
         // Ignore a hardlock report for a Raft term that has already begun, because it may be a replayed recording. The
         // sender's next report follows shortly.
-        if (term > (this.#context.replica()?.leadership.term ?? 0)) this.#heard(from, term, shown)
+        if (term > (this.#context.replica()?.leadership.term ?? 0)) this.#recordReport(from, term, shown)
       },
     ],
     [FrameKind.hardlockMeeting, (from, bytes) => this.#meetings.take(this.#keeper.read(), from, bytes)],
@@ -169,7 +169,7 @@ export class Hardlocks implements Part {
    */
   mayLead(member: number): boolean {
     return (
-      !this.#isKnownToAll ||
+      !this.#usesProofs ||
       this.#keeper.read().consent === undefined ||
       this.#reports.of(member)?.isProved === true
     )
@@ -182,7 +182,7 @@ export class Hardlocks implements Part {
    */
   provers(consent: HardlockConsent, except = ''): number[] | undefined {
     const { config, environment } = this.#context
-    if (environment.clock.nowMs() - this.#tellingMs < config.timing.electionMs) return undefined
+    if (environment.clock.nowMs() - this.#reportingSinceMs < config.timing.electionMs) return undefined
     const book = { ...this.#keeper.read(), consent }
     return this.#reports.having(
       consent.devices.filter(
@@ -205,8 +205,8 @@ export class Hardlocks implements Part {
     const { term } = replica.leadership
     const licensed = this.#keeper.licensed()
     const isPrepared = this.#own.prepare(licensed)
-    if (this.#isKnownToAll)
-      this.#tellingMs = Math.min(this.#tellingMs, this.#context.environment.clock.nowMs())
+    if (this.#usesProofs)
+      this.#reportingSinceMs = Math.min(this.#reportingSinceMs, this.#context.environment.clock.nowMs())
     if (this.#isDemanded && isPrepared) {
       this.#isDemanded = false
       if (replica.leadership.leader === 0 && replica.leadership.role === 'follower') replica.campaign()
@@ -214,7 +214,7 @@ export class Hardlocks implements Part {
     // A member reports its hardlocks (USB or TPM keys) even before a license key requires one. So an administrator who
     // installs such a key can see whether any member has a device that the key lists.
     const isReported = licensed.consent !== undefined || this.#own.all.length > 0
-    if (isReported && this.#isKnownToAll) this.#report(licensed, term + 1)
+    if (isReported && this.#usesProofs) this.#report(licensed, term + 1)
     if (book.consent !== undefined) {
       this.#meetings.tick(book, term, this.#reports.withDevice(this.#context.config.id))
     }
@@ -355,7 +355,7 @@ export class Hardlocks implements Part {
    * True once the feature level guarantees that all members use signed hardlock proofs. Older releases send and expect
    * other data, so no candidate is refused below that level.
    */
-  get #isKnownToAll(): boolean {
+  get #usesProofs(): boolean {
     return this.#context.ledger().hardlocks.needsProofs
   }
 
@@ -365,7 +365,7 @@ export class Hardlocks implements Part {
    */
   #judge({ from, term, proof, index, logTerm }: VoteRequest): Uint8Array | undefined {
     const book = this.#keeper.read()
-    if (book.consent === undefined || !this.#isKnownToAll) return undefined
+    if (book.consent === undefined || !this.#usesProofs) return undefined
     const shown = proof && decodeProof(proof)
     const demand = judge(book, {
       member: from,
@@ -452,13 +452,13 @@ export class Hardlocks implements Part {
     this.#reportedTerm = term
     this.#reportedMs = nowMs
     const proof = this.#proof(book, term)
-    this.#heard(config.id, term, { proof, present, waitingTpms })
+    this.#recordReport(config.id, term, { proof, present, waitingTpms })
     this.#own.prepareToLead(book, term)
     const body = Reports.encode(term, proof, present, waitingTpms)
     for (const { id } of members.all()) if (id !== config.id) this.#peers.send(id, FrameKind.hardlock, [body])
   }
 
-  #heard(member: number, term: number, { proof, ...devices }: Shown): void {
+  #recordReport(member: number, term: number, { proof, ...devices }: Shown): void {
     const book = this.#keeper.licensed()
     const rivals = this.#rivals(book, member, proof.serial)
     const metLately = this.#meetings.lately(member)

@@ -37,7 +37,7 @@ export class HeldDevice {
   readonly #clock: Clock
   readonly #lookMs: number
   readonly #open: OpenDevice
-  readonly #counts: (serial: string) => boolean
+  readonly #isAccepted: (serial: string) => boolean
   readonly #changed: () => void
   readonly #hasClone: (serial: string) => boolean
   #hardlock: Hardlock | undefined
@@ -53,7 +53,7 @@ export class HeldDevice {
   #sinceMs: number
   #askedMs = Number.NEGATIVE_INFINITY
   /** The time of the last attempt to open the hardlock (USB or TPM key), or to find another device in its place. */
-  #soughtMs = Number.NEGATIVE_INFINITY
+  #lastOpenAttemptMs = Number.NEGATIVE_INFINITY
 
   /**
    * @param options.lookMs the interval between two checks that the hardlock (USB or TPM key) is present
@@ -71,7 +71,7 @@ export class HeldDevice {
     this.#clock = options.clock
     this.#lookMs = options.lookMs
     this.#open = options.open
-    this.#counts = options.counts ?? (() => true)
+    this.#isAccepted = options.counts ?? (() => true)
     this.#hasClone = options.hasClone ?? (() => false)
     this.#changed = options.changed
     this.#sinceMs = options.clock.nowMs()
@@ -122,7 +122,7 @@ export class HeldDevice {
   }
 
   start(): void {
-    this.#look()
+    this.#poll()
   }
 
   /**
@@ -133,7 +133,7 @@ export class HeldDevice {
     const hardlock = this.#hardlock!
     this.#askedMs = this.#clock.nowMs()
     const asked = hardlock.challenge(Buffer.from(challenge, 'base64'), secret)
-    this.#bounded(limits.hardlockAnswerMs, asked, answered)
+    this.#withTimeout(limits.hardlockAnswerMs, asked, answered)
   }
 
   async stop(): Promise<void> {
@@ -143,15 +143,15 @@ export class HeldDevice {
     await hardlock?.close()
   }
 
-  #look(): void {
+  #poll(): void {
     if (this.#isStopped) return
-    this.#clock.after(this.#lookMs, () => this.#look())
+    this.#clock.after(this.#lookMs, () => this.#poll())
     if (this.#isBusy) return
     const hardlock = this.#hardlock
-    const isOtherDue = this.#clock.nowMs() - this.#soughtMs >= limits.hardlockOtherMs
+    const isOtherDue = this.#clock.nowMs() - this.#lastOpenAttemptMs >= limits.hardlockOtherMs
     if (hardlock?.tpm?.hasNewClone()) this.#openWithNewClone(hardlock)
-    else if (hardlock && isOtherDue && !this.#counts(hardlock.device.serial)) this.#lookForOther(hardlock)
-    else if (hardlock) this.#bounded(limits.hardlockPresenceMs, hardlock.present(), () => {})
+    else if (hardlock && isOtherDue && !this.#isAccepted(hardlock.device.serial)) this.#lookForOther(hardlock)
+    else if (hardlock) this.#withTimeout(limits.hardlockPresenceMs, hardlock.present(), () => {})
     else if (isOtherDue || !this.#waitsForClone) this.#take(this.#open())
   }
 
@@ -165,8 +165,8 @@ export class HeldDevice {
   }
 
   #take(opening: Promise<Hardlock>): void {
-    this.#soughtMs = this.#clock.nowMs()
-    this.#bounded(limits.hardlockOpenMs, opening, (opened) => this.#opened(opened))
+    this.#lastOpenAttemptMs = this.#clock.nowMs()
+    this.#withTimeout(limits.hardlockOpenMs, opening, (opened) => this.#opened(opened))
     // Close the device if it was opened too late, or if this member has stopped meanwhile. While a device stays open,
     // it cannot be opened again.
     opening.then((opened) => (this.#hardlock === opened ? undefined : opened.close())).catch(() => undefined)
@@ -186,10 +186,10 @@ export class HeldDevice {
    * installed, or may have been revoked since.
    */
   #lookForOther(held: Hardlock): void {
-    this.#soughtMs = this.#clock.nowMs()
+    this.#lastOpenAttemptMs = this.#clock.nowMs()
     const opening = this.#open().catch(() => undefined)
-    this.#bounded(limits.hardlockOpenMs, opening, (other) => {
-      if (other === undefined || !this.#counts(other.device.serial)) return
+    this.#withTimeout(limits.hardlockOpenMs, opening, (other) => {
+      if (other === undefined || !this.#isAccepted(other.device.serial)) return
       this.#opened(other)
       held.close().catch(() => undefined)
     })
@@ -197,7 +197,7 @@ export class HeldDevice {
   }
 
   #opened(hardlock: Hardlock): void {
-    this.#soughtMs = this.#clock.nowMs()
+    this.#lastOpenAttemptMs = this.#clock.nowMs()
     this.#hardlock = hardlock
     this.#trouble = undefined
     this.#waitingTpm = undefined
@@ -209,7 +209,7 @@ export class HeldDevice {
    * Waits for an operation on the hardlock (USB or TPM key), with a timeout. After the timeout, the device is treated
    * as missing. It stays marked as busy until the operation really ends, however late that is.
    */
-  #bounded<T>(ms: number, work: Promise<T>, done: (result: T) => void): void {
+  #withTimeout<T>(ms: number, work: Promise<T>, done: (result: T) => void): void {
     const before = this.#hardlock
     let isLate = false
     const cancel = this.#clock.after(ms, () => {

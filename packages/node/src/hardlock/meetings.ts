@@ -75,7 +75,7 @@ export class Meetings {
       const peer = this.#peer(member)
       if (nowMs < peer.quarantinedMs) continue
       peer.asked = { nonce: this.#nonce(), term, atMs: nowMs }
-      this.#say(member, { nonce: peer.asked.nonce, term })
+      this.#sendMessage(member, { nonce: peer.asked.nonce, term })
     }
   }
 
@@ -100,7 +100,7 @@ export class Meetings {
     const nonces = { proverNonce: own, verifierNonce: nonce }
     const challenge = this.#challenge(book, { prover: this.#self, verifier: from, term, ...nonces })
     this.#own.ask(book, { secret: 'family', challenge }, (answer) => {
-      this.#say(from, { nonce, term, answer: { nonce: own, tag: tagOf(answer).toString('base64') } })
+      this.#sendMessage(from, { nonce, term, answer: { nonce: own, tag: tagOf(answer).toString('base64') } })
     })
   }
 
@@ -133,7 +133,7 @@ export class Meetings {
     return challengeOf({ cluster: this.#cluster, hardlock, ...meeting }).toString('base64')
   }
 
-  #say(member: number, message: Message): void {
+  #sendMessage(member: number, message: Message): void {
     this.#send(member, Buffer.from(JSON.stringify(message)))
   }
 

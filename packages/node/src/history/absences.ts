@@ -7,7 +7,7 @@ import type { PeerHub } from '../peers/peer-hub.ts'
  * is only a reconnection, and a restart gets a separate line in the history.
  */
 const AWAY_MS = 3_000
-const LOOK_MS = 500
+const CHECK_INTERVAL_MS = 500
 const KIND = 'absence.ended'
 
 /**
@@ -18,7 +18,7 @@ export class Absences implements Part {
   readonly #context: NodeContext
   readonly #peers: Pick<PeerHub, 'isConnected'>
   readonly #awaySinceMs = new Map<number, number>()
-  #lookedMs = Number.NEGATIVE_INFINITY
+  #checkedMs = Number.NEGATIVE_INFINITY
   #servingMs = 0
 
   constructor(context: NodeContext, peers: Pick<PeerHub, 'isConnected'>) {
@@ -41,8 +41,8 @@ export class Absences implements Part {
   tick(): void {
     const { config, environment, members, replica } = this.#context
     const nowMs = environment.clock.nowMs()
-    if (nowMs - this.#lookedMs < LOOK_MS) return
-    this.#lookedMs = nowMs
+    if (nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return
+    this.#checkedMs = nowMs
     const { isServing, leadership } = replica()!
     // While another member leads, count only the last `AWAY_MS` of the time for which a member has been unreachable.
     // That leader has already recorded any older absence, unless only this member lost the connection.

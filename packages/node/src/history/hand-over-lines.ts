@@ -19,7 +19,7 @@ const VALID_ELECTIONS = 4
  * the line in the first Raft entry of its term, so a failed transfer leaves no line.
  */
 export class HandOverLines implements Part {
-  readonly messages = new Map([[FrameKind.handOver, (_: number, bytes: Buffer) => this.#hear(bytes)]])
+  readonly messages = new Map([[FrameKind.handOver, (_: number, bytes: Buffer) => this.#receiveLine(bytes)]])
   readonly #context: NodeContext
   readonly #peers: Pick<PeerHub, 'send'>
   #offered: { readonly line: Line; readonly untilMs: number } | undefined
@@ -56,7 +56,7 @@ export class HandOverLines implements Part {
    *
    * @throws if the bytes are not a line about a transfer of leadership
    */
-  #hear(bytes: Buffer): void {
+  #receiveLine(bytes: Buffer): void {
     const { operation: line } = decodeOperation(bytes)
     if (line.op !== 'history.written' || line.kind !== 'leader.handedOver')
       throw new RangeError(`${line.op} in place of the line of a hand-over`)

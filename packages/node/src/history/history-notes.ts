@@ -48,7 +48,7 @@ const LEVEL = duties['history.noted'].level
  */
 const FORBIDDEN_LEVEL = 6
 const NOTES_MAX = 64
-const AGAIN_MS = 2_000
+const RESEND_MS = 2_000
 const WAITING_MAX = 1_000
 
 /**
@@ -57,7 +57,7 @@ const WAITING_MAX = 1_000
  * its own Raft log.
  */
 export class HistoryNotes implements Part {
-  readonly messages = new Map([[FrameKind.notes, (_: number, bytes: Buffer) => this.#forwarded(bytes)]])
+  readonly messages = new Map([[FrameKind.notes, (_: number, bytes: Buffer) => this.#receiveBatch(bytes)]])
   readonly #context: NodeContext
   readonly #peers: Pick<PeerHub, 'send'>
   readonly #queue = new NoteQueue()
@@ -66,10 +66,10 @@ export class HistoryNotes implements Part {
   #offeredMs = Number.NEGATIVE_INFINITY
   /**
    * The callbacks of the requests that wait until the batch in flight has been written to the history (audit trail).
-   * Requests whose events are still queued wait in `#waiting` instead.
+   * Requests whose events are still queued wait in `#waitingForQueue` instead.
    */
   #waitingForBatch: ((result: Result) => void)[] = []
-  #waiting: ((result: Result) => void)[] = []
+  #waitingForQueue: ((result: Result) => void)[] = []
 
   constructor(context: NodeContext, peers: Pick<PeerHub, 'send'>) {
     this.#context = context
@@ -87,12 +87,13 @@ export class HistoryNotes implements Part {
     if (from !== '' && isIP(from) === 0) {
       return refuse('invalid', { field: 'from', value: from, ...expecting(expect('ipAddress')) })
     }
-    if (this.#waiting.length >= WAITING_MAX) return refuse('busy', { field: 'notes', max: WAITING_MAX })
+    if (this.#waitingForQueue.length >= WAITING_MAX)
+      return refuse('busy', { field: 'notes', max: WAITING_MAX })
     const by = from === '' ? reporter.who : formatActor({ who, program: GATEWAY, from, via: reporter.via })
     this.#add({ kind, name, by, value, reason, count, firstMs: this.#nowMs - ageMs })
     if (isRefusalKind(kind)) return DONE
     return new Promise((resolve) => {
-      this.#waiting.push(resolve)
+      this.#waitingForQueue.push(resolve)
       this.#offer()
     })
   }
@@ -127,7 +128,7 @@ export class HistoryNotes implements Part {
       from: isIP(from) === 0 ? withoutPort(from) : from,
       via: via && withoutPort(via),
     })
-    this.#add({ kind: 'request.refused', name: op, by, ...lackOf(forbidden) })
+    this.#add({ kind: 'request.refused', name: op, by, ...missingPermissionOf(forbidden) })
   }
 
   backupRead(by: string): void {
@@ -172,11 +173,11 @@ export class HistoryNotes implements Part {
     if (command.op !== 'history.noted' || command.batch !== this.#batch?.batch) return
     this.#batch = undefined
     for (const resolve of this.#waitingForBatch.splice(0)) resolve(DONE)
-    if (this.#waiting.length > 0) this.#context.environment.clock.endOfTurn(() => this.#offer())
+    if (this.#waitingForQueue.length > 0) this.#context.environment.clock.endOfTurn(() => this.#offer())
   }
 
   stop(): void {
-    for (const resolve of [...this.#waitingForBatch.splice(0), ...this.#waiting.splice(0)])
+    for (const resolve of [...this.#waitingForBatch.splice(0), ...this.#waitingForQueue.splice(0)])
       resolve(refuse('uncertain'))
   }
 
@@ -206,7 +207,7 @@ export class HistoryNotes implements Part {
     const leader = replica()?.leadership.leader ?? 0
     if (leader === 0 || ledger().level < LEVEL) return
     this.#batch ??= this.#nextBatch()
-    if (this.#nowMs - this.#offeredMs < AGAIN_MS) return
+    if (this.#nowMs - this.#offeredMs < RESEND_MS) return
     const isOffered =
       leader === config.id
         ? this.#propose(this.#batch)
@@ -218,7 +219,7 @@ export class HistoryNotes implements Part {
     const notes = this.#queue.take(NOTES_MAX).map(({ firstMs, ...note }) => {
       return { ...note, ageMs: Math.min(Math.round(this.#nowMs - firstMs), Number.MAX_SAFE_INTEGER) }
     })
-    if (this.#queue.size === 0) this.#waitingForBatch = this.#waiting.splice(0)
+    if (this.#queue.size === 0) this.#waitingForBatch = this.#waitingForQueue.splice(0)
     this.#offeredMs = Number.NEGATIVE_INFINITY
     return { op: 'history.noted', batch: randomHex(this.#context.environment, 8), notes }
   }
@@ -233,7 +234,7 @@ export class HistoryNotes implements Part {
    *
    * @throws if the bytes are not such a batch
    */
-  #forwarded(bytes: Buffer): void {
+  #receiveBatch(bytes: Buffer): void {
     const { operation } = decodeOperation(bytes)
     if (operation.op !== 'history.noted')
       throw new RangeError(`${operation.op} in place of notes for the history`)
@@ -249,7 +250,7 @@ function withoutPort(remote: string): string {
   return remote.replace(/:\d+$/, '').replace(/^::ffff:/, '')
 }
 
-function lackOf(forbidden: Forbidden): Pick<Note, 'reason' | 'value'> {
+function missingPermissionOf(forbidden: Forbidden): Pick<Note, 'reason' | 'value'> {
   if ('needs' in forbidden) return { reason: 'role', value: forbidden.needs }
   if ('name' in forbidden) return { reason: 'name', value: fitted(forbidden.name, 160) }
   return { reason: 'namespace', value: fitted(forbidden.namespace || '*', 160) }

@@ -27,7 +27,7 @@ export class HistorySender implements Part {
    */
   #target: Target | undefined
   #cancel: Cancel | undefined
-  #cancelLast: Cancel | undefined
+  #cancelPreviousTarget: Cancel | undefined
   #failures = 0
   #nextMs = 0
 
@@ -46,7 +46,7 @@ export class HistorySender implements Part {
     const lines = history.after(target.sent, this.#failures === 0 ? LINES_MAX : LINES_MIN)
     if (lines.length > 0)
       this.#cancel = sendLines(this.#context, this.#security, target, lines, (failure) =>
-        this.#ended(target, lines, failure),
+        this.#deliveryEnded(target, lines, failure),
       )
   }
 
@@ -55,7 +55,7 @@ export class HistorySender implements Part {
   }
 
   stop(): void {
-    this.#cancelLast?.()
+    this.#cancelPreviousTarget?.()
     this.#cancel?.()
     this.#cancel = undefined
     this.#target = undefined
@@ -81,8 +81,8 @@ export class HistorySender implements Part {
     if (before === undefined || before.url === next?.url) return
     const lines = this.#context.ledger().history.after(before.sent, LINES_MAX)
     const last = lines.findLastIndex(({ kind }) => kind === 'history.target')
-    this.#cancelLast?.()
-    this.#cancelLast = sendLines(
+    this.#cancelPreviousTarget?.()
+    this.#cancelPreviousTarget = sendLines(
       this.#context,
       this.#security,
       before,
@@ -91,7 +91,7 @@ export class HistorySender implements Part {
     )
   }
 
-  #ended(target: Target, lines: Lines, failure: string): void {
+  #deliveryEnded(target: Target, lines: Lines, failure: string): void {
     const { environment, ledger, replica } = this.#context
     this.#cancel = undefined
     const [first, last] = [lines[0]!.id, lines.at(-1)!.id]

@@ -2,13 +2,13 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { LATE_REPORT_MS } from './outages.ts'
 
-const LOOK_MS = 1_000
+const CHECK_INTERVAL_MS = 1_000
 const HOUR_MS = 3_600_000
 /**
  * The time for which an incident stays open after its fault has ended, by kind of fault. A repetition within this time
  * belongs to the same incident.
  */
-const TOGETHER_MS: Readonly<Record<string, number>> = {
+const SAME_INCIDENT_MS: Readonly<Record<string, number>> = {
   'sessions.lost': 60_000,
   'sessions.silent': 60_000,
   'users.unserved': 600_000,
@@ -27,7 +27,7 @@ const LINES_MAX = 1_000
  */
 export class IncidentCloser implements Part {
   readonly #context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
-  #lookedMs = Number.NEGATIVE_INFINITY
+  #checkedMs = Number.NEGATIVE_INFINITY
 
   constructor(context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>) {
     this.#context = context
@@ -36,8 +36,8 @@ export class IncidentCloser implements Part {
   tick(): void {
     const replica = this.#context.replica()
     const nowMs = this.#context.environment.clock.nowMs()
-    if (!replica?.isServing || nowMs - this.#lookedMs < LOOK_MS) return
-    this.#lookedMs = nowMs
+    if (!replica?.isServing || nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return
+    this.#checkedMs = nowMs
     this.#endShortages()
     const { history, incidents } = this.#context.ledger()
     let lines: ReturnType<typeof history.after> | undefined
@@ -51,7 +51,7 @@ export class IncidentCloser implements Part {
       if (end === undefined) continue
       const calmMs = replica.clusterClock.nowMs() - end.timeMs
       if (calmMs < HOUR_MS && !(hit && end.wallMs - sinceMs >= HOUR_MS)) {
-        if (awaited.length > 0 || calmMs < (TOGETHER_MS[kind] ?? 0)) continue
+        if (awaited.length > 0 || calmMs < (SAME_INCIDENT_MS[kind] ?? 0)) continue
         lines ??= history.list(undefined, LINES_MAX).lines
         const earlier = lines.filter(
           (line) =>

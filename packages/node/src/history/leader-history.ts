@@ -73,7 +73,7 @@ export class LeaderHistory implements Part {
     this.#candidates.clear()
     if (now.leader !== 0 && now.role !== 'leader') this.#lostMs = undefined
     if (before.leader === 0 || now.leader === before.leader) return
-    const heardNothingMs = now.role === 'preCandidate' ? config.timing.electionMs : this.#probedMs()
+    const heardNothingMs = now.role === 'preCandidate' ? config.timing.electionMs : this.#leaderSilenceMs()
     this.#lostMs = environment.clock.nowMs() - heardNothingMs
     this.#isHandedOver = before.role === 'follower' && now.role === 'candidate'
   }
@@ -115,7 +115,7 @@ export class LeaderHistory implements Part {
    * leader's machine and find it down. Returns 0 for a shorter silence, which is only the normal time since the last
    * heartbeat.
    */
-  #probedMs(): number {
+  #leaderSilenceMs(): number {
     const { config, replica } = this.#context
     const silentMs = (replica()?.raft.silentTicks ?? 0) * ticksOf(config.timing).tickMs
     return silentMs >= (probeAfterMs(config) ?? Number.POSITIVE_INFINITY) ? silentMs : 0

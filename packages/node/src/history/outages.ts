@@ -52,7 +52,9 @@ export function outageDuty(outage: Outage): RequestOf<'incident.changed'> {
  * votes.
  */
 export class Outages implements Part {
-  readonly messages = new Map([[FrameKind.outage, (from: number, bytes: Buffer) => this.#hear(from, bytes)]])
+  readonly messages = new Map([
+    [FrameKind.outage, (from: number, bytes: Buffer) => this.#receiveReport(from, bytes)],
+  ])
   readonly #context: NodeContext
   readonly #peers: Pick<PeerHub, 'isConnected' | 'send'>
   readonly #noticeMs: number
@@ -67,7 +69,7 @@ export class Outages implements Part {
    * A report about an outage that may have been too late for the election, and still has to be sent or recorded. It is
    * this member's own report or, on the leader, the report of another member.
    */
-  #late: (Report & { readonly untilMs: number }) | undefined
+  #lateReport: (Report & { readonly untilMs: number }) | undefined
   #tickMs: number | undefined
   /**
    * The latest period in which this process was paused, and the Raft term at that time. While it is set, this member's
@@ -88,7 +90,7 @@ export class Outages implements Part {
     this.#checkPause(nowMs)
     if (this.#pause?.term === leadership.term) return
     if (isServing || (leadership.role !== 'leader' && leadership.leader !== 0)) {
-      this.#led(nowMs - (isServing ? 0 : raft.silentTicks * ticksOf(config.timing).tickMs))
+      this.#recordHasLeader(nowMs - (isServing ? 0 : raft.silentTicks * ticksOf(config.timing).tickMs))
       this.#passLateReport(nowMs)
       return
     }
@@ -97,7 +99,7 @@ export class Outages implements Part {
   }
 
   serving(): void {
-    this.#led(this.#context.environment.clock.nowMs())
+    this.#recordHasLeader(this.#context.environment.clock.nowMs())
   }
 
   preVoted(candidate: number): void {
@@ -153,14 +155,14 @@ export class Outages implements Part {
   }
 
   #passLateReport(nowMs: number): void {
-    const late = this.#late
+    const late = this.#lateReport
     if (late === undefined) return
     const { isServing, leadership } = this.#context.replica()!
     if (
       nowMs > late.untilMs ||
       (isServing ? this.#revise(late, nowMs) : this.#send(leadership.leader, late, nowMs))
     )
-      this.#late = undefined
+      this.#lateReport = undefined
   }
 
   /**
@@ -189,9 +191,9 @@ export class Outages implements Part {
     })
   }
 
-  #led(atMs: number): void {
+  #recordHasLeader(atMs: number): void {
     const own = this.#away.size > 0 && this.#ownReport()
-    if (own) this.#late = { ...own, untilMs: atMs + LATE_REPORT_MS }
+    if (own) this.#lateReport = { ...own, untilMs: atMs + LATE_REPORT_MS }
     this.#ledMs = atMs
     if (this.#away.size > 0) this.#away.clear()
     if (this.#reports.size > 0) this.#reports.clear()
@@ -220,7 +222,7 @@ export class Outages implements Part {
    *
    * @throws if the bytes are not a valid report
    */
-  #hear(member: number, bytes: Buffer): void {
+  #receiveReport(member: number, bytes: Buffer): void {
     const [ageMs = -1, ...away] = Array.from({ length: Math.min(bytes.length / 8, 64) }, (_, at) =>
       bytes.readDoubleBE(8 * at),
     )
@@ -229,6 +231,6 @@ export class Outages implements Part {
     const nowMs = environment.clock.nowMs()
     const report = { member, ledMs: nowMs - ageMs, away }
     if (replica()?.leadership.role !== 'leader') this.#reports.set(member, report)
-    else if (away.length > 0) this.#late = { ...report, untilMs: nowMs + LATE_REPORT_MS }
+    else if (away.length > 0) this.#lateReport = { ...report, untilMs: nowMs + LATE_REPORT_MS }
   }
 }

@@ -4,7 +4,7 @@ import { type Note, noteKey, summed, withoutDetails } from '@tranca/messages'
  * The limit on distinct refusals (of connections, sign-ins or requests) that are tracked separately at the same time.
  * Further refusals lose their details, and are counted only by kind.
  */
-const KINDS_MAX = 30
+const TRACKED_MAX = 30
 const FIRST_WAIT_MS = 10_000
 const WAIT_MAX_MS = 3_600_000
 /**
@@ -32,7 +32,7 @@ export class RefusalThrottle {
   }
 
   add(given: Note, nowMs: number): void {
-    const hasRoom = this.#entries.size < KINDS_MAX || this.#entries.has(noteKey(given))
+    const hasRoom = this.#entries.size < TRACKED_MAX || this.#entries.has(noteKey(given))
     const note = hasRoom ? given : withoutDetails(given)
     const entry = this.#entries.get(noteKey(note))
     if (entry !== undefined) {

@@ -43,7 +43,7 @@ export function usageReport(
   // stated none is an older release, which refuses reports with features.
   const hasFeatures = options.isDetailed && since.usageTerms !== undefined
   for (; day < today; day += 1) {
-    const plain = dayOf(ledger, day * DAY_MS, options)
+    const plain = rowsOfDay(ledger, day * DAY_MS, options)
     const more = hasFeatures ? withFeatures(plain, ledger, day * DAY_MS) : plain
     const isFull = sizeOf(rows) + sizeOf(more) > (options.isDetailed ? USAGE_HOURLY_ROWS : USAGE_ROWS_MAX)
     if (isFull && rows.length > 0) break
@@ -70,7 +70,7 @@ function withFeatures(rows: UsageDay[], ledger: Pick<Ledger, 'usageOf'>, fromMs:
     ...apart.map((use) => ({ ...use, key: `${HOMOLOGATION_USE}/${use.key}` })),
     ...usedOn(ledger, fromMs, 'feature').toSorted((a, b) => b.unitMs - a.unitMs),
   ]
-  const none = { day: textOf(fromMs), unitMs: 0, checkouts: 0, peak: 0, denied: 0 }
+  const none = { day: formatDay(fromMs), unitMs: 0, checkouts: 0, peak: 0, denied: 0 }
   const onlyApart = apart
     .map(({ key }) => ({ ...none, product: Number(key) }))
     .filter(({ product }) => !rows.some((row) => row.product === product))
@@ -86,13 +86,13 @@ function withFeatures(rows: UsageDay[], ledger: Pick<Ledger, 'usageOf'>, fromMs:
   return sizeOf(detailed) > USAGE_HOURLY_ROWS ? rows : detailed
 }
 
-function dayOf(
+function rowsOfDay(
   ledger: Pick<Ledger, 'usageOf' | 'hourlyUse'>,
   fromMs: number,
   { isDetailed }: ReportOptions,
 ): UsageDay[] {
   const used = usedOn(ledger, fromMs, 'product')
-  const day = textOf(fromMs)
+  const day = formatDay(fromMs)
   const hasDetails = isDetailed && used.length <= USAGE_HOURLY_ROWS
   const byProduct = ledger.hourlyUse(fromMs)
   return used.map(
@@ -111,7 +111,7 @@ function dayOf(
   )
 }
 
-const textOf = (dayMs: number): string => new Date(dayMs).toISOString().slice(0, 10)
+const formatDay = (dayMs: number): string => new Date(dayMs).toISOString().slice(0, 10)
 
 /** Returns the license use of one day, by product or by feature. Reads all pages of the ledger's result. */
 function usedOn(

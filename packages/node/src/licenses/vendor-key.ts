@@ -99,13 +99,13 @@ function readProxy(validation: NonNullable<Config['license']>['validation']): Ht
   if (url === undefined && proxyCa === undefined) return undefined
   return {
     url,
-    ca: readNamed('proxyCa', proxyCa, (file) => {
+    ca: readValidationFile('proxyCa', proxyCa, (file) => {
       const ca = readPem(file)
       // Parse the certificate only to validate it: the constructor throws if the text is not a certificate.
       new X509Certificate(ca)
       return ca
     }),
-    login: readNamed('proxyLoginFile', proxyLoginFile, (file) => {
+    login: readValidationFile('proxyLoginFile', proxyLoginFile, (file) => {
       const login = readSecret(file, { ownerOnly: true }).trim()
       if (!/^[^:\p{Cc}]+:\P{Cc}*$/u.test(login)) throw new Error('expected one line, user:password')
       return login
@@ -117,7 +117,7 @@ function readProxy(validation: NonNullable<Config['license']>['validation']): Ht
  * Reads the file that a `license.validation` setting names, and reports a failure as a configuration error. Returns
  * undefined if the setting is absent. The error messages of `read` must never quote the content of the file.
  */
-function readNamed(
+function readValidationFile(
   field: string,
   file: string | undefined,
   read: (file: string) => string,

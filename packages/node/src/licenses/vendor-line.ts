@@ -11,12 +11,12 @@ export interface NoAnswer {
 }
 
 /** Sends a member's HTTP requests to the vendor's service, each with a timeout. All connections are outbound. */
-export class VendorLine {
+export class VendorClient {
   readonly #clock: Clock
   readonly #fetch: Fetch
   readonly #proxy: HttpProxy | undefined
   readonly #timeoutMs: number
-  readonly #asking = new Set<Cancel>()
+  readonly #pendingRequests = new Set<Cancel>()
 
   constructor(options: {
     clock: Clock
@@ -41,13 +41,13 @@ export class VendorLine {
       // Settles the request to the vendor with whichever comes first: the response, the timeout or a cancellation.
       // Later calls are ignored.
       const end = (result: FetchAnswer | NoAnswer | undefined): void => {
-        if (!this.#asking.delete(stop)) return
+        if (!this.#pendingRequests.delete(stop)) return
         cancelTimer()
         abort.abort()
         resolve(result)
       }
       const stop = (): void => end(undefined)
-      this.#asking.add(stop)
+      this.#pendingRequests.add(stop)
       const cancelTimer = this.#clock.after(this.#timeoutMs, () =>
         end({ cause: 'timeout', reason: `${this.#timeoutMs} ms` }),
       )
@@ -59,7 +59,7 @@ export class VendorLine {
 
   /** Cancels all pending requests to the vendor. Their promises resolve with undefined. */
   stop(): void {
-    for (const stop of this.#asking) stop()
+    for (const stop of this.#pendingRequests) stop()
   }
 }
 

@@ -10,7 +10,7 @@ import type { MemberEntry } from '../parts/address-book.ts'
 import type { Part } from '../parts/part.ts'
 import { addChange, promoteChange, removeChange } from '../replica/changes.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type HandOverReason, HandOvers, type SuccessorLines, type Successors } from './hand-overs.ts'
+import { type FollowsLeader, type HandOverReason, HandOvers, type SuccessorLines } from './hand-overs.ts'
 import { type ActivationAdmin, type HardlocksOfMembers, LicenseAdmin } from './license-admin.ts'
 import { DONE, Outcomes, refuse } from './outcomes.ts'
 
@@ -57,7 +57,7 @@ export class ClusterAdmin implements Part {
     /** The key that signs the tokens of borrowed license units (units that are used away from the cluster). */
     borrowKey: BorrowKey | undefined
     lines?: SuccessorLines
-    successors?: Successors | undefined
+    successors?: FollowsLeader | undefined
     /**
      * Notifies the clients that member `to` is about to become the leader. Returns the time in ms that the clients need
      * to connect to that member.

@@ -11,7 +11,7 @@ import { mayTakeOver } from './survival.ts'
  * A resource that moves with the leader to another machine, in practice the virtual IP address. The old leader releases
  * the resource before it transfers leadership.
  */
-export interface Successors {
+export interface FollowsLeader {
   /**
    * Releases the resource that moves with the leader (the virtual address) on this machine. Resolves when the resource
    * is released, or cannot be released.
@@ -61,7 +61,7 @@ export class HandOvers {
   readonly #isHung: (id: number) => boolean
   readonly #mayLead: (id: number) => boolean
   readonly #outcomes: Outcomes
-  readonly #successors: Successors | undefined
+  readonly #successors: FollowsLeader | undefined
   readonly #lines: SuccessorLines | undefined
   readonly #announce: (to: number) => number
   /**
@@ -91,7 +91,7 @@ export class HandOvers {
     mayLead: (id: number) => boolean
     outcomes: Outcomes
     lines?: SuccessorLines | undefined
-    successors?: Successors | undefined
+    successors?: FollowsLeader | undefined
     /**
      * Notifies the clients that member `to` is about to become the leader. Returns the time in ms that the clients need
      * to connect to that member.
@@ -130,7 +130,7 @@ export class HandOvers {
    * Returns true if the member could take over as leader now, including the virtual address that moves with the leader.
    */
   suits(id: number): boolean {
-    return this.#lacks(id) === 0 && this.#candidates().includes(id)
+    return this.#unsuitability(id) === 0 && this.#candidates().includes(id)
   }
 
   /**
@@ -166,7 +166,7 @@ export class HandOvers {
       .sort(
         (a, b) =>
           this.#refusedAt(a.id) - this.#refusedAt(b.id) ||
-          this.#lacks(a.id) - this.#lacks(b.id) ||
+          this.#unsuitability(a.id) - this.#unsuitability(b.id) ||
           b.match - a.match ||
           Number(b.recentActive) - Number(a.recentActive) ||
           a.id - b.id,
@@ -174,7 +174,7 @@ export class HandOvers {
       .map(({ id }) => id)
   }
 
-  #lacks(id: number): number {
+  #unsuitability(id: number): number {
     return this.#successors?.suits(id) === false ? 1 : 0
   }
 
@@ -243,7 +243,7 @@ export class HandOvers {
       ...why,
     }
     const lines = this.#lines?.isKnown ? this.#lines : undefined
-    if (lines === undefined && replica.isServing && this.#isNews(to, why.reason))
+    if (lines === undefined && replica.isServing && this.#shouldRecord(to, why.reason))
       await this.#writeHandOver(to, line)
     await this.#successors?.leave()
     lines?.offer(to, line)
@@ -257,7 +257,7 @@ export class HandOvers {
    * Returns true if this attempt to transfer leadership should be written to the audit trail. A leader repeats
    * automatic attempts until one succeeds, and the audit trail has no space for each of them.
    */
-  #isNews(to: number, reason: HandOverReason): boolean {
+  #shouldRecord(to: number, reason: HandOverReason): boolean {
     const { term } = this.#replica()!.leadership
     if (this.#noted.term !== term) this.#noted = { term, atMs: new Map() }
     const { atMs } = this.#noted

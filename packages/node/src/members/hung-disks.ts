@@ -6,9 +6,9 @@ import { FrameKind } from '../peers/frames.ts'
 import { say } from '../texts/reports.ts'
 
 /** The number of heartbeats between two reports that a member with a hanging disk sends to the other members. */
-const TELL_TICKS = 10
+const REPORT_TICKS = 10
 /** The number of heartbeats for which another member's report of a hanging disk stays valid. */
-const BELIEVE_TICKS = 3 * TELL_TICKS
+const REPORT_VALID_TICKS = 3 * REPORT_TICKS
 
 /**
  * Detects members whose disk completes no writes. Such a member answers messages and seems healthy, but it acknowledges
@@ -49,7 +49,7 @@ export class HungDisks implements Part {
       return waitedMs >= limits.diskHangsMs ? waitedMs : undefined
     }
     const heard = this.#heard.get(id)
-    return heard !== undefined && this.#ticks - heard.tick <= BELIEVE_TICKS ? heard.hungMs : undefined
+    return heard !== undefined && this.#ticks - heard.tick <= REPORT_VALID_TICKS ? heard.hungMs : undefined
   }
 
   tick(): void {
@@ -66,7 +66,7 @@ export class HungDisks implements Part {
       return
     }
     if (!wasHung) logger.error({ data: config.data, hungMs }, 'the disk hangs')
-    else if (this.#ticks % TELL_TICKS !== 0) return
+    else if (this.#ticks % REPORT_TICKS !== 0) return
     const words = Buffer.alloc(8)
     words.writeDoubleBE(hungMs)
     for (const { id } of members.all()) if (id !== config.id) this.#tell(id, words)

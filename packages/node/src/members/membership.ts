@@ -30,7 +30,7 @@ import { MemberDuties } from './member-duties.ts'
 import { PeerMemory } from './memory.ts'
 import { Moves } from './moves.ts'
 import { OtherIncarnations } from './other-incarnations.ts'
-import { OwnPlace } from './own-place.ts'
+import { OwnIdentityCheck } from './own-place.ts'
 import type { RollCallVerdict } from './roll-call.ts'
 import { SequenceHold } from './sequence-hold.ts'
 import { isPromoted, OwnStanding } from './standing.ts'
@@ -82,7 +82,7 @@ export class Membership implements Part {
    * node's greeting.
    */
   readonly #latest = new Map<number, Hello>()
-  readonly #place: OwnPlace
+  readonly #place: OwnIdentityCheck
   readonly #strangers: OtherIncarnations
   readonly #hold: SequenceHold
   /**
@@ -125,7 +125,7 @@ export class Membership implements Part {
       hello,
       logger,
     })
-    this.#place = new OwnPlace({
+    this.#place = new OwnIdentityCheck({
       clock,
       logger,
       hello,

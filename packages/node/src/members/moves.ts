@@ -5,7 +5,7 @@ import type { PeerAnswer } from '../peers/ask.ts'
 import type { Hello } from '../peers/greeting.ts'
 
 /** The state of the check whether a member's process answers at the new address that it claims. */
-interface Look {
+interface AddressCheck {
   readonly run: string
   readonly address: string
   isMet: boolean
@@ -21,8 +21,8 @@ export class Moves {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #ask: (address: string, answered: (answer: PeerAnswer) => void) => void
-  readonly #looks = new Map<number, Look>()
-  #sayMs = 0
+  readonly #addressChecks = new Map<number, AddressCheck>()
+  #nextLogMs = 0
 
   constructor(options: {
     clock: Clock
@@ -40,15 +40,15 @@ export class Moves {
    */
   isProved({ id, run, name, peer: address }: Hello): boolean {
     const nowMs = this.#clock.nowMs()
-    const known = this.#looks.get(id)
+    const known = this.#addressChecks.get(id)
     const isSame = known?.run === run && known.address === address
     if (isSame && (known.isMet || nowMs < known.againMs)) return known.isMet
-    const look: Look = { run, address, isMet: false, againMs: nowMs + limits.moveRetryMs }
-    this.#looks.set(id, look)
+    const look: AddressCheck = { run, address, isMet: false, againMs: nowMs + limits.moveRetryMs }
+    this.#addressChecks.set(id, look)
     this.#ask(address, (answer) => {
       look.isMet = 'who' in answer && answer.who.id === id && answer.who.run === run
-      if (look.isMet || this.#clock.nowMs() < this.#sayMs) return
-      this.#sayMs = this.#clock.nowMs() + limits.troubleLogMs
+      if (look.isMet || this.#clock.nowMs() < this.#nextLogMs) return
+      this.#nextLogMs = this.#clock.nowMs() + limits.troubleLogMs
       const found = 'who' in answer ? `member ${answer.who.id}, run ${answer.who.run}` : answer.failure
       this.#logger.warn(
         { id, name, address, found },
@@ -59,6 +59,6 @@ export class Moves {
   }
 
   forget(id: number): void {
-    this.#looks.delete(id)
+    this.#addressChecks.delete(id)
   }
 }

@@ -80,7 +80,7 @@ export class OtherIncarnations {
     const isFoundedTwice = relation === 'other' && other.incarnation.startsWith('1-')
     const problem = isFoundedTwice ? say('foundedTwice', { lives }) : lives
     const words = String(problem)
-    this.#tell(other.id, problem)
+    this.#recordProblem(other.id, problem)
     if (relation === 'newer') this.#superseded(supersededError(words), other.incarnation)
     else if (relation === 'older') this.#noteService(other)
     else if (!isFoundedTwice && other.standing === 'member' && !this.#mayVote()) {
@@ -110,7 +110,7 @@ export class OtherIncarnations {
     this.#served(Math.min(nowMs, wall.writtenMs + (Math.abs(skewMs) > SKEW_MS ? skewMs : 0)))
   }
 
-  #tell(id: number, problem: Sentence): void {
+  #recordProblem(id: number, problem: Sentence): void {
     const nowMs = this.#clock.nowMs()
     const before = this.#met.get(id)
     const isDue = before === undefined || nowMs - before.saidMs >= limits.strangerSaidMs

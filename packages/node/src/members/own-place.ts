@@ -12,7 +12,7 @@ import { say } from '../texts/reports.ts'
  * (docs/internals/members.md, "Which process is a member"). A process that runs on a copy of a running member's data
  * directory reports the conflict and stops. A removed member also stops.
  */
-export class OwnPlace {
+export class OwnIdentityCheck {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #hello: () => Hello
@@ -32,8 +32,8 @@ export class OwnPlace {
    */
   #remaining: readonly number[] | undefined
   /** The ids of the members that have confirmed that this member was removed from the cluster. */
-  readonly #knowing = new Set<number>()
-  #sayMs = 0
+  readonly #removalConfirmedBy = new Set<number>()
+  #nextLogMs = 0
   #hasStopped = false
 
   constructor(options: {
@@ -76,7 +76,7 @@ export class OwnPlace {
       // Stop as a copy if another process answers under this member's id. A process on an older machine (a lower
       // generation), which this machine has replaced, is ignored.
       if (other !== undefined && (other.generation ?? 0) >= generation)
-        return this.#isCopy(`another process runs as this member and answers at ${recorded}`)
+        return this.#stopAsCopy(`another process runs as this member and answers at ${recorded}`)
       if (!this.#hasStopped) free()
     })
   }
@@ -104,19 +104,19 @@ export class OwnPlace {
     if (this.#hasStopped) return
     switch (code) {
       case 'removed':
-        this.#knowing.add(id)
-        return this.#goIfKnown(words, this.#remaining ?? this.#stillThere(electorate))
+        this.#removalConfirmedBy.add(id)
+        return this.#stopIfRemovalConfirmed(words, this.#remaining ?? this.#remainingVoters(electorate))
       case 'outdated':
-        return this.#isOutdated(words)
+        return this.#stopAsOutdated(words)
       case 'distrusted':
-        return this.#isDoubted(id, name, words, 'another member does not believe this one')
+        return this.#recordRefusal(id, name, words, 'another member does not believe this one')
       case 'anotherRun': {
         this.#wasReplaced = true
         const recorded = this.#recorded()
         if (recorded !== undefined && recorded !== this.#hello().peer) {
-          return this.#isCopy(`'${name}': ${words}`)
+          return this.#stopAsCopy(`'${name}': ${words}`)
         }
-        return this.#isDoubted(id, name, words, 'another process runs as this member: stop one of them')
+        return this.#recordRefusal(id, name, words, 'another process runs as this member: stop one of them')
       }
       // These refusals need no action from this node. Either the other member has not finished verifying this process,
       // or it logs the reason for its refusal itself.
@@ -129,11 +129,11 @@ export class OwnPlace {
     }
   }
 
-  #isDoubted(id: number, name: string, words: string, message: string): void {
+  #recordRefusal(id: number, name: string, words: string, message: string): void {
     this.#refusals.set(id, { by: name, words })
     const nowMs = this.#clock.nowMs()
-    if (nowMs < this.#sayMs) return
-    this.#sayMs = nowMs + limits.troubleLogMs
+    if (nowMs < this.#nextLogMs) return
+    this.#nextLogMs = nowMs + limits.troubleLogMs
     this.#logger.error({ by: name, words }, message)
   }
 
@@ -146,14 +146,14 @@ export class OwnPlace {
   leaves(words: string, remaining: readonly number[]): void {
     this.#remaining = remaining
     this.#logger.info({ remaining }, `${words}: it stays until the others know`)
-    this.#goIfKnown(words, remaining)
+    this.#stopIfRemovalConfirmed(words, remaining)
   }
 
   /**
    * Returns the remaining voters, taken from the handshake of a member that reports this member's removal. Only voters
    * that are also in this member's own list are returned, because it is not in contact with the others.
    */
-  #stillThere(electorate: Hello['electorate']): readonly number[] {
+  #remainingVoters(electorate: Hello['electorate']): readonly number[] {
     const known = this.#hello().electorate?.voters ?? []
     return electorate?.voters.filter((id) => known.includes(id)) ?? []
   }
@@ -162,8 +162,8 @@ export class OwnPlace {
    * Stops this removed member once at least half of the remaining voters have confirmed its removal. Every majority of
    * them then includes a voter that has learned of the removal.
    */
-  #goIfKnown(words: string, remaining: readonly number[]): void {
-    const knowing = remaining.filter((id) => this.#knowing.has(id))
+  #stopIfRemovalConfirmed(words: string, remaining: readonly number[]): void {
+    const knowing = remaining.filter((id) => this.#removalConfirmedBy.has(id))
     if (this.#hasStopped || 2 * knowing.length < remaining.length) return
     this.#hasStopped = true
     this.#logger.warn(`${words}: it stops now. Do not start it again`)
@@ -174,12 +174,12 @@ export class OwnPlace {
    * Stops this node because its software is too old for the cluster's feature level. A stopped member is safer than one
    * that misreads log entries.
    */
-  #isOutdated(words: string): void {
+  #stopAsOutdated(words: string): void {
     this.#hasStopped = true
     this.#stop(new NodeError('OUTDATED', words))
   }
 
-  #isCopy(words: string): void {
+  #stopAsCopy(words: string): void {
     if (this.#hasStopped) return
     this.#hasStopped = true
     const { name, peer } = this.#hello()

@@ -4,7 +4,7 @@ import type { ClusterAdmin } from './cluster-admin.ts'
 
 const LOOK_MS = 1_000
 /** The time for which the preferred leader must be healthy before the first attempt to transfer leadership to it. */
-const WELL_MS = 60_000
+const HEALTHY_MS = 60_000
 /**
  * The time for which an attempt to transfer leadership to the preferred member is remembered. Each remembered attempt
  * doubles the time for which that member must be healthy, up to 64 minutes.
@@ -26,7 +26,7 @@ export class Preference implements Part {
    * The health tracking of the preferred leader: its id and start count (`who`), the time since which it has been
    * healthy, and the time and commit index of the last check.
    */
-  #well:
+  #health:
     | { readonly who: string; readonly sinceMs: number; readonly lookedMs: number; readonly commit: number }
     | undefined
   #triesMs: number[] = []
@@ -42,7 +42,7 @@ export class Preference implements Part {
    */
   serving(): void {
     const { config, members, replica } = this.#context
-    this.#well = undefined
+    this.#health = undefined
     for (const { id, chosen } of members.all())
       if (chosen && id !== config.id) replica()!.proposeDuty({ op: 'member.declared', id, chosen: false })
   }
@@ -51,21 +51,21 @@ export class Preference implements Part {
     const { environment, fail, replica } = this.#context
     const member = this.#wanted()
     if (member === undefined) {
-      this.#well = undefined
+      this.#health = undefined
       return
     }
     const { raft } = replica()!
     const nowMs = environment.clock.nowMs()
     const who = `${member.id} ${member.starts}`
-    const well = this.#well
+    const well = this.#health
     if (well?.who === who && nowMs - well.lookedMs < LOOK_MS) return
     const match = raft.status().progress.find(({ id }) => id === member.id)?.match ?? 0
     const sinceMs = well?.who === who && match >= well.commit ? well.sinceMs : nowMs
-    this.#well = { who, sinceMs, lookedMs: nowMs, commit: raft.commit }
+    this.#health = { who, sinceMs, lookedMs: nowMs, commit: raft.commit }
     this.#triesMs = this.#triesMs.filter((atMs) => nowMs - atMs < TRIES_KEPT_MS)
-    if (nowMs - sinceMs < WELL_MS * 2 ** Math.min(this.#triesMs.length, DOUBLINGS_MAX)) return
+    if (nowMs - sinceMs < HEALTHY_MS * 2 ** Math.min(this.#triesMs.length, DOUBLINGS_MAX)) return
     this.#triesMs.push(nowMs)
-    this.#well = undefined
+    this.#health = undefined
     this.#admin.handOver('preferred', member.id).catch((error: unknown) => fail(error as Error))
   }
 

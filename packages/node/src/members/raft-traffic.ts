@@ -207,7 +207,7 @@ export class RaftTraffic {
       this.#histories.found(from, at.index)
     }
     if (!this.#histories.mayInstall(from)) return 'refused'
-    const why = raft.contradiction(this.#install(offer))
+    const why = raft.contradiction(this.#snapshotMessage(offer))
     if (why !== undefined) throw new RangeError(why)
     return at.index > raft.commit ? 'new' : 'known'
   }
@@ -216,7 +216,7 @@ export class RaftTraffic {
   receiveSnapshot(snapshot: ReceivedSnapshot): boolean {
     const replica = this.#replica()
     const { meta } = snapshot
-    const message = this.#install(snapshot)
+    const message = this.#snapshotMessage(snapshot)
     // Check the snapshot again, because this node's state may have changed since the snapshot was offered.
     if (!replica || replica.raft.contradiction(message) !== undefined) return false
     if (this.judgeSnapshot(snapshot) !== 'new') return false
@@ -230,7 +230,7 @@ export class RaftTraffic {
     return replica.raft.commit >= meta.index
   }
 
-  #install({ from, term, meta }: SnapshotOffer): InstallSnapshot {
+  #snapshotMessage({ from, term, meta }: SnapshotOffer): InstallSnapshot {
     const { index, confState } = meta
     const snapshot = { index, term: meta.term, confState, data: new Uint8Array(0) }
     return { type: 'snapshot', from, to: this.#self, term, snapshot }

@@ -307,7 +307,7 @@ function isEmpty({ standing, joined }: Hello): boolean {
  * Returns true if a node that has lost data may vote for this candidate. The candidate's log must reach the ballot's
  * log end. A real vote (not a pre-vote) also needs a term in which no member has voted before.
  */
-export function isFor(
+export function allowsCandidate(
   ballot: Ballot,
   candidate: { readonly end: LogEnd; readonly term: number | undefined },
 ): boolean {

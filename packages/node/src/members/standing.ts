@@ -7,7 +7,7 @@ import { say } from '../texts/reports.ts'
 import type { Electorate } from './electorate.ts'
 import { type LogEnd, reaches } from './log-end.ts'
 import {
-  isFor,
+  allowsCandidate,
   type Lack,
   type OwnState,
   RollCall,
@@ -20,7 +20,7 @@ type Decision = Exclude<RollCallVerdict, { kind: 'wait' }>
 /**
  * The functions that a starting node uses to contact the other members while it waits for their handshake responses.
  */
-export interface Voices {
+export interface PeerDialer {
   /**
    * Connects again to the members that have not accepted a connection yet. An earlier attempt may have been lost in a
    * network outage that has ended.
@@ -46,7 +46,7 @@ export class OwnStanding {
   #joined: Joined
   readonly #clock: Clock
   readonly #graceMs: number
-  readonly #others: Voices
+  readonly #others: PeerDialer
   #decided = false
   /**
    * True while a quorum has already confirmed this starting node, but the node still waits briefly for the remaining
@@ -66,7 +66,7 @@ export class OwnStanding {
      * a connected member may still answer.
      */
     graceMs: number
-    others: Voices
+    others: PeerDialer
     /**
      * Called once, with the start-up decision: the node continues as before, founds a new cluster, or joins without a
      * vote.
@@ -144,7 +144,7 @@ export class OwnStanding {
    */
   mayVoteFor(end: LogEnd, term: number | undefined): boolean {
     const ballot = this.#decided ? this.#roll.ballot() : undefined
-    return ballot !== undefined && isFor(ballot, { end, term })
+    return ballot !== undefined && allowsCandidate(ballot, { end, term })
   }
 
   /** The newest Raft term that another member has reported in a handshake. */

@@ -27,21 +27,21 @@ export class Growth {
    * Samples of the ledger's memory use, oldest first. A sample is added each time that the data has grown by another
    * step (2% of the memory budget).
    */
-  #marks: Sizes[]
+  #samples: Sizes[]
 
   constructor(sizes: Sizes) {
     this.now = sizes
     this.#before = sizes
-    this.#marks = [sizes]
+    this.#samples = [sizes]
   }
 
   note(sizes: Sizes, stepBytes: number): void {
     this.#before = this.now
     this.now = sizes
-    const marks = this.#marks.filter(({ dataBytes }) => dataBytes <= sizes.dataBytes)
+    const marks = this.#samples.filter(({ dataBytes }) => dataBytes <= sizes.dataBytes)
     if (marks.length === 0 || sizes.dataBytes - marks.at(-1)!.dataBytes >= stepBytes) marks.push(sizes)
     while (marks.length > 2 && sizes.dataBytes - marks[0]!.dataBytes > RECENT_STEPS * stepBytes) marks.shift()
-    this.#marks = marks
+    this.#samples = marks
   }
 
   bytesOf(subject: Subject): number {
@@ -50,7 +50,7 @@ export class Growth {
 
   /** Returns the bytes by which one kind of data has grown since the oldest sample of memory use that is still kept. */
   recent(subject: Subject): number {
-    return this.bytesOf(subject) - bytesIn(this.#marks[0]!, subject)
+    return this.bytesOf(subject) - bytesIn(this.#samples[0]!, subject)
   }
 
   /**
@@ -82,7 +82,7 @@ export class Growth {
   }
 
   get #stepBegin(): Sizes {
-    return this.#marks.at(-2) ?? this.#marks[0]!
+    return this.#samples.at(-2) ?? this.#samples[0]!
   }
 }
 

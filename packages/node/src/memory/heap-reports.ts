@@ -18,11 +18,13 @@ const FIELDS = ['heapBytes', 'overheadBytes', 'lastingBytes'] as const
 
 /** Measures this member's heap, and exchanges the measurements with all other members. */
 export class HeapReports implements Part {
-  readonly messages = new Map([[FrameKind.heap, (from: number, bytes: Buffer) => this.#hear(from, bytes)]])
+  readonly messages = new Map([
+    [FrameKind.heap, (from: number, bytes: Buffer) => this.#receiveReport(from, bytes)],
+  ])
   readonly own: OwnHeap | undefined
   readonly #context: NodeContext
   readonly #send: (member: number, body: Uint8Array) => void
-  readonly #heard = new Map<number, Heap & { readonly atMs: number }>()
+  readonly #reports = new Map<number, Heap & { readonly atMs: number }>()
   readonly #startMs: number
   #sentMs = Number.NEGATIVE_INFINITY
   #isCollecting = false
@@ -61,7 +63,7 @@ export class HeapReports implements Part {
   }
 
   memberRemoved(id: number): void {
-    this.#heard.delete(id)
+    this.#reports.delete(id)
   }
 
   /**
@@ -72,7 +74,7 @@ export class HeapReports implements Part {
     const { config, environment, members } = this.#context
     return (
       environment.clock.nowMs() - this.#startMs >= VALID_MS ||
-      members.all().every(({ id }) => id === config.id || this.#heard.has(id))
+      members.all().every(({ id }) => id === config.id || this.#reports.has(id))
     )
   }
 
@@ -86,7 +88,7 @@ export class HeapReports implements Part {
     if (heapBytes === undefined) return undefined
     const sinceMs = environment.clock.nowMs() - VALID_MS
     const reported = members.all().flatMap(({ id, name }) => {
-      const heard = this.#heard.get(id)
+      const heard = this.#reports.get(id)
       const heap = id === config.id ? this.own : heard && heard.atMs > sinceMs ? heard : undefined
       return heap === undefined ? [] : [{ heap, name }]
     })
@@ -122,12 +124,12 @@ export class HeapReports implements Part {
    *
    * @throws RangeError if the message is too short, or its values are not valid sizes
    */
-  #hear(from: number, bytes: Buffer): void {
+  #receiveReport(from: number, bytes: Buffer): void {
     const sizes = FIELDS.map((_, at) => bytes.readDoubleBE(8 * at))
     const [heapBytes = 0, overheadBytes = 0, lastingBytes = 0] = sizes
     if (heapBytes === 0 || !sizes.every((size) => Number.isSafeInteger(size) && size >= 0))
       throw new RangeError(`a heap of ${sizes.join(', ')} bytes, expected whole numbers`)
-    this.#heard.set(from, {
+    this.#reports.set(from, {
       heapBytes,
       overheadBytes,
       lastingBytes,

@@ -90,7 +90,7 @@ export function newLimits(growth: Growth, room: Room, limits: readonly MemoryLim
  * Returns true if a memory limit can be lifted, because the limited data has shrunk or the members have more free
  * memory.
  */
-export function isOver(limit: MemoryLimit, growth: Growth, room: Room): boolean {
+export function canLiftLimit(limit: MemoryLimit, growth: Growth, room: Room): boolean {
   return (
     growth.bytesOf(subjectOf(limit)) < Math.max(limit.bytes - room.stepBytes, limit.bytes / 2) ||
     roomBytesOf(growth, room) >= limit.roomBytes + RELIEF_STEPS * room.stepBytes

@@ -5,9 +5,9 @@ import type { Part } from '../parts/part.ts'
 import { Growth } from './growth.ts'
 import { type Room, roomOf } from './heap.ts'
 import type { HeapReports } from './heap-reports.ts'
-import { isOver, newLimits, subjectOf } from './judge.ts'
+import { canLiftLimit, newLimits, subjectOf } from './judge.ts'
 
-const LOOK_MS = 1_000
+const CHECK_INTERVAL_MS = 1_000
 /**
  * The limit on the expired responses that one `answers.expire` command deletes. The ledger stores responses so that a
  * retried request is not executed twice.
@@ -22,11 +22,11 @@ export class MemoryGuard implements Part {
   readonly #context: NodeContext
   readonly #heaps: HeapReports
   #growth: Growth | undefined
-  #lookedMs = Number.NEGATIVE_INFINITY
+  #checkedMs = Number.NEGATIVE_INFINITY
   /**
    * The data size at which memory growth is checked at once, so that a burst does not wait for the next periodic check.
    */
-  #lookAtBytes = Number.POSITIVE_INFINITY
+  #checkAtBytes = Number.POSITIVE_INFINITY
   #isProposed = false
 
   constructor(context: NodeContext, heaps: HeapReports) {
@@ -36,15 +36,15 @@ export class MemoryGuard implements Part {
 
   serving(): void {
     this.#isProposed = false
-    this.#look()
+    this.#checkGrowth()
   }
 
   tick(): void {
     const { environment, ledger, replica } = this.#context
     const nowMs = environment.clock.nowMs()
-    if (nowMs - this.#lookedMs < LOOK_MS) return
-    this.#lookedMs = nowMs
-    this.#look()
+    if (nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return
+    this.#checkedMs = nowMs
+    this.#checkGrowth()
     // While stored responses are under a memory limit, make the ledger delete the expired ones. A session that sends no
     // more requests would otherwise keep its responses, and the limit would never be lifted.
     if (replica()?.isServing && ledger().memoryLimits.some(({ kind }) => kind === 'requests'))
@@ -52,7 +52,7 @@ export class MemoryGuard implements Part {
   }
 
   turnEnded(): void {
-    if (this.#context.ledger().dataBytes >= this.#lookAtBytes) this.#look()
+    if (this.#context.ledger().dataBytes >= this.#checkAtBytes) this.#checkGrowth()
   }
 
   /**
@@ -90,7 +90,7 @@ export class MemoryGuard implements Part {
     return this.#context.ledger().level < duties['memory.limited'].level ? undefined : this.#heaps.fullest()
   }
 
-  #look(): void {
+  #checkGrowth(): void {
     const fullest = this.#fullest()
     if (fullest === undefined) return
     const room = roomOf(fullest.heap)
@@ -99,7 +99,7 @@ export class MemoryGuard implements Part {
     const sizes = this.#context.ledger().sizes(room.stepBytes / 10)
     this.#growth ??= new Growth(sizes)
     this.#growth.note(sizes, room.stepBytes)
-    this.#lookAtBytes = sizes.dataBytes + room.stepBytes / 4
+    this.#checkAtBytes = sizes.dataBytes + room.stepBytes / 4
     this.#judge(this.#growth, room)
   }
 
@@ -108,7 +108,7 @@ export class MemoryGuard implements Part {
     const running = replica()
     if (this.#isProposed || !running?.isServing) return
     const before = ledger().memoryLimits
-    const ended = this.#heaps.isComplete ? before.filter((limit) => isOver(limit, growth, room)) : []
+    const ended = this.#heaps.isComplete ? before.filter((limit) => canLiftLimit(limit, growth, room)) : []
     const kept = before.filter((limit) => !ended.includes(limit))
     const added = newLimits(growth, room, kept)
     if (added.length + ended.length === 0) return

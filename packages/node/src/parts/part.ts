@@ -11,7 +11,7 @@ import type { Restriction } from '../security/rights.ts'
  * A function that opens a listener by calling `open`. If the member was started with the `patience` option, the
  * function retries while the address is not available yet.
  */
-export type Patiently = <T>(address: string, open: () => Promise<T>) => Promise<T>
+export type ListenWithRetry = <T>(address: string, open: () => Promise<T>) => Promise<T>
 
 /**
  * A part is one component of a running member, such as sessions, clients, licenses or backups. A part implements the
@@ -62,7 +62,7 @@ export interface Part {
   /**
    * Opens the component's listeners, before the member contacts any other member. An error aborts the member's start.
    */
-  listen?(patiently: Patiently): Promise<void>
+  listen?(patiently: ListenWithRetry): Promise<void>
   /** Called at the member's start, after all components have opened their listeners. */
   start?(): void
   /** Called when it is decided how this member takes part in its cluster, and its Raft replica has started. */

@@ -24,7 +24,7 @@ export interface Probe extends ReplicaProbe {
 }
 
 /** Returns a part (component) that forwards the member's events to a simulator's observer, the `probe`. */
-export function watchedBy(probe: Probe | undefined): Part {
+export function probePart(probe: Probe | undefined): Part {
   if (probe === undefined) return {}
   return {
     takesPart: (replica) => probe.started(replica),

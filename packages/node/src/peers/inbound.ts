@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
-import { RareLog } from '../environment/rare-log.ts'
+import { RateLimitedLog } from '../environment/rare-log.ts'
 import type { Stream } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
 import { Distrust } from './distrust.ts'
@@ -50,7 +50,7 @@ export interface InboundPorts {
  * The state of one incoming connection from another member. Its messages are not processed until the remote process is
  * verified as that member.
  */
-interface Entrance {
+interface InboundConnection {
   readonly stream: Stream
   /** The member id that the remote process claims. 0 until its greeting (handshake) has arrived. */
   id: number
@@ -81,18 +81,18 @@ interface Entrance {
  */
 export class Inbound {
   readonly #ports: InboundPorts
-  readonly #entrances = new Set<Entrance>()
+  readonly #connections = new Set<InboundConnection>()
   #relayCount = 0
   readonly #distrust = new Distrust()
-  readonly #rarely: RareLog
+  readonly #rarely: RateLimitedLog
 
   constructor(ports: InboundPorts) {
     this.#ports = ports
-    this.#rarely = new RareLog(ports.logger, ports.clock)
+    this.#rarely = new RateLimitedLog(ports.logger, ports.clock)
   }
 
   close(): void {
-    for (const { stream } of this.#entrances) stream.close()
+    for (const { stream } of this.#connections) stream.close()
   }
 
   /**
@@ -100,7 +100,7 @@ export class Inbound {
    * clients are excluded.
    */
   streamOf(id: number): Stream | undefined {
-    return [...this.#entrances].find((one) => one.id === id && one.isAccepted && !one.isRelay)?.stream
+    return [...this.#connections].find((one) => one.id === id && one.isAccepted && !one.isRelay)?.stream
   }
 
   /**
@@ -108,7 +108,7 @@ export class Inbound {
    * connections of the clients that member `id` relays.
    */
   refuse(id: number, refusal: Refused): void {
-    for (const entrance of this.#entrances) {
+    for (const entrance of this.#connections) {
       if (entrance.id !== id) continue
       if (entrance.isRelay) {
         entrance.stream.close()
@@ -124,20 +124,20 @@ export class Inbound {
    * id.
    */
   replaced(id: number): void {
-    for (const { stream, id: of, run } of this.#entrances) {
+    for (const { stream, id: of, run } of this.#connections) {
       if (of === id && !this.#ports.runs.isCurrent(id, run)) stream.close()
     }
   }
 
   accept(stream: Stream): void {
     const { clock, runs } = this.#ports
-    if (this.#entrances.size - this.#relayCount >= limits.peerConnectionsMax) {
+    if (this.#connections.size - this.#relayCount >= limits.peerConnectionsMax) {
       const { remote } = stream
       this.#rarely.warn('full', { remote, max: limits.peerConnectionsMax }, 'too many peer connections')
       return stream.close()
     }
     const frames = new PeerFrameReader(limits.greetingSizeMax)
-    const entrance: Entrance = {
+    const entrance: InboundConnection = {
       stream,
       id: 0,
       run: '',
@@ -147,7 +147,7 @@ export class Inbound {
       readSize: 0,
       lifeline: undefined,
     }
-    this.#entrances.add(entrance)
+    this.#connections.add(entrance)
     /**
      * The handler for all further frames if the connection carries a snapshot or a relayed client. Undefined for a
      * normal connection between members.
@@ -159,7 +159,7 @@ export class Inbound {
     stream.onClose = () => {
       cancelDeadline()
       entrance.lifeline?.stop()
-      this.#entrances.delete(entrance)
+      this.#connections.delete(entrance)
       if (entrance.isRelay) this.#relayCount--
       this.#ports.closed(entrance.id, stream)
     }
@@ -167,12 +167,12 @@ export class Inbound {
       entrance.lifeline?.heard()
       // Limit the bytes read per event loop turn only on normal connections between members. A snapshot connection is
       // throttled by the disk, and a relayed client by the scheduling of client requests.
-      if (!eat) this.#takeTurns(entrance, chunk.length)
+      if (!eat) this.#throttleReading(entrance, chunk.length)
       try {
         frames.read(chunk, (kind, body) => {
           if (eat) return eat(kind, body)
           if (kind === FrameKind.hello) return this.#greeting(entrance, frames, decodeHello(body))
-          if (kind === FrameKind.ask) return this.#asked(entrance, body)
+          if (kind === FrameKind.ask) return this.#answerAsk(entrance, body)
           if (kind === FrameKind.snapshotHello || kind === FrameKind.relayHello) {
             const hello = this.#checkHello(entrance, decodeHello(body))
             if (!runs.isCurrent(hello.id, hello.run))
@@ -219,7 +219,7 @@ export class Inbound {
    * Registers a connection that carries a relayed client. Throws if the relaying member was removed or is not accepted
    * for another reason, or if too many clients are relayed.
    */
-  #admitRelay(entrance: Entrance): void {
+  #admitRelay(entrance: InboundConnection): void {
     if (this.streamOf(entrance.id) === undefined)
       throw new Error('a client from a member that is not accepted')
     if (this.#relayCount >= limits.relaysMax)
@@ -232,7 +232,7 @@ export class Inbound {
    * Pauses the connection until the end of the event loop turn once it has read `peerTurnSizeMax` bytes. Otherwise the
    * operating system could deliver megabytes in one turn, which would delay all timers.
    */
-  #takeTurns(entrance: Entrance, size: number): void {
+  #throttleReading(entrance: InboundConnection, size: number): void {
     entrance.readSize += size
     if (entrance.readSize < limits.peerTurnSizeMax) return
     entrance.readSize = 0
@@ -241,7 +241,7 @@ export class Inbound {
     this.#ports.clock.endOfTurn(() => stream.resume())
   }
 
-  #live({ stream, id }: Entrance): Lifeline {
+  #startLifeline({ stream, id }: InboundConnection): Lifeline {
     const { clock, logger, rhythm } = this.#ports
     return new Lifeline({
       clock,
@@ -260,7 +260,7 @@ export class Inbound {
    * Responds to an echo request (ping), and sends a keep-alive frame in the same packet. Sends nothing if the socket's
    * buffer is full, because a path whose responses are not read is useless anyway.
    */
-  #echo({ stream, lifeline }: Entrance, number: number): void {
+  #echo({ stream, lifeline }: InboundConnection, number: number): void {
     if (stream.isFull) return
     // The next keep-alive frame (beat) is sent only with the next echo response, so request a correspondingly longer
     // idle timeout from the other end.
@@ -271,42 +271,42 @@ export class Inbound {
   }
 
   /** Responds to an `ask` query with the identity of this process. The query changes no state. */
-  #asked({ stream, id }: Entrance, body: Buffer): void {
+  #answerAsk({ stream, id }: InboundConnection, body: Buffer): void {
     const ask = decodeAsk(body)
     this.#ports.prove(stream, ask.id)
     const own = this.#ports.hello()
     if (ask.cluster !== own.cluster) throw new Error(`cluster '${ask.cluster}', expected '${own.cluster}'`)
     if (id !== 0) throw new Error('asked after a greeting')
-    this.#say(stream, FrameKind.who, own)
+    this.#sendHandshake(stream, FrameKind.who, own)
   }
 
-  #greeting(entrance: Entrance, frames: PeerFrameReader, greeting: Hello): void {
+  #greeting(entrance: InboundConnection, frames: PeerFrameReader, greeting: Hello): void {
     const { stream } = entrance
     const hello = this.#checkHello(entrance, greeting)
     if (stream.backlog > limits.peerBacklogSizeMax) throw new Error('it does not read its answers')
     // Send this process's identity before verifying the caller, because the other end needs it for its own verification
     // of this member.
-    this.#say(stream, FrameKind.who, this.#ports.hello())
+    this.#sendHandshake(stream, FrameKind.who, this.#ports.hello())
     const doubt = this.#distrust.of(hello.id, this.#ports.clock.nowMs())
     if (doubt !== undefined) {
       entrance.isAccepted = false
-      return this.#say(stream, FrameKind.refused, {
+      return this.#sendHandshake(stream, FrameKind.refused, {
         code: 'distrusted',
         words: `it sent impossible data: ${doubt}`,
       })
     }
     entrance.latest = hello
     this.#ports.judge(hello, (refusal) => {
-      if (!this.#entrances.has(entrance) || entrance.latest !== hello) return
+      if (!this.#connections.has(entrance) || entrance.latest !== hello) return
       if (refusal) {
         entrance.isAccepted = false
-        if (refusal.code === 'anotherRun') this.#tellCopy(hello, stream, refusal)
-        return this.#say(stream, FrameKind.refused, refusal)
+        if (refusal.code === 'anotherRun') this.#logDuplicateProcess(hello, stream, refusal)
+        return this.#sendHandshake(stream, FrameKind.refused, refusal)
       }
       entrance.isAccepted = true
-      entrance.lifeline ??= this.#live(entrance)
+      entrance.lifeline ??= this.#startLifeline(entrance)
       frames.sizeMax = limits.peerFrameSizeMax
-      this.#say(stream, FrameKind.accepted, this.#ports.greeted(hello, stream))
+      this.#sendHandshake(stream, FrameKind.accepted, this.#ports.greeted(hello, stream))
     })
   }
 
@@ -314,16 +314,16 @@ export class Inbound {
    * Logs that a second process claims the id of a running member. The refused process does no harm, but an
    * administrator should know that it was started.
    */
-  #tellCopy({ id, name, peer: claims }: Hello, { remote }: Stream, { words }: Refused): void {
+  #logDuplicateProcess({ id, name, peer: claims }: Hello, { remote }: Stream, { words }: Refused): void {
     const fields = { peer: id, name, remote, claims, reason: words }
     this.#rarely.error(`copy of ${id}`, fields, 'another process says that it is this member: refused')
   }
 
-  #say(stream: Stream, kind: FrameKind, words: Parameters<typeof encodeGreeting>[0]): void {
+  #sendHandshake(stream: Stream, kind: FrameKind, words: Parameters<typeof encodeGreeting>[0]): void {
     stream.write(peerFrame(kind, encodeGreeting(words)))
   }
 
-  #checkHello(entrance: Entrance, hello: Hello): Hello {
+  #checkHello(entrance: InboundConnection, hello: Hello): Hello {
     const own = this.#ports.hello()
     this.#ports.prove(entrance.stream, hello.id)
     if (hello.cluster !== own.cluster) {

@@ -125,7 +125,7 @@ export class PeerHub {
    */
   readonly #gone = new Set<number>()
   /** The cancel functions of the pending queries about which process listens at an address. `close` calls them. */
-  readonly #questions = new Set<() => void>()
+  readonly #pendingAsks = new Set<() => void>()
   readonly #listeners: Listener[] = []
   #closed = false
 
@@ -178,7 +178,7 @@ export class PeerHub {
       afterRaftTurn: (callback) => handlers().afterRaftTurn(callback),
       hello,
       prove,
-      met: (who, address) => this.#stranger(who) ?? judge.met(who, address),
+      met: (who, address) => this.#refusalOf(who) ?? judge.met(who, address),
       accepted: (welcome) => {
         this.#gone.delete(welcome.self.id)
         handlers().onWelcome(welcome)
@@ -202,7 +202,7 @@ export class PeerHub {
       prove,
       admit: (id) => this.#admit(id),
       judge: (greeting, done) => {
-        const refusal = this.#stranger(greeting)
+        const refusal = this.#refusalOf(greeting)
         if (refusal) return done(refusal)
         const words = handlers().removal(greeting.id)
         if (words !== undefined) return done({ code: 'removed', words })
@@ -255,7 +255,7 @@ export class PeerHub {
         continue
       }
       link.guest = undefined
-      link.setPlaces(this.#placesOf(id))
+      link.setPlaces(this.#addressesByPathOf(id))
     }
   }
 
@@ -318,12 +318,12 @@ export class PeerHub {
         prove: this.#prove,
       },
       (answer) => {
-        this.#questions.delete(giveUp)
-        const stranger = 'who' in answer ? this.#stranger(answer.who) : undefined
+        this.#pendingAsks.delete(giveUp)
+        const stranger = 'who' in answer ? this.#refusalOf(answer.who) : undefined
         answered(stranger ? { failure: stranger.words } : answer)
       },
     )
-    this.#questions.add(giveUp)
+    this.#pendingAsks.add(giveUp)
   }
 
   /**
@@ -393,7 +393,7 @@ export class PeerHub {
 
   async close(): Promise<void> {
     this.#closed = true
-    for (const giveUp of this.#questions) giveUp()
+    for (const giveUp of this.#pendingAsks) giveUp()
     for (const link of this.#links.values()) link.close()
     this.#links.clear()
     this.#inbound.close()
@@ -404,7 +404,7 @@ export class PeerHub {
    * Returns, for each network path to a member, the addresses at which it may be reachable, with the most likely one
    * first. The number of paths never changes.
    */
-  #placesOf(id: number): string[][] {
+  #addressesByPathOf(id: number): string[][] {
     const recorded = this.#book.get(id)
     const configured = this.#configured.get(id) ?? []
     const main = configured.find((path) => path === recorded) ?? configured[0]
@@ -415,7 +415,7 @@ export class PeerHub {
   }
 
   #add(id: number, guest: Stream | undefined): void {
-    const places = this.#placesOf(id)
+    const places = this.#addressesByPathOf(id)
     this.#links.set(id, new Paths({ id, places, guest, ports: this.#linkPorts }))
   }
 
@@ -432,7 +432,7 @@ export class PeerHub {
     const link = this.#links.get(id)
     if (!link) return this.#add(id, inbound)
     if (link.guest) link.guest = inbound
-    link.setPlaces(this.#placesOf(id))
+    link.setPlaces(this.#addressesByPathOf(id))
     link.dialSoon()
   }
 
@@ -447,7 +447,7 @@ export class PeerHub {
     this.#handlers().onGone(id, Number.NEGATIVE_INFINITY)
   }
 
-  #stranger(who: Hello): Refused | undefined {
+  #refusalOf(who: Hello): Refused | undefined {
     // Check first whether the process belongs to another incarnation (the cluster before or after a restore), because
     // that must be detected whatever its version is.
     const words = this.#handlers().stranger(who)

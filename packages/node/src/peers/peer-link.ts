@@ -80,7 +80,7 @@ export class PeerLink {
   readonly #ports: LinkPorts
   /** The addresses at which the member may be reachable, with the most likely one first. */
   #addresses: readonly string[]
-  #at = 0
+  #addressIndex = 0
   #stream: Stream | undefined
   /**
    * The send queue of the connection that the member accepted last. `#lifeline` is the keep-alive monitor of the same
@@ -101,13 +101,13 @@ export class PeerLink {
   /** True if this connection is one of several network paths to the member. */
   readonly #isOneOfSeveral: boolean
   /**
-   * The number of the last echo request (ping) sent on this connection. `#echoed` is the number of the last one that
+   * The number of the last echo request (ping) sent on this connection. `#lastEchoAnswered` is the number of the last one that
    * was answered.
    */
-  #asked = 0
-  #echoed = 0
+  #lastEchoSent = 0
+  #lastEchoAnswered = 0
   /** The echo request (ping) whose round-trip time is being measured: its number, and the time at which it was sent. */
-  #timed: { readonly number: number; askedMs?: number } | undefined
+  #timedEcho: { readonly number: number; askedMs?: number } | undefined
   /** The latest round-trip times that were measured on this connection. */
   #roundTripsMs: number[] = []
   /** The time since which all echo requests (pings) on this connection were answered promptly. */
@@ -130,7 +130,7 @@ export class PeerLink {
   /** The reason for the failure at each address, since the member was last connected. */
   readonly #troubles = new Map<string, Trouble>()
   /** The earliest time at which the next warning about the unreachable member may be logged. */
-  #sayMs: number
+  #nextWarningMs: number
 
   constructor(options: {
     id: number
@@ -146,12 +146,12 @@ export class PeerLink {
     this.#isOneOfSeveral = options.isOneOfSeveral
     this.#addresses = options.addresses
     this.#ports = options.ports
-    this.#sayMs = options.ports.clock.nowMs() + limits.helloTimeoutMs
+    this.#nextWarningMs = options.ports.clock.nowMs() + limits.helloTimeoutMs
     this.#dial()
   }
 
   get address(): string {
-    return this.#addresses[this.#at]!
+    return this.#addresses[this.#addressIndex]!
   }
 
   get isAccepted(): boolean {
@@ -168,7 +168,7 @@ export class PeerLink {
    * slow. It does not grow while the local process is paused.
    */
   get behind(): number {
-    return this.#asked - this.#echoed
+    return this.#lastEchoSent - this.#lastEchoAnswered
   }
 
   /** The time for which the connection has worked without interruption or late pings. 0 if it is not connected. */
@@ -202,13 +202,13 @@ export class PeerLink {
     if (isSame) return
     const now = this.address
     this.#addresses = addresses
-    this.#at = Math.max(0, addresses.indexOf(now))
+    this.#addressIndex = Math.max(0, addresses.indexOf(now))
     for (const address of this.#troubles.keys()) {
       if (!addresses.includes(address)) this.#troubles.delete(address)
     }
     if (this.#isAccepted && addresses.includes(now)) return
-    this.#at = 0
-    this.#begin()
+    this.#addressIndex = 0
+    this.#reconnect()
   }
 
   /** Sends frames in one write. Returns false if the member is not connected or reads too slowly. */
@@ -241,7 +241,7 @@ export class PeerLink {
    */
   callAgain(): void {
     if (this.#isAccepted || (this.#stream && (this.#greeted || this.#stream.isReached))) return
-    this.#begin()
+    this.#reconnect()
   }
 
   /**
@@ -251,7 +251,7 @@ export class PeerLink {
   dialSoon(): void {
     const stream = this.#stream
     const waitedMs = this.#ports.clock.nowMs() - this.#dialedMs
-    if (this.#isAccepted || (stream && waitedMs < this.#patienceMs(stream))) return
+    if (this.#isAccepted || (stream && waitedMs < this.#attemptTimeoutMs(stream))) return
     this.#stream = undefined
     stream?.close()
     this.#redial?.()
@@ -265,7 +265,7 @@ export class PeerLink {
    * other run is closed.
    */
   renew(run: string): void {
-    if (this.#who && this.#who.run !== run) this.#begin()
+    if (this.#who && this.#who.run !== run) this.#reconnect()
     else this.dialSoon()
   }
 
@@ -275,7 +275,7 @@ export class PeerLink {
     this.#drop()
   }
 
-  #begin(): void {
+  #reconnect(): void {
     this.#drop()
     this.#redialMs = limits.redialMsMin
     this.#dial()
@@ -334,7 +334,7 @@ export class PeerLink {
           if (kind === FrameKind.beat && lifeline) return lifeline.beaten(body)
           if (kind === FrameKind.echo && lifeline) return this.#echo(decodeEcho(body))
           if (kind === FrameKind.accepted) {
-            lifeline ??= this.#live(stream)
+            lifeline ??= this.#startLifeline(stream)
             return this.#accepted(decodeAccepted(body))
           }
           if (kind === FrameKind.refused) return this.#refused(stream, decodeRefused(body))
@@ -360,7 +360,7 @@ export class PeerLink {
   #unanswered(stream: Stream, again: (cancel: Cancel) => void): void {
     const { clock, dialMs, isLed } = this.#ports
     const waitedMs = clock.nowMs() - this.#dialedMs
-    const leftMs = (isLed() ? limits.helloTimeoutMs : this.#patienceMs(stream)) - waitedMs
+    const leftMs = (isLed() ? limits.helloTimeoutMs : this.#attemptTimeoutMs(stream)) - waitedMs
     if (leftMs > TIMER_GRAIN_MS) {
       return again(clock.after(Math.min(leftMs, dialMs), () => this.#unanswered(stream, again)))
     }
@@ -373,21 +373,21 @@ export class PeerLink {
    * with each attempt. When all members start at once, TLS handshakes may be so slow that none would finish within a
    * fixed timeout.
    */
-  #patienceMs({ isReached }: Stream): number {
+  #attemptTimeoutMs({ isReached }: Stream): number {
     const { dialMs } = this.#ports
     return isReached ? Math.min(limits.helloTimeoutMs, dialMs * 2 ** Math.min(this.#slowAnswers, 16)) : dialMs
   }
 
-  #live(stream: Stream): Lifeline {
+  #startLifeline(stream: Stream): Lifeline {
     const { clock, logger, rhythm } = this.#ports
-    this.#asked = 0
-    this.#echoed = 0
-    this.#timed = undefined
+    this.#lastEchoSent = 0
+    this.#lastEchoAnswered = 0
+    this.#timedEcho = undefined
     this.#roundTripsMs = []
     this.#goodSinceMs = clock.nowMs()
     const isProbed = this.#who?.probeAfterMs !== undefined
     const outbox = new Outbox(stream, this.#ports.afterRaftTurn, () => {
-      if (this.#timed) this.#timed.askedMs ??= clock.nowMs()
+      if (this.#timedEcho) this.#timedEcho.askedMs ??= clock.nowMs()
     })
     this.#outbox = outbox
     if (isProbed) this.#askEcho(outbox)
@@ -410,19 +410,19 @@ export class PeerLink {
   }
 
   #askEcho(outbox: Outbox): void {
-    const number = ++this.#asked
-    this.#timed ??= { number }
+    const number = ++this.#lastEchoSent
+    this.#timedEcho ??= { number }
     outbox.add(echoFrame(number))
   }
 
   #echo(number: number): void {
     // Limit the number of the answered echo (ping) to the last one that was sent, in case the other end sends a wrong
     // number.
-    this.#echoed = Math.min(number, this.#asked)
-    if (this.#timed?.askedMs === undefined || this.#echoed < this.#timed.number) return
-    this.#roundTripsMs.push(this.#ports.clock.nowMs() - this.#timed.askedMs)
+    this.#lastEchoAnswered = Math.min(number, this.#lastEchoSent)
+    if (this.#timedEcho?.askedMs === undefined || this.#lastEchoAnswered < this.#timedEcho.number) return
+    this.#roundTripsMs.push(this.#ports.clock.nowMs() - this.#timedEcho.askedMs)
     if (this.#roundTripsMs.length > limits.roundTrips) this.#roundTripsMs.shift()
-    this.#timed = undefined
+    this.#timedEcho = undefined
   }
 
   #met(stream: Stream, who: Hello): void {
@@ -471,7 +471,7 @@ export class PeerLink {
       this.#isAccepted = false
       this.#lost = true
       this.#attemptsSinceLost = 0
-      this.#sayMs = clock.nowMs() + limits.helloTimeoutMs
+      this.#nextWarningMs = clock.nowMs() + limits.helloTimeoutMs
       logger.info({ peer: this.id, code }, 'connection to peer closed')
       return this.#dial()
     }
@@ -484,25 +484,25 @@ export class PeerLink {
       this.#lost = false
       this.#ports.gone(this.id, this.#dialedMs)
     }
-    this.#speak()
+    this.#warnUnreachable()
     if (this.#isClosed || this.#stream) return
     if (this.#lost && ++this.#attemptsSinceLost <= limits.redialsLost) {
       this.#redial?.()
       this.#redial = clock.after(limits.redialMsLost, () => this.#dial())
       return
     }
-    this.#at = (this.#at + 1) % this.#addresses.length
+    this.#addressIndex = (this.#addressIndex + 1) % this.#addresses.length
     this.#redial?.()
     const pauseMs = this.#ports.isLed() ? this.#redialMs : Math.min(this.#redialMs, limits.redialMsUnled)
     this.#redial = clock.after(pauseMs, () => this.#dial())
-    if (this.#at === 0) this.#redialMs = Math.min(this.#redialMs * 2, limits.redialMsMax)
+    if (this.#addressIndex === 0) this.#redialMs = Math.min(this.#redialMs * 2, limits.redialMsMax)
   }
 
   /** Logs why the member cannot be reached, at most once per `troubleLogMs`. */
-  #speak(): void {
+  #warnUnreachable(): void {
     const { clock, logger } = this.#ports
-    if (clock.nowMs() < this.#sayMs) return
-    this.#sayMs = clock.nowMs() + limits.troubleLogMs
+    if (clock.nowMs() < this.#nextWarningMs) return
+    this.#nextWarningMs = clock.nowMs() + limits.troubleLogMs
     const reasons = [...this.#troubles].map(([address, { reason }]) => `${address}: ${reason}`)
     const isReached = this.#ports.isReached(this.id)
     const what = isReached ? 'a path to a member does not work; another does' : 'a member cannot be reached'

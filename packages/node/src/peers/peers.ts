@@ -3,7 +3,7 @@ import { listenAddresses } from '../config/load.ts'
 import type { Cancel } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
-import type { Part, Patiently } from '../parts/part.ts'
+import type { ListenWithRetry, Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
 import type { PeerHub } from './peer-hub.ts'
 import { troubleWords } from './trouble-words.ts'
@@ -15,7 +15,7 @@ export class Peers implements Part {
   /** The addresses on which this member could not listen yet, each with the reason. */
   readonly #missing = new Map<string, string>()
   #ticks = 0
-  #again: Cancel | undefined
+  #cancelListenRetry: Cancel | undefined
 
   constructor(context: NodeContext, hub: PeerHub) {
     this.#context = context
@@ -33,7 +33,7 @@ export class Peers implements Part {
    * Listens on the addresses for the other members. One working address is enough to start, and the rest are retried,
    * because an unplugged cable may have removed its address from the machine.
    */
-  async listen(patiently: Patiently): Promise<void> {
+  async listen(patiently: ListenWithRetry): Promise<void> {
     const { peer } = listenAddresses(this.#context.config)
     for (const address of peer) this.#missing.set(address, '')
     await patiently(peer.join(', '), async () => {
@@ -98,7 +98,7 @@ export class Peers implements Part {
   }
 
   stop(): Promise<void> {
-    this.#again?.()
+    this.#cancelListenRetry?.()
     return this.#hub.close()
   }
 
@@ -131,7 +131,7 @@ export class Peers implements Part {
     const before = [...this.#missing.keys()]
     logger.warn({ missing: Object.fromEntries(this.#missing) }, 'does not listen at all its addresses yet')
     const again = () => {
-      this.#again = environment.clock.after(limits.listenRetryMs, () => {
+      this.#cancelListenRetry = environment.clock.after(limits.listenRetryMs, () => {
         this.#tryMissing()
           .then(() => {
             if (this.#missing.size > 0) return again()

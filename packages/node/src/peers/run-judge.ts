@@ -36,7 +36,7 @@ export class RunJudge {
    * The identity checks in progress, keyed by member id. For each id, one process is checked at a time, and `waiting`
    * has the callbacks that wait for the result.
    */
-  readonly #trials = new Map<number, { run: string; waiting: ((verdict: RunVerdict) => void)[] }>()
+  readonly #pendingChecks = new Map<number, { run: string; waiting: ((verdict: RunVerdict) => void)[] }>()
 
   constructor(runs: CurrentRuns, ports: JudgePorts) {
     this.#runs = runs
@@ -50,16 +50,16 @@ export class RunJudge {
   judge(hello: Hello, done: (verdict: RunVerdict) => void): void {
     const { id, run } = hello
     if (this.#runs.isCurrent(id, run)) return done(undefined)
-    const trial = this.#trials.get(id)
+    const trial = this.#pendingChecks.get(id)
     if (trial?.run === run) {
       if (trial.waiting.length < limits.trialWaitersMax) return void trial.waiting.push(done)
       return done(unproved(`${limits.trialWaitersMax} greetings of this process wait already`))
     }
     if (trial) return done(unproved('another process claims to be this member, and is being checked'))
     const waiting = [done]
-    this.#trials.set(id, { run, waiting })
+    this.#pendingChecks.set(id, { run, waiting })
     this.#try(hello, (verdict) => {
-      this.#trials.delete(id)
+      this.#pendingChecks.delete(id)
       for (const one of waiting) one(verdict)
     })
   }

@@ -1,5 +1,5 @@
 /** The process that the local member has verified as the current holder of another member's id. */
-export interface Current {
+export interface CurrentRun {
   readonly run: string
   /** The address at which the local member connected to the process and verified it. */
   readonly address: string
@@ -13,7 +13,7 @@ export interface Current {
  * connected to an address and that run has responded there.
  */
 export class CurrentRuns {
-  readonly #known = new Map<number, Current>()
+  readonly #known = new Map<number, CurrentRun>()
   readonly #startedMs: number
   readonly #goneMs: number
 
@@ -26,7 +26,7 @@ export class CurrentRuns {
     this.#goneMs = options.goneMs
   }
 
-  of(id: number): Current | undefined {
+  of(id: number): CurrentRun | undefined {
     return this.#known.get(id)
   }
 
@@ -43,7 +43,7 @@ export class CurrentRuns {
   }
 
   /** Records the verified process of member `id`. Returns true if it replaces a different process. */
-  take(id: number, now: Current): boolean {
+  take(id: number, now: CurrentRun): boolean {
     const before = this.#known.get(id)
     this.#known.set(id, now)
     return before !== undefined && before.run !== now.run

@@ -29,9 +29,9 @@ import type { PeerHub } from './peer-hub.ts'
  *     sender:   snapshotHello, snapshotBegin {term, meta}, snapshotChunk*, snapshotEnd
  *     receiver: snapshotResult (0: refused; 1: passed to Raft; 2: the receiver already has all of its data)
  */
-const takens = ['refused', 'taken', 'known'] as const
+const snapshotResults = ['refused', 'taken', 'known'] as const
 
-type Taken = (typeof takens)[number]
+type SnapshotResult = (typeof snapshotResults)[number]
 
 const packr = new Packr({ useRecords: false, variableMapSize: true })
 
@@ -69,13 +69,13 @@ export class SnapshotSender implements Part {
   readonly #streams = new Map<NodeId, Stream>()
   readonly #matchOf: (id: NodeId) => number
   /** The members that reported already having all data of a snapshot, each with its Raft match index at that time. */
-  readonly #known = new Map<NodeId, number>()
-  readonly #inVain = new Set<NodeId>()
+  readonly #matchWhenKnown = new Map<NodeId, number>()
+  readonly #stalledMembers = new Set<NodeId>()
   /**
    * The members that are catching up from a snapshot and need the log entries after it. Each has the index that it has
    * reached, and the time of its last progress.
    */
-  readonly #followers = new Map<NodeId, { index: number; sinceMs: number }>()
+  readonly #catchingUp = new Map<NodeId, { index: number; sinceMs: number }>()
 
   constructor(options: {
     hub: PeerHub
@@ -100,7 +100,7 @@ export class SnapshotSender implements Part {
    * The members that reported already having all data of a snapshot, but whose replication has made no progress since.
    */
   get inVain(): readonly NodeId[] {
-    return [...this.#inVain].filter((id) => this.#known.get(id) === this.#matchOf(id))
+    return [...this.#stalledMembers].filter((id) => this.#matchWhenKnown.get(id) === this.#matchOf(id))
   }
 
   complaints(): Sentence[] {
@@ -113,12 +113,12 @@ export class SnapshotSender implements Part {
    */
   neededAfter(): number {
     const nowMs = this.#clock.nowMs()
-    for (const [id, follower] of this.#followers) {
+    for (const [id, follower] of this.#catchingUp) {
       const index = Math.max(follower.index, this.#matchOf(id))
-      if (index > follower.index || this.#sending.has(id)) this.#followers.set(id, { index, sinceMs: nowMs })
-      else if (nowMs - follower.sinceMs > limits.snapshotFollowMs) this.#followers.delete(id)
+      if (index > follower.index || this.#sending.has(id)) this.#catchingUp.set(id, { index, sinceMs: nowMs })
+      else if (nowMs - follower.sinceMs > limits.snapshotFollowMs) this.#catchingUp.delete(id)
     }
-    return Math.min(...[...this.#followers.values()].map(({ index }) => index))
+    return Math.min(...[...this.#catchingUp.values()].map(({ index }) => index))
   }
 
   send(message: InstallSnapshot): void {
@@ -126,10 +126,10 @@ export class SnapshotSender implements Part {
     if (this.#sending.has(to)) return
     this.#sending.add(to)
     const match = this.#matchOf(to)
-    if (this.#known.get(to) !== match) this.#inVain.delete(to)
-    else if (!this.#inVain.has(to)) return this.#pause(to, match)
+    if (this.#matchWhenKnown.get(to) !== match) this.#stalledMembers.delete(to)
+    else if (!this.#stalledMembers.has(to)) return this.#pause(to, match)
     // After the retry delay, the snapshot is sent once more, because the member's problem may have been fixed.
-    this.#inVain.delete(to)
+    this.#stalledMembers.delete(to)
     this.#send(message)
       .then(
         (delivered) => delivered,
@@ -140,7 +140,7 @@ export class SnapshotSender implements Part {
       )
       .then((delivered) => {
         this.#sending.delete(to)
-        if (!delivered) this.#followers.delete(to)
+        if (!delivered) this.#catchingUp.delete(to)
         this.#done(to, delivered)
       })
       .catch((error: unknown) => this.#logger.error({ err: error }, 'snapshot report failed'))
@@ -151,7 +151,7 @@ export class SnapshotSender implements Part {
    * Sending the snapshot again at once would cause an endless loop.
    */
   #pause(to: NodeId, match: number): void {
-    this.#inVain.add(to)
+    this.#stalledMembers.add(to)
     this.#logger.error(
       { peer: to, match },
       'a member says that it has the whole snapshot, but it does not follow',
@@ -177,11 +177,11 @@ export class SnapshotSender implements Part {
   leadershipChanged({ role }: Pick<Leadership, 'role'>): void {
     if (role === 'leader') return
     for (const stream of this.#streams.values()) stream.close()
-    this.#known.clear()
+    this.#matchWhenKnown.clear()
   }
 
   memberRemoved(id: NodeId): void {
-    this.#known.delete(id)
+    this.#matchWhenKnown.delete(id)
   }
 
   async #send(message: InstallSnapshot): Promise<boolean> {
@@ -191,7 +191,7 @@ export class SnapshotSender implements Part {
       // checkpoint that includes the new member is still being written.
       const { voters, learners, learnersNext } = snapshot.meta.confState
       if (![...voters, ...learners, ...learnersNext].includes(message.to)) return false
-      this.#followers.set(message.to, { index: snapshot.meta.index, sinceMs: this.#clock.nowMs() })
+      this.#catchingUp.set(message.to, { index: snapshot.meta.index, sinceMs: this.#clock.nowMs() })
       return await this.#stream(message, snapshot)
     } finally {
       await snapshot.close()
@@ -202,7 +202,7 @@ export class SnapshotSender implements Part {
     const { to, term } = message
     let failed = ''
     let wake: (() => void) | undefined
-    let result: Taken | undefined
+    let result: SnapshotResult | undefined
     let isOpen = false
     const stream = this.#hub.openStream(to, FrameKind.snapshotHello, (open) => {
       isOpen = true
@@ -235,7 +235,7 @@ export class SnapshotSender implements Part {
       try {
         frames.read(chunk, (kind, body) => {
           if (kind === FrameKind.beat) lifeline.beaten(body)
-          else if (kind === FrameKind.snapshotResult) result = takens[body[0] ?? 0] ?? 'refused'
+          else if (kind === FrameKind.snapshotResult) result = snapshotResults[body[0] ?? 0] ?? 'refused'
         })
       } catch (error) {
         this.#logger.warn({ peer: to, err: error }, 'the answer of a peer to a snapshot cannot be understood')
@@ -265,8 +265,8 @@ export class SnapshotSender implements Part {
         },
         'snapshot sent',
       )
-      if (result === 'known') this.#known.set(to, this.#matchOf(to))
-      else this.#known.delete(to)
+      if (result === 'known') this.#matchWhenKnown.set(to, this.#matchOf(to))
+      else this.#matchWhenKnown.delete(to)
       return result === 'taken' || result === 'known'
     } finally {
       lifeline.stop()
@@ -313,11 +313,11 @@ export function receiveSnapshot(options: {
   // writes.
   let work: Promise<void> = Promise.resolve()
 
-  const end = async (taken: Taken): Promise<void> => {
+  const end = async (taken: SnapshotResult): Promise<void> => {
     if (isOver) return
     isOver = true
     if (taken !== 'taken') await incoming?.abort()
-    stream.write(peerFrame(FrameKind.snapshotResult, Buffer.from([takens.indexOf(taken)])))
+    stream.write(peerFrame(FrameKind.snapshotResult, Buffer.from([snapshotResults.indexOf(taken)])))
   }
   const handle = async (kind: FrameKind, body: Buffer): Promise<void> => {
     if (isOver) return

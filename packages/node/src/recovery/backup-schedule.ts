@@ -42,7 +42,7 @@ export class BackupSchedule {
    * header) is absent for a damaged file.
    */
   readonly #checked = new Map<string, { readonly size: number; readonly head?: BackupHead }>()
-  #look: { readonly sinceMs: number; readonly done: Promise<void> } | undefined
+  #search: { readonly sinceMs: number; readonly done: Promise<void> } | undefined
   #written = 0
   #timer: Cancel | undefined
   #running: Promise<void> = Promise.resolve()
@@ -79,7 +79,7 @@ export class BackupSchedule {
    * of the backup directory hangs.
    */
   get lastMs(): number | undefined {
-    const isHanging = this.#look && this.#clock.nowMs() - this.#look.sinceMs > limits.backupHangsMs
+    const isHanging = this.#search && this.#clock.nowMs() - this.#search.sinceMs > limits.backupHangsMs
     return isHanging ? undefined : this.#lastMs
   }
 
@@ -104,12 +104,12 @@ export class BackupSchedule {
   }
 
   start(): void {
-    this.#running = this.#lookBack().then(() => this.#plan())
+    this.#running = this.#findLastBackup().then(() => this.#scheduleNext())
   }
 
   /** Checks that the last backup still exists and is readable. If not, the next backup is scheduled sooner. */
   check(): Promise<void> {
-    return this.#waitFor(this.#lookBack(), limits.backupLookMs)
+    return this.#waitFor(this.#findLastBackup(), limits.backupLookMs)
   }
 
   async stop(): Promise<void> {
@@ -132,25 +132,25 @@ export class BackupSchedule {
    * Finds the last readable backup, and reschedules the next backup if the result has changed. Only one search runs at
    * a time, and concurrent callers share it.
    */
-  #lookBack(): Promise<void> {
+  #findLastBackup(): Promise<void> {
     const written = this.#written
-    this.#look ??= {
+    this.#search ??= {
       sinceMs: this.#clock.nowMs(),
       done: this.#lastReadable().then((lastMs) => {
-        this.#look = undefined
+        this.#search = undefined
         if (written !== this.#written || lastMs === this.#lastMs) return
         this.#lastMs = lastMs
         // Reschedule the next backup only if a timer is set. Without a timer, a backup is being written or the schedule
         // is starting, and both set the timer when they finish.
-        if (this.#timer !== undefined) this.#plan()
+        if (this.#timer !== undefined) this.#scheduleNext()
       }),
     }
-    return this.#look.done
+    return this.#search.done
   }
 
   async #lastReadable(): Promise<number | undefined> {
     try {
-      const names = await this.#own()
+      const names = await this.#listOwnBackups()
       for (const name of this.#checked.keys()) if (!names.includes(name)) this.#checked.delete(name)
       for (const name of names.toReversed()) {
         const timeMs = this.#timeOf(name)!
@@ -194,7 +194,7 @@ export class BackupSchedule {
     }
   }
 
-  #plan(afterMs?: number): void {
+  #scheduleNext(afterMs?: number): void {
     this.#timer?.()
     if (this.#isStopped) return
     const due = this.#lastMs === undefined ? 0 : this.#lastMs + this.#everyMs - this.#clock.wallMs()
@@ -226,7 +226,7 @@ export class BackupSchedule {
         await backup.close()
       }
       await this.#prune()
-      this.#plan()
+      this.#scheduleNext()
     } catch (error) {
       if (this.#isStopped) return this.#logger.info('a backup was given up, because the member stops')
       this.#failures += 1
@@ -236,7 +236,7 @@ export class BackupSchedule {
       // message at each attempt.
       if (!isEmpty) this.#failure = (error as Error).message.replace(/\d{8}T\d{6}Z-i\d+/g, '*')
       this.#logger.error({ err: error, directory: this.#directory }, 'a backup could not be written')
-      this.#plan(limits.backupRetryMs)
+      this.#scheduleNext(limits.backupRetryMs)
     }
   }
 
@@ -257,8 +257,8 @@ export class BackupSchedule {
    */
   async #prune(): Promise<void> {
     try {
-      const names = await this.#own()
-      const unfinished = await this.#own(UNFINISHED)
+      const names = await this.#listOwnBackups()
+      const unfinished = await this.#listOwnBackups(UNFINISHED)
       for (const name of [...unfinished, ...names.slice(0, -this.#keep)]) {
         await this.#disk.remove(`${this.#directory}/${name}`)
         this.#checked.delete(name)
@@ -273,7 +273,7 @@ export class BackupSchedule {
    * backups instead. Names dated in the future count as the oldest: they come from a clock that was ahead, and every
    * backup written since is newer.
    */
-  async #own(ending = ''): Promise<string[]> {
+  async #listOwnBackups(ending = ''): Promise<string[]> {
     if (!(await this.#disk.exists(this.#directory))) return []
     const names = await this.#disk.list(this.#directory)
     const timeOf = (name: string) => this.#timeOf(name.slice(0, name.length - ending.length))

@@ -11,7 +11,7 @@ const dialTimeoutMs = 2_000
  * Returns the addresses, among the given ones, at which a process accepts connections. A restore is allowed only if
  * there are none, because all members must be stopped.
  */
-export async function livingAt(
+export async function listeningAddresses(
   addresses: Iterable<string>,
   { transport, clock }: { transport: Transport; clock: Clock },
 ): Promise<string[]> {

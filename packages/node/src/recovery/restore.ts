@@ -16,9 +16,9 @@ import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import { say } from '../texts/errors.ts'
 import { furthestOf } from './compare.ts'
-import { livingAt } from './living.ts'
+import { listeningAddresses } from './living.ts'
 import { readSource, type Source } from './source.ts'
-import { witnessesHere } from './witnesses.ts'
+import { otherStatePaths } from './witnesses.ts'
 
 export interface RestorePlan {
   readonly sources: readonly Source[]
@@ -87,10 +87,10 @@ export async function planRestore(options: RestoreOptions): Promise<RestorePlan>
   refuseWrongCluster(options, chosen)
   const members = membersAfter(config, chosen)
   await refuseWhileAlive(options, chosen)
-  const own = await stateHere(options, chosen)
+  const own = await readOwnDirectory(options, chosen)
   const wallMs = environment.clock.wallMs()
   const second = secondOf(wallMs, own ? [...sources, own] : sources)
-  const others = [...sources, own, ...(await witnessesOf(options, chosen))]
+  const others = [...sources, own, ...(await readOtherStates(options, chosen))]
   const known = others.flatMap((other) => (other === undefined || other === chosen ? [] : [other.rows]))
   return {
     sources,
@@ -106,7 +106,7 @@ export async function planRestore(options: RestoreOptions): Promise<RestorePlan>
   }
 }
 
-async function witnessesOf(
+async function readOtherStates(
   { asNewCluster, config, from, read }: RestoreOptions,
   chosen: Source,
 ): Promise<Source[]> {
@@ -114,7 +114,7 @@ async function witnessesOf(
   // passes its own `read` function. Such a caller uses another disk, for example a simulated one.
   if (asNewCluster !== undefined || read !== undefined) return []
   const found: Source[] = []
-  for (const path of await witnessesHere(config)) {
+  for (const path of await otherStatePaths(config)) {
     // Ignore a backup or directory that cannot be read. That is expected, because a repair sets a data directory aside
     // when it is damaged.
     const witness = from.includes(path) ? undefined : await readSource(path).catch(() => undefined)
@@ -140,7 +140,7 @@ function membersAfter(config: Config, chosen: Source): readonly Omit<MemberConfi
  * Reads this member's current data directory, which the restore will set aside. Returns undefined if the directory is
  * itself a source of the restore, is unreadable or belongs to another cluster, or if a test cluster is being created.
  */
-async function stateHere(options: RestoreOptions, chosen: Source): Promise<Source | undefined> {
+async function readOwnDirectory(options: RestoreOptions, chosen: Source): Promise<Source | undefined> {
   const { config, asNewCluster, from, read = readSource } = options
   if (asNewCluster !== undefined || from.includes(config.data)) return undefined
   // Ignore a data directory that is missing or damaged, because that is the usual reason for a restore.
@@ -273,7 +273,7 @@ async function refuseWhileAlive(options: RestoreOptions, chosen: Source): Promis
   const known = [...addressesIn(config), ...recorded.flatMap(({ peer, client }) => [peer, client])]
   const addresses = [...new Set(known)].filter((address) => !ignored.includes(address))
   const { transport = tcpTransport, clock } = environment
-  const living = await livingAt(addresses, { transport, clock })
+  const living = await listeningAddresses(addresses, { transport, clock })
   if (living.length === 0) return
   throw new NodeError('MEMBER_ALIVE', say('memberAlive', { addresses: living.join(' and ') }))
 }

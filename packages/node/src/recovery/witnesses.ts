@@ -10,7 +10,7 @@ const SET_ASIDE = /(?:^|\.)(?:before-restore|damaged)-\d+$/
  * than the state being restored. These are the newest scheduled backup, and the data directory that was set aside last.
  * Older backups and directories are skipped, because the newest of each kind includes their revocations.
  */
-export async function witnessesHere({ backup, cluster, data }: Config): Promise<string[]> {
+export async function otherStatePaths({ backup, cluster, data }: Config): Promise<string[]> {
   const isBackup = (name: string) => name.startsWith(`${cluster}-`) && name.endsWith('.tranca')
   const isBeside = (name: string) => name.startsWith(`${basename(data)}.`) && SET_ASIDE.test(name)
   const found = await Promise.all([

@@ -46,7 +46,7 @@ export class Relays {
    * The number of consecutive attempts to relay a client that the current leader has not answered. Each failure doubles
    * the timeout of the next attempt, because a handshake may be slow.
    */
-  #inVain = 0
+  #failedAttempts = 0
 
   constructor(options: { peers: Pick<PeerHub, 'openStream'>; clock: Clock; isMutual: boolean }) {
     this.#peers = options.peers
@@ -66,10 +66,13 @@ export class Relays {
   begin(leader: number, client: Applicant): Relay | undefined {
     if (this.#relays.size >= limits.relaysMax) return undefined
     const upstream = this.#peers.openStream(leader, FrameKind.relayHello, (stream) =>
-      stream.write(this.#begin(client)),
+      stream.write(this.#openingFrames(client)),
     )
     if (upstream === undefined) return undefined
-    const dialMs = Math.min(limits.helloTimeoutMs, limits.relayDialMs * 2 ** Math.min(this.#inVain, 16))
+    const dialMs = Math.min(
+      limits.helloTimeoutMs,
+      limits.relayDialMs * 2 ** Math.min(this.#failedAttempts, 16),
+    )
     const relay: Relay = new Relay(
       leader,
       { client: client.stream, upstream, dialMs },
@@ -77,11 +80,11 @@ export class Relays {
         clock: this.#clock,
         carried: () => {
           this.requests++
-          this.#inVain = 0
+          this.#failedAttempts = 0
         },
         drained: () => client.drained(),
         failed: () => {
-          this.#inVain++
+          this.#failedAttempts++
           this.#relays.delete(relay)
           client.failed()
         },
@@ -100,11 +103,11 @@ export class Relays {
    * the new leader.
    */
   leaderIs(leader: number): void {
-    this.#inVain = 0
+    this.#failedAttempts = 0
     for (const relay of [...this.#relays]) if (relay.leader !== leader) relay.close()
   }
 
-  #begin({ stream, principal, vouched, id, hi }: Applicant): Buffer {
+  #openingFrames({ stream, principal, vouched, id, hi }: Applicant): Buffer {
     const { remote, local } = stream
     const { role, name, credential } = principal
     const introduction = encodeIntroduction({

@@ -32,7 +32,7 @@ export class Checkpointer {
    * True if checkpoints were skipped while entries of format 1 (the first release) were applied. The first entry of a
    * later version then triggers a checkpoint.
    */
-  #isOwed = false
+  #isCheckpointOverdue = false
 
   constructor(options: {
     ports: CheckpointPorts
@@ -55,11 +55,11 @@ export class Checkpointer {
     // Make no checkpoint while the last leader is of the first release (format 1). The members' ledgers may differ in
     // details until the first leader of a later version has removed those differences.
     if (isLedByFormat1(ledger)) {
-      this.#isOwed = true
+      this.#isCheckpointOverdue = true
       return
     }
     const isDue =
-      this.#isOwed ||
+      this.#isCheckpointOverdue ||
       entry.index % this.#every.entries === 0 ||
       entry.type !== 'normal' ||
       roundOf(ledger) !== this.#round
@@ -76,7 +76,7 @@ export class Checkpointer {
    */
   restart(): void {
     this.#size = 0
-    this.#isOwed = false
+    this.#isCheckpointOverdue = false
     this.#round = roundOf(this.#ledger())
   }
 }

@@ -68,7 +68,7 @@ export function replay(ledger: Ledger, entry: Entry): void {
  */
 function readItem(item: BatchItem, index: number, levelMax: number): ReadCommand {
   const decoded = decodeOperation(item.bytes)
-  mustKnow(levelUsed(decoded), index, levelMax)
+  checkLevelSupported(levelUsed(decoded), index, levelMax)
   if (item.kind === 'duty' && decoded.kind === 'duty') {
     return { kind: 'duty', command: decoded.operation }
   }
@@ -95,12 +95,12 @@ function readCall(
   const opened = openCall(given)
   if ('call' in opened) {
     const { body, operation, call } = opened
-    mustKnow(operations[operation.op].level, index, levelMax)
+    checkLevelSupported(operations[operation.op].level, index, levelMax)
     return { session, generation, id, acks, body, operation, call }
   }
   // The nested command is invalid. First check whether it needs a higher feature level, because a newer version may
   // have written it.
-  mustKnow(levelUsed(decodeOperation(given.command)), index, levelMax)
+  checkLevelSupported(levelUsed(decodeOperation(given.command)), index, levelMax)
   const { field, value, expected } = opened
   throw new NodeError('ENTRY_UNREADABLE', `log entry ${index}: ${field} is ${value}, expected ${expected}`)
 }
@@ -110,7 +110,7 @@ function readCall(
  *
  * @throws NodeError `OUTDATED` if `used` is above `levelMax`
  */
-function mustKnow(used: number, index: number, levelMax: number): void {
+function checkLevelSupported(used: number, index: number, levelMax: number): void {
   if (used > levelMax) throw outdated(`log entry ${index}`, used, levelMax)
 }
 

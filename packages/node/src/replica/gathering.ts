@@ -14,17 +14,17 @@ export class Gathering {
   readonly #clock: Clock
   readonly #wake: () => void
   /** The number of queued commands at which the current batching pause ends early. 0 if there is no pause. */
-  #wanted = 0
+  #targetCommands = 0
   /** The number of commands that were queued when the current batching pause began. */
-  #before = 0
+  #queuedAtPauseStart = 0
   #isOver = false
   #cancelPause: Cancel | undefined
   /**
    * The current backoff: the number of Raft entries to propose without a batching pause. It grows after a pause that
-   * collected too few commands. `#sparedLeft` counts it down.
+   * collected too few commands. `#backoffEntriesLeft` counts it down.
    */
-  #spared = 0
-  #sparedLeft = 0
+  #backoffEntries = 0
+  #backoffEntriesLeft = 0
 
   /** @param wake called when a batching pause has timed out; the caller must then call {@link mayLeave} again */
   constructor(clock: Clock, wake: () => void) {
@@ -48,10 +48,10 @@ export class Gathering {
       // least as many commands are queued as are in flight.
       return queued >= inFlight && this.#clock.nowMs() - proposedMs > limits.entryAloneMs
     }
-    if (landed > 0 && this.#wanted === 0) this.#pause(landed, queued)
-    if (this.#wanted > 0) {
-      if (queued < this.#wanted && !this.#isOver) return false
-      this.#learn(queued)
+    if (landed > 0 && this.#targetCommands === 0) this.#pause(landed, queued)
+    if (this.#targetCommands > 0) {
+      if (queued < this.#targetCommands && !this.#isOver) return false
+      this.#endPauseAndAdjustBackoff(queued)
     }
     return queued > 0
   }
@@ -64,12 +64,12 @@ export class Gathering {
   #pause(landed: number, queued: number): void {
     const active = landed + queued
     if (active < limits.gatherMin) return
-    if (this.#sparedLeft > 0) {
-      this.#sparedLeft--
+    if (this.#backoffEntriesLeft > 0) {
+      this.#backoffEntriesLeft--
       return
     }
-    this.#wanted = Math.ceil(active * limits.gatherShare)
-    this.#before = queued
+    this.#targetCommands = Math.ceil(active * limits.gatherShare)
+    this.#queuedAtPauseStart = queued
     this.#cancelPause = this.#clock.after(limits.gatherMs, () => {
       this.#isOver = true
       this.#wake()
@@ -80,17 +80,19 @@ export class Gathering {
    * Ends a batching pause and adjusts the backoff. If fewer than half of the expected commands arrived, the number of
    * entries without a pause doubles; otherwise it is halved.
    */
-  #learn(queued: number): void {
-    const isInVain = 2 * (queued - this.#before) < this.#wanted - this.#before
-    this.#end(isInVain ? Math.min(2 * this.#spared + 1, limits.gatherSparedMax) : this.#spared >> 1)
+  #endPauseAndAdjustBackoff(queued: number): void {
+    const isInVain = 2 * (queued - this.#queuedAtPauseStart) < this.#targetCommands - this.#queuedAtPauseStart
+    this.#end(
+      isInVain ? Math.min(2 * this.#backoffEntries + 1, limits.gatherSparedMax) : this.#backoffEntries >> 1,
+    )
   }
 
   #end(spared: number): void {
-    this.#wanted = 0
+    this.#targetCommands = 0
     this.#isOver = false
     this.#cancelPause?.()
     this.#cancelPause = undefined
-    this.#spared = spared
-    this.#sparedLeft = spared
+    this.#backoffEntries = spared
+    this.#backoffEntriesLeft = spared
   }
 }

@@ -19,7 +19,7 @@ export interface OpenedCall {
  * The operations that a `session.call` request must not contain. Only connections open and resume sessions, and calls
  * cannot be nested.
  */
-const outside: ReadonlySet<string> = new Set<OperationName>([
+const forbiddenInCall: ReadonlySet<string> = new Set<OperationName>([
   'session.open',
   'session.resume',
   'session.begin',
@@ -38,7 +38,7 @@ export function openCall({ command, leaseMs, request }: RequestOf<'session.call'
     const { field = 'op', value = decoded.detail.op, expected = 'a known operation' } = decoded.detail
     return { field: `command.${field}`, value, expected: String(expected) }
   }
-  if (decoded.kind !== 'command' || outside.has(decoded.operation.op)) {
+  if (decoded.kind !== 'command' || forbiddenInCall.has(decoded.operation.op)) {
     return { field: 'command', value: nameOf(decoded), expected: 'a command of a session' }
   }
   if (request === undefined && operations[decoded.operation.op].waits) {

@@ -150,20 +150,20 @@ export class Replica {
    * The number of commands proposed by this leader that were applied since the last decision on whether to propose the
    * next entry.
    */
-  #landed = 0
+  #appliedSinceProposal = 0
   readonly #gathering: Gathering
   /**
    * Cancels the timer that sends the commit index to the followers. The timer runs while followers may not have the
    * latest commit index.
    */
-  #cancelTelling: Cancel | undefined
+  #cancelCommitNotice: Cancel | undefined
   #leadership: Leadership
   #serving = false
   /**
    * The committed entries whose application is postponed to the next event loop turn. Either they arrived together with
    * a disk write, which has priority, or this turn has no time left.
    */
-  #behindWrite: StorageApply[] = []
+  #postponedApplies: StorageApply[] = []
   /**
    * The log index of the `leader.start` entry with which this leader began its term. 0 until that entry is proposed.
    */
@@ -258,10 +258,10 @@ export class Replica {
 
   stop(): void {
     this.#stopped = true
-    this.#cancelTelling?.()
+    this.#cancelCommitNotice?.()
     this.#reads.fail()
     this.#queue = []
-    this.#behindWrite = []
+    this.#postponedApplies = []
     this.#forgetProposed()
   }
 
@@ -408,7 +408,7 @@ export class Replica {
     if (this.#stopped) return
     this.#isInTurn = true
     try {
-      this.#applyBehindWrite()
+      this.#applyPostponed()
       // First apply the committed entries, because whether the next entry may be proposed depends on what is still in
       // flight.
       this.#drain()
@@ -427,8 +427,12 @@ export class Replica {
   #mayPropose(): boolean {
     if (!this.#serving) return false
     const [oldest] = this.#proposed.values()
-    const commands = { queued: this.#queue.length, inFlight: this.#inFlight, landed: this.#landed }
-    this.#landed = 0
+    const commands = {
+      queued: this.#queue.length,
+      inFlight: this.#inFlight,
+      landed: this.#appliedSinceProposal,
+    }
+    this.#appliedSinceProposal = 0
     return this.#gathering.mayLeave(commands, oldest?.proposedMs ?? 0)
   }
 
@@ -505,14 +509,14 @@ export class Replica {
           this.#store(message)
           if (message.entries.length > 0) isWriting = true
         } else if (message.type !== 'storageApply') collect(outgoing, message)
-        else if (isWriting) this.#behindWrite.push(message)
+        else if (isWriting) this.#postponedApplies.push(message)
         else this.#apply(message, startedMs)
       }
       for (const [to, messages] of outgoing) this.#ports.send(to, messages)
       this.#serveReads()
     }
     this.#noteLeadership()
-    if (this.#behindWrite.length > 0) this.schedule()
+    if (this.#postponedApplies.length > 0) this.schedule()
   }
 
   /**
@@ -520,9 +524,9 @@ export class Replica {
    * disk write, but not for the follower to apply entries, so applying starts only after the write has started. If the
    * write runs in the main thread, applying starts after the write is finished and acknowledged to the leader.
    */
-  #applyBehindWrite(): void {
-    const requests = this.#behindWrite
-    this.#behindWrite = []
+  #applyPostponed(): void {
+    const requests = this.#postponedApplies
+    this.#postponedApplies = []
     const startedMs = this.#clock.nowMs()
     for (const request of requests) this.#apply(request, startedMs)
     this.#serveReads()
@@ -578,7 +582,7 @@ export class Replica {
     const { entries } = request
     let commands = 0
     let count = 0
-    while (this.#behindWrite.length === 0 && count < entries.length) {
+    while (this.#postponedApplies.length === 0 && count < entries.length) {
       if (count > 0 && this.#clock.nowMs() - startedMs > limits.turnMs) break
       const entry = entries[count++]!
       // Skip the entries that are already covered by a snapshot that was installed after Raft returned them.
@@ -586,7 +590,7 @@ export class Replica {
     }
     this.#ports.entriesApplied(count, commands)
     if (count === entries.length) this.#deliver(request.responses)
-    else this.#behindWrite.push({ ...request, entries: entries.slice(count) })
+    else this.#postponedApplies.push({ ...request, entries: entries.slice(count) })
   }
 
   #applyEntry(entry: Entry): number {
@@ -600,7 +604,7 @@ export class Replica {
     if (proposed) {
       this.#proposed.delete(entry.index)
       this.#inFlight -= proposed.proposals.length
-      this.#landed += proposed.proposals.length
+      this.#appliedSinceProposal += proposed.proposals.length
     }
     let commands = 0
     if (entry.type !== 'normal') this.#applyConfChange(entry)
@@ -631,7 +635,7 @@ export class Replica {
         this.raft.tellCommit(entry.index)
       }
     }
-    this.#tellCommitSoon(entry.index)
+    this.#sendCommitSoon(entry.index)
     this.stages.applied(proposed.proposals.length, proposed.proposedMs, startedMs)
     this.#ports.committed(startedMs - proposed.proposedMs)
     return proposed.proposals.length
@@ -641,11 +645,11 @@ export class Replica {
    * Sends the commit index to the followers after a short delay. Usually the next append message carries the index
    * first, so that no extra message is needed.
    */
-  #tellCommitSoon(index: number): void {
-    this.#cancelTelling ??= this.#clock.after(limits.commitTellMs, () => {
-      this.#cancelTelling = undefined
+  #sendCommitSoon(index: number): void {
+    this.#cancelCommitNotice ??= this.#clock.after(limits.commitTellMs, () => {
+      this.#cancelCommitNotice = undefined
       this.raft.tellCommit(index)
-      if (this.#applied > index) this.#tellCommitSoon(this.#applied)
+      if (this.#applied > index) this.#sendCommitSoon(this.#applied)
       this.schedule()
     })
   }
@@ -729,7 +733,7 @@ export class Replica {
     this.stages.dropped()
     this.#proposed.clear()
     this.#inFlight = 0
-    this.#landed = 0
+    this.#appliedSinceProposal = 0
     this.#gathering.reset()
   }
 

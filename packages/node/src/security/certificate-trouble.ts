@@ -9,7 +9,7 @@ import { say } from '../texts/reports.ts'
  * @param wallMs this machine's time, in epoch milliseconds
  */
 export function certificateTrouble(code: string, wallMs: number): Sentence | string {
-  if (ofNobody.has(code)) return say('otherAuthority', { code })
+  if (unknownAuthorityCodes.has(code)) return say('otherAuthority', { code })
   const isAboutTime = code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED'
   return isAboutTime ? say(code, { code, now: new Date(wallMs).toISOString() }) : code
 }
@@ -18,7 +18,7 @@ export function certificateTrouble(code: string, wallMs: number): Sentence | str
  * The TLS error codes for a certificate from an unknown authority. The usual cause is that `tranca init` was run on
  * each machine, which creates a separate authority on each.
  */
-const ofNobody: ReadonlySet<string> = new Set([
+const unknownAuthorityCodes: ReadonlySet<string> = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
   'SELF_SIGNED_CERT_IN_CHAIN',
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',

@@ -167,7 +167,7 @@ export class Credentials {
     this.#stamp = stamp
     try {
       const loaded = load(this.#field, this.#files)
-      refuseAnother(this.#field, this.#files, this.#loaded, loaded)
+      refuseOtherHolder(this.#field, this.#files, this.#loaded, loaded)
       if (isUnaccepted(loaded) && this.#loaded.issuer !== undefined)
         throw unaccepted(this.#field, this.#files)
       this.#loaded = loaded
@@ -198,7 +198,7 @@ export class Credentials {
  * Throws if a reloaded certificate belongs to another holder than the previous certificate. A member that was given
  * another member's files would look healthy, but all other members would refuse its connections.
  */
-function refuseAnother(field: string, files: CredentialFiles, before: Loaded, now: Loaded): void {
+function refuseOtherHolder(field: string, files: CredentialFiles, before: Loaded, now: Loaded): void {
   const [was, is] = [before, now].map(({ identity, subject }) => holderOf(identity) ?? subject)
   if (was === is) return
   throw new NodeError('CONFIG_INVALID', `${field}.cert: ${files.cert} is of ${is}, expected one of ${was}`)
@@ -289,7 +289,7 @@ function readCertificates(file: string): string {
  * Returns the message for a certificate or key file that cannot be read. For a permission error, the message advises
  * `chown`, because the usual cause is that root has copied the file.
  */
-function whyUnread(error: unknown, file: string): string {
+function readErrorMessage(error: unknown, file: string): string {
   const { cause, message } = error as Error
   // A missing permission is EACCES, or EPERM on Windows. All other errors keep their own message.
   if (!['EACCES', 'EPERM'].includes((cause as NodeJS.ErrnoException | undefined)?.code ?? '')) return message
@@ -301,6 +301,6 @@ function read(field: string, name: string, file: string, reader: (file: string) 
   try {
     return reader(file)
   } catch (cause) {
-    throw new NodeError('CONFIG_INVALID', `${field}.${name}: ${whyUnread(cause, file)}`, { cause })
+    throw new NodeError('CONFIG_INVALID', `${field}.${name}: ${readErrorMessage(cause, file)}`, { cause })
   }
 }

@@ -68,11 +68,11 @@ function namedNamespaces(request: Request, caller: Caller): readonly string[] {
   return [caller, ...ranges, ...counters].map(({ namespace }) => namespace)
 }
 
-function namesIn(request: Request, caller: Caller): readonly Reached[] {
+function namesIn(request: Request, caller: Caller): readonly AccessedName[] {
   // Check no sequence name when a client lists the numbers in doubt (whose use is unknown) of its database, because the
   // client does not know their sequences. The response contains only the sequences that the client may use.
   if (request.op === 'sequence.inDoubt' && request.database !== undefined) return []
-  if (request.op !== 'session.get') return reached(request)
+  if (request.op !== 'session.get') return accessedNames(request)
   // A client may always ask what its own session holds, even after it has lost the right to the name of a lock or
   // another held resource.
   if (request.session === caller.session) return []
@@ -81,7 +81,7 @@ function namesIn(request: Request, caller: Caller): readonly Reached[] {
     .map(({ kind, name }) => ({ kind, name, isBeginning: false }))
 }
 
-interface Reached {
+interface AccessedName {
   readonly kind: string
   readonly name: string
   /** True if `name` is a prefix, so that the request accesses all names that begin with it. */
@@ -92,11 +92,11 @@ interface Reached {
  * Returns the names (of locks, sequences and so on) that a request accesses. Each command in a bundle is treated like a
  * separate request.
  */
-function reached(operation: { readonly op: string }): Reached[] {
+function accessedNames(operation: { readonly op: string }): AccessedName[] {
   const { op, parts, locks, names, name, code, prefix } = operation as Partial<NamesIn> & {
     readonly op: string
   }
-  if (parts !== undefined) return parts.flatMap(reached)
+  if (parts !== undefined) return parts.flatMap(accessedNames)
   const kind = namedKinds.find((each) => op.startsWith(`${each}.`))
   if (kind === undefined) return []
   const single = [name, code].filter((one) => one !== undefined)

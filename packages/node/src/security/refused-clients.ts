@@ -52,7 +52,7 @@ const COMMAND_LINE = 'tranca@'
  * The reasons for refusal that show a real client of this cluster. Only the cluster's own certificate authority or
  * administrator can have created a certificate or token that is refused for one of them.
  */
-const OWN_CERTIFICATE: ReadonlySet<RefusalReason> = new Set([
+const OWN_CREDENTIAL_REASONS: ReadonlySet<RefusalReason> = new Set([
   'certificateEnded',
   'certificateNotYetValid',
   'certificateRevoked',
@@ -88,7 +88,7 @@ export class RefusedClients {
     // The list of refused clients is full. Prefer to evict a client whose credential was not issued by this cluster, so
     // that invented names cannot push out a real client.
     const all = [...this.#entries]
-    this.#entries.delete((all.find(([, entry]) => !OWN_CERTIFICATE.has(entry.reason)) ?? all[0]!)[0])
+    this.#entries.delete((all.find(([, entry]) => !OWN_CREDENTIAL_REASONS.has(entry.reason)) ?? all[0]!)[0])
   }
 
   /**
@@ -116,7 +116,7 @@ export class RefusedClients {
 
   event({ kind, name }: LedgerEvent): void {
     if (this.#entries.size === 0 || (kind !== 'session.opened' && kind !== 'session.resumed')) return
-    this.#forget(({ client }) => client === cut(name) && client !== GATEWAY)
+    this.#forget(({ client }) => client === printableName(name) && client !== GATEWAY)
   }
 
   status(): object {
@@ -131,7 +131,8 @@ export class RefusedClients {
       const { count, firstMs, host, lastMs, name, reason } = entry
       const isRepeated = count >= REPEATS_MIN && lastMs - firstMs >= LASTING_MS
       const isLasting =
-        isRepeated || (isProgram(entry) && (OWN_CERTIFICATE.has(reason) || nowMs - firstMs >= LASTING_MS))
+        isRepeated ||
+        (isProgram(entry) && (OWN_CREDENTIAL_REASONS.has(reason) || nowMs - firstMs >= LASTING_MS))
       return {
         name,
         host,
@@ -152,8 +153,8 @@ export class RefusedClients {
 
 function whoIs({ certified, client, remote }: Arrival): Pick<Entry, 'name' | 'client' | 'host'> {
   return {
-    name: cut(certified ?? client),
-    client: cut(client),
+    name: printableName(certified ?? client),
+    client: printableName(client),
     host: remote.replace(/:\d+$/, '').replace(/^::ffff:/, ''),
   }
 }
@@ -162,7 +163,7 @@ function whoIs({ certified, client, remote }: Arrival): Pick<Entry, 'name' | 'cl
  * Replaces the unprintable characters in a client's name and truncates it, because the name is shown in e-mails and
  * terminals.
  */
-function cut(name: string): string {
+function printableName(name: string): string {
   return [...name.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, '?')].slice(0, NAME_LENGTH_MAX).join('')
 }
 
@@ -171,7 +172,7 @@ function cut(name: string): string {
  * HTTP caller without a credential from this cluster.
  */
 function isProgram({ client, reason }: Entry): boolean {
-  return client === GATEWAY ? OWN_CERTIFICATE.has(reason) : !client.startsWith(COMMAND_LINE)
+  return client === GATEWAY ? OWN_CREDENTIAL_REASONS.has(reason) : !client.startsWith(COMMAND_LINE)
 }
 
 function memoryMsOf(entry: Entry): number {

@@ -97,7 +97,7 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
     clientTransport: tlsTransport(client, { mutual: false, allowTls12: tls.allowTls12, logger }),
     adminCredentials: admin,
     certificateEnds: () => endsOf({ peer, client, admin, ...(browsers && { browsers }) }),
-    ownCertificates: () => ({ ...peer.refresh().trust, renewal: noticeBeside(tls.cert) }),
+    ownCertificates: () => ({ ...peer.refresh().trust, renewal: readRenewalNotice(tls.cert) }),
     asClient: () => ({
       // The TLS options for connecting to a client port. The host name is not checked, because ERPs may expect any of
       // the names in the server's certificate. The authority is not checked if clients or browsers get a separate
@@ -131,7 +131,7 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
  * Reads the notice that the certificate renewal job writes beside the member's certificate. That job runs as root and
  * listens on no port, so the member passes the notice on to the other members.
  */
-function noticeBeside(cert: string): string | undefined {
+function readRenewalNotice(cert: string): string | undefined {
   const file = memberFiles(dirname(cert)).notice
   try {
     return statSync(file).size > limits.renewalNoticeSizeMax ? undefined : readFileSync(file, 'utf8')

@@ -6,7 +6,7 @@ import type { Logger } from 'pino'
 import { systemClock } from '../environment/clock.ts'
 import { connectionsMax } from '../environment/descriptors.ts'
 import { identityOf } from '../environment/identity.ts'
-import { RareLog } from '../environment/rare-log.ts'
+import { RateLimitedLog } from '../environment/rare-log.ts'
 import { keptAlive, listenOn, SocketStream, type Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
 import { certificateTrouble } from './certificate-trouble.ts'
@@ -30,7 +30,7 @@ export function tlsTransport(
     return options.allowTls12 === true ? { ...credentials.options, ...withTls12 } : credentials.options
   }
   const why = (error: unknown): string => String(certificateTrouble(String(error), systemClock.wallMs()))
-  const rarely = new RareLog(options.logger, systemClock)
+  const rarely = new RateLimitedLog(options.logger, systemClock)
   return {
     listen(address, onStream) {
       const open = new Set<Socket>()

@@ -73,7 +73,7 @@ export const mutants: readonly Mutant[] = [
     id: 'patient-without-leader',
     bug: 'an attempt to reach a member is waited for though nobody leads',
     file: `${src}/peers/peer-link.ts`,
-    find: 'isLed() ? limits.helloTimeoutMs : this.#patienceMs(stream)',
+    find: 'isLed() ? limits.helloTimeoutMs : this.#attemptTimeoutMs(stream)',
     replace: 'limits.helloTimeoutMs',
     catchers: ['table:node/hostile-peers'],
   },

@@ -5,7 +5,7 @@ export const mutants: readonly Mutant[] = [
     id: 'bundle-passes-rights',
     bug: 'a bundle may take what its client may not',
     file: 'packages/node/src/security/forbidden.ts',
-    find: 'if (parts !== undefined) return parts.flatMap(reached)',
+    find: 'if (parts !== undefined) return parts.flatMap(accessedNames)',
     replace: 'if (parts !== undefined) return []',
     catchers: ['table:node/access'],
   },

@@ -121,10 +121,10 @@ export function decodeServerFrame(
   try {
     reader.reset(view)
     reader.left = reader.arrayHeader('a frame: an array')
-    const tag = item(reader, 'a tag')
+    const tag = readUnsignedItem(reader, 'a tag')
     switch (tag) {
       case tags.ok: {
-        id = item(reader, 'an id')
+        id = readUnsignedItem(reader, 'an id')
         const operation = opOf(id)
         if (operation === undefined) return { kind: 'orphan', id }
         const value = operation.result.read(reader)
@@ -132,23 +132,23 @@ export function decodeServerFrame(
         return { kind: 'ok', id, value }
       }
       case tags.refused: {
-        id = item(reader, 'an id')
+        id = readUnsignedItem(reader, 'an id')
         if (reader.left <= 0) throw new Malformed('cause', 'nothing', 'a cause')
         const cause = reader.text('a cause')
         const detail = reader.left > 1 && !reader.maybeNil() ? readValueMap(reader) : {}
         return { kind: 'refused', id, cause, detail }
       }
       case tags.event: {
-        const known = eventByCode(item(reader, 'a kind of event'))
+        const known = eventByCode(readUnsignedItem(reader, 'a kind of event'))
         if (known === undefined) return { kind: 'unknown' }
         const fields = known.row.read(reader) as object
         reader.finish()
         return { kind: 'event', event: { event: known.name, ...fields } as ServerEvent }
       }
       case tags.ping:
-        return { kind: 'ping', nonce: item(reader, 'a nonce') }
+        return { kind: 'ping', nonce: readUnsignedItem(reader, 'a nonce') }
       case tags.pong:
-        return { kind: 'pong', nonce: item(reader, 'a nonce') }
+        return { kind: 'pong', nonce: readUnsignedItem(reader, 'a nonce') }
       default:
         return { kind: 'unknown' }
     }
@@ -159,7 +159,7 @@ export function decodeServerFrame(
   }
 }
 
-function item(from: Reader, expected: string): number {
+function readUnsignedItem(from: Reader, expected: string): number {
   if (from.left <= 0) throw new Malformed('', 'nothing', expected)
   from.left--
   const at = from.pos

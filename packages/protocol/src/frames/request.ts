@@ -87,14 +87,14 @@ export function decodeRequest(view: Uint8Array): DecodedRequest | KeepAlive | Un
   try {
     reader.reset(view)
     reader.left = reader.arrayHeader('a request: an array')
-    const code = item(reader, 'an operation code')
+    const code = readUnsignedItem(reader, 'an operation code')
     if (code === tags.ping || code === tags.pong) {
       field = 'nonce'
-      const nonce = item(reader, 'a nonce')
+      const nonce = readUnsignedItem(reader, 'a nonce')
       return { kind: code === tags.ping ? 'ping' : 'pong', nonce }
     }
     field = 'id'
-    id = item(reader, 'a request id')
+    id = readUnsignedItem(reader, 'a request id')
     field = 'acks'
     const acks = readAcks(reader)
     const operation = operationByCode(code)
@@ -146,7 +146,7 @@ function decodeDuty(bytes: Uint8Array): DecodedDuty | undefined {
   try {
     reader.reset(bytes)
     reader.left = reader.arrayHeader()
-    const operation = dutyByCode(item(reader, 'an operation code'))
+    const operation = dutyByCode(readUnsignedItem(reader, 'an operation code'))
     if (operation === undefined) return undefined
     const command = readFormat1Duty(operation.code, reader) ?? operation.request.read(reader)
     reader.finish()
@@ -165,7 +165,7 @@ function unreadableStored(field: string, value: string, expected: string): Proto
   )
 }
 
-function item(from: Reader, expected: string): number {
+function readUnsignedItem(from: Reader, expected: string): number {
   if (from.left <= 0) throw new Malformed('', 'nothing', expected)
   from.left--
   const at = from.pos
@@ -234,8 +234,8 @@ export function withAcks(view: Uint8Array, acks: readonly number[]): Buffer {
   reader.reset(view)
   const count = reader.arrayHeader()
   reader.left = count
-  const code = item(reader, 'an operation code')
-  const id = item(reader, 'a request id')
+  const code = readUnsignedItem(reader, 'an operation code')
+  const id = readUnsignedItem(reader, 'a request id')
   readAcks(reader)
   const writer = new Writer()
   writer.arrayHeader(Math.max(count, HEAD_COUNT))

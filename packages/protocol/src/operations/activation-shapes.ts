@@ -16,7 +16,7 @@ const VENDOR_KEYS_MAX = 8
  * has the same limit.
  */
 const SUCCESSIONS_MAX = 16
-const signed = text({ max: limits.keySignatureMax })
+const signatureText = text({ max: limits.keySignatureMax })
 
 /** The URL and public keys of the vendor's license service, as the vendor's portal shows them. */
 export const vendorService = struct({
@@ -61,9 +61,17 @@ export const exampleServiceAnswer = {
 export const successions = since(
   5,
   optional(
-    list(struct({ predecessor: word, successor: word, signature: signed, countersignature: signed }), {
-      max: SUCCESSIONS_MAX,
-    }),
+    list(
+      struct({
+        predecessor: word,
+        successor: word,
+        signature: signatureText,
+        countersignature: signatureText,
+      }),
+      {
+        max: SUCCESSIONS_MAX,
+      },
+    ),
     'Changes of the vendor key that the cluster follows from now on.',
   ),
 )

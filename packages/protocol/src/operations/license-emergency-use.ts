@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
 import { documented } from '../schema/schema.ts'
-import { feature, module, productAsked, who } from './license-shapes.ts'
+import { feature, module, plainText, productAsked } from './license-shapes.ts'
 
 /**
  * Lets a program report the licenses that it granted by itself, in emergency mode, while the cluster was unreachable.
@@ -18,7 +18,7 @@ export const licenseEmergencyUse = operation({
   doc: 'Reports the licenses that a program gave while no member answered. They become part of the usage log, and go to the vendor with it. The same report again changes nothing.',
   fields: {
     journal: documented(
-      who,
+      plainText,
       'Which program gave them, and since when: the same for every report about this outage.',
     ),
     hours: list(

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { boolean, count } from '../schema/scalars.ts'
 import { documented, optional, since } from '../schema/schema.ts'
-import { metricValue, product, who } from './license-shapes.ts'
+import { metricValue, plainText, product } from './license-shapes.ts'
 
 /**
  * Lets a client report the current number of items for an `onDemand` product, whose license limits a measured quantity
@@ -17,7 +17,7 @@ export const licenseMetric = operation({
   fields: {
     product,
     value: documented(metricValue, 'Number of active items.'),
-    company: since(3, optional(who, 'Company that the value is about; absent: all together.')),
+    company: since(3, optional(plainText, 'Company that the value is about; absent: all together.')),
     atMs: since(
       3,
       optional(

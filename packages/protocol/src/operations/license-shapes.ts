@@ -7,7 +7,7 @@ import { installation, many, namespace, sessionId, token, wallMs } from './shape
 
 // This file has the field schemas that several license operations share.
 
-export const who = text({ max: limits.nameSizeMax, plain: true })
+export const plainText = text({ max: limits.nameSizeMax, plain: true })
 
 export const product = documented(integer(1, limits.productMax), "The product's number in the key.")
 export const productAsked = byDefault(
@@ -16,13 +16,13 @@ export const productAsked = byDefault(
   "The product's number in the key; 0 if a feature is given.",
 )
 export const feature = byDefault(
-  who,
+  plainText,
   '',
   'Feature that the application asks for; empty if a product is given.',
 )
-export const user = byDefault(who, '', 'User of the ERP.')
+export const user = byDefault(plainText, '', 'User of the ERP.')
 export const group = byDefault(
-  who,
+  plainText,
   '',
   "Business group. If the key has modules, the group of the module counts, and this one only where a product's consumer key has `callerGroup`.",
 )
@@ -31,25 +31,25 @@ export const module = optional(
   'Number of a module in the key, instead of a feature or a product.',
 )
 const aboutFields = {
-  userName: optional(who, 'Full name of the user.'),
-  routine: optional(who, 'Routine or program of the ERP.'),
-  branch: optional(who, 'Branch of the company.'),
-  thread: optional(who, 'Thread or process of the application server.'),
-  counted: optional(who, 'How the cores of the host were counted.'),
+  userName: optional(plainText, 'Full name of the user.'),
+  routine: optional(plainText, 'Routine or program of the ERP.'),
+  branch: optional(plainText, 'Branch of the company.'),
+  thread: optional(plainText, 'Thread or process of the application server.'),
+  counted: optional(plainText, 'How the cores of the host were counted.'),
 }
 /**
  * Optional details of a license checkout, such as the user's full name. They are only shown to people, and do not
  * affect how units are counted.
  */
 export const about = optional(map(aboutFields), 'What lists of grants also show. Nothing is counted by it.')
-export const company = byDefault(who, '', 'Company.')
-export const host = byDefault(who, '', 'Machine.')
+export const company = byDefault(plainText, '', 'Company.')
+export const host = byDefault(plainText, '', 'Machine.')
 export const isRequest = optional(
   boolean,
   'True: the unit is for a request to a service, and not for a person. It counts by itself, whatever the consumer key says, and it is never a named unit.',
 )
 export const hostAddress = optional(
-  who,
+  plainText,
   'With `isRequest`: the IP address of `host`. Rules for hosts and networks also apply to it.',
 )
 export const units = byDefault(
@@ -91,7 +91,7 @@ export const rule = owned(
     subject: documented(
       struct({
         type: oneOf('user', 'group', 'host', 'company', 'network', 'all'),
-        value: documented(who, 'Empty for `all`. For `network` an IPv4 range such as 10.1.0.0/16.'),
+        value: documented(plainText, 'Empty for `all`. For `network` an IPv4 range such as 10.1.0.0/16.'),
       }),
       'Consumers to which the rule applies.',
     ),

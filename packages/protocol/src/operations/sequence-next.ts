@@ -5,7 +5,7 @@ import { count, integer, name, word } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
 import { owner, scope, sequenceSpec, value } from './shapes.ts'
 
-const take = byDefault(
+const blockSize = byDefault(
   integer(1, limits.sequenceCountMax),
   1,
   'More than 1 is possible only for fast sequences.',
@@ -24,7 +24,7 @@ export const sequenceNext = operation({
   role: 'client',
   scope: 'namespace',
   doc: 'Issues the next value, or the next block of values.',
-  fields: { owner, name, scope, count: take, spec, seedIfAbsent: seed },
+  fields: { owner, name, scope, count: blockSize, spec, seedIfAbsent: seed },
   result: { first: value, last: value, count, prefix: word, period: word },
   example: { owner: 'u1', name: 'order', scope: { company: '01', branch: '0101' } },
   exampleResult: { first: '000124', last: '000124', count: 1, prefix: '', period: '' },
@@ -32,7 +32,7 @@ export const sequenceNext = operation({
     const who = readField(reader, owner)
     const which = readField(reader, name)
     const where = readField(reader, scope)
-    const many = readField(reader, take)
+    const many = readField(reader, blockSize)
     const definition = readOptional(reader, spec)
     const largest = readOptional(reader, seed)
     return {

@@ -18,9 +18,12 @@ export const siteCluster = documented(
   'Which cluster the site is: `cluster` of its `site.units`. Units belong to one cluster, so that two with the same name never share one.',
 )
 
-const most = integer(0, limits.siteUnitsMax)
-export const siteMin = documented(most, 'Units that the site has also while nobody uses them.')
-export const siteMax = documented(most, 'Units that it gets if its users need them; 0: none from now on.')
+const siteUnitCount = integer(0, limits.siteUnitsMax)
+export const siteMin = documented(siteUnitCount, 'Units that the site has also while nobody uses them.')
+export const siteMax = documented(
+  siteUnitCount,
+  'Units that it gets if its users need them; 0: none from now on.',
+)
 
 /**
  * The ordinal number, from 1, of one of the license units of a product that a site (a secondary cluster) has leased.

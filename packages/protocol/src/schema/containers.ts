@@ -27,7 +27,7 @@ export function list<T, I>(
         try {
           items.push(item.read(reader))
         } catch (error) {
-          throw within(error, `[${i}]`)
+          throw withParentField(error, `[${i}]`)
         }
       }
       if (distinct !== undefined && size > 1) mustDiffer(items, distinct)
@@ -42,7 +42,7 @@ export function list<T, I>(
         try {
           item.write(writer, items[i] as I)
         } catch (error) {
-          throw within(error, `[${i}]`)
+          throw withParentField(error, `[${i}]`)
         }
       }
       if (distinct !== undefined && items.length > 1) mustDiffer(items, distinct)
@@ -54,7 +54,7 @@ export function list<T, I>(
  * Returns true if a list is within the size and uniqueness limits of an earlier feature level, so that older members
  * can decode it.
  */
-export function fits(items: readonly unknown[], { max, distinct }: FormerBounds): boolean {
+export function fitsFormerBounds(items: readonly unknown[], { max, distinct }: FormerBounds): boolean {
   if (items.length > max) return false
   return distinct === undefined || new Set(items.map((item) => keyOf(item, distinct))).size === items.length
 }
@@ -150,7 +150,7 @@ export function row<F extends Fields>(
       } catch (error) {
         const field = names[reader.asked - 1]
         reader.asked = askedBefore
-        throw field === undefined ? error : within(error, field)
+        throw field === undefined ? error : withParentField(error, field)
       }
     },
     size(value) {
@@ -173,7 +173,7 @@ export function row<F extends Fields>(
           try {
             schema.write(writer, item)
           } catch (error) {
-            throw within(error, names[i]!)
+            throw withParentField(error, names[i]!)
           }
         }
       }
@@ -232,7 +232,7 @@ export function map<F extends Fields>(fields: F): Schema<Output<F>, 'required', 
           try {
             found[place] = schema.read(reader)
           } catch (error) {
-            throw within(error, names[place]!)
+            throw withParentField(error, names[place]!)
           }
         }
       }
@@ -260,7 +260,7 @@ export function map<F extends Fields>(fields: F): Schema<Output<F>, 'required', 
         try {
           schemas[i]!.write(writer, item)
         } catch (error) {
-          throw within(error, names[i]!)
+          throw withParentField(error, names[i]!)
         }
       }
     },
@@ -284,6 +284,6 @@ function fieldNode(name: string, schema: Schema<unknown, Presence>): FieldNode {
   }
 }
 
-function within(error: unknown, parent: string): unknown {
+function withParentField(error: unknown, parent: string): unknown {
   return error instanceof Malformed ? error.within(parent) : error
 }

@@ -37,7 +37,7 @@ export function dictionary<T, I>(
       for (let left = size; left > 0; left--) {
         const key = reader.text('a key that is text')
         if (key === '__proto__') throw new Malformed('', quote(key), 'another key')
-        out[key] = inside(key, () => item.read(reader))
+        out[key] = withKeyInErrors(key, () => item.read(reader))
       }
       return out
     },
@@ -48,13 +48,13 @@ export function dictionary<T, I>(
       writer.mapHeader(entries.length)
       for (const [key, one] of entries) {
         writer.text(key)
-        inside(key, () => item.write(writer, one))
+        withKeyInErrors(key, () => item.write(writer, one))
       }
     },
   }
 }
 
-function inside<T>(key: string, work: () => T): T {
+function withKeyInErrors<T>(key: string, work: () => T): T {
   try {
     return work()
   } catch (error) {

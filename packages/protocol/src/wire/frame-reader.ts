@@ -54,9 +54,9 @@ export class FrameReader {
     if (this.#dead) throw new ProtocolError('FRAME_READER_DEAD', 'the stream had an oversize frame before')
     if (this.#partialSize > 0) return this.#finishPartial()
     const rest = this.#chunk.length - this.#pos
-    if (rest < limits.frameHeaderSize) return this.#park(rest)
-    const size = this.#checked(this.#chunk.readUInt32BE(this.#pos))
-    if (rest - limits.frameHeaderSize < size) return this.#park(rest)
+    if (rest < limits.frameHeaderSize) return this.#bufferRest(rest)
+    const size = this.#checkedSize(this.#chunk.readUInt32BE(this.#pos))
+    if (rest - limits.frameHeaderSize < size) return this.#bufferRest(rest)
     const from = this.#pos + limits.frameHeaderSize
     this.#pos = from + size
     return this.#chunk.subarray(from, this.#pos)
@@ -65,12 +65,12 @@ export class FrameReader {
   #finishPartial(): Buffer | undefined {
     const header = limits.frameHeaderSize
     if (this.#partialSize < header) {
-      this.#keep(Math.min(header - this.#partialSize, this.#chunk.length - this.#pos))
+      this.#appendToPartial(Math.min(header - this.#partialSize, this.#chunk.length - this.#pos))
       if (this.#partialSize < header) return undefined
     }
-    const size = this.#checked(this.#partial.readUInt32BE(0))
+    const size = this.#checkedSize(this.#partial.readUInt32BE(0))
     const missing = header + size - this.#partialSize
-    this.#keep(Math.min(missing, this.#chunk.length - this.#pos))
+    this.#appendToPartial(Math.min(missing, this.#chunk.length - this.#pos))
     if (this.#partialSize < header + size) return undefined
     const body = this.#partial.subarray(header, header + size)
     this.#partial = empty
@@ -78,14 +78,14 @@ export class FrameReader {
     return body
   }
 
-  #park(rest: number): undefined {
-    if (rest > 0) this.#keep(rest)
+  #bufferRest(rest: number): undefined {
+    if (rest > 0) this.#appendToPartial(rest)
     this.#chunk = empty
     this.#pos = 0
     return undefined
   }
 
-  #keep(count: number): void {
+  #appendToPartial(count: number): void {
     const size = this.#partialSize + count
     if (size > this.#partial.length) {
       const grown = Buffer.allocUnsafe(
@@ -99,7 +99,7 @@ export class FrameReader {
     this.#pos += count
   }
 
-  #checked(size: number): number {
+  #checkedSize(size: number): number {
     if (size <= this.#sizeMax) return size
     this.#dead = true
     this.#chunk = empty

@@ -51,7 +51,7 @@ export class Reader {
     this.asked = 0
   }
 
-  #need(count: number): number {
+  #consume(count: number): number {
     const at = this.pos
     if (count > this.end - at) throw truncated(this.end)
     this.pos = at + count
@@ -112,29 +112,29 @@ export class Reader {
     if (head >= 0xe0) return head - 256
     switch (head) {
       case 0xcc:
-        return buffer[this.#need(1)]!
+        return buffer[this.#consume(1)]!
       case 0xcd:
-        return buffer.readUInt16BE(this.#need(2))
+        return buffer.readUInt16BE(this.#consume(2))
       case 0xce:
-        return buffer.readUInt32BE(this.#need(4))
+        return buffer.readUInt32BE(this.#consume(4))
       case 0xcf: {
-        const at = this.#need(8)
+        const at = this.#consume(8)
         return buffer.readUInt32BE(at) * two32 + buffer.readUInt32BE(at + 4)
       }
       case 0xd0:
-        return buffer.readInt8(this.#need(1))
+        return buffer.readInt8(this.#consume(1))
       case 0xd1:
-        return buffer.readInt16BE(this.#need(2))
+        return buffer.readInt16BE(this.#consume(2))
       case 0xd2:
-        return buffer.readInt32BE(this.#need(4))
+        return buffer.readInt32BE(this.#consume(4))
       case 0xd3: {
-        const at = this.#need(8)
+        const at = this.#consume(8)
         return buffer.readInt32BE(at) * two32 + buffer.readUInt32BE(at + 4)
       }
       case 0xca:
-        return buffer.readFloatBE(this.#need(4))
+        return buffer.readFloatBE(this.#consume(4))
       case 0xcb:
-        return buffer.readDoubleBE(this.#need(8))
+        return buffer.readDoubleBE(this.#consume(8))
       default:
         return undefined
     }
@@ -145,11 +145,11 @@ export class Reader {
     const head = this.#head()
     let size: number
     if (head >= 0xa0 && head < 0xc0) size = head & 0x1f
-    else if (head === 0xd9) size = this.buffer[this.#need(1)]!
-    else if (head === 0xda) size = this.buffer.readUInt16BE(this.#need(2))
-    else if (head === 0xdb) size = this.buffer.readUInt32BE(this.#need(4))
+    else if (head === 0xd9) size = this.buffer[this.#consume(1)]!
+    else if (head === 0xda) size = this.buffer.readUInt16BE(this.#consume(2))
+    else if (head === 0xdb) size = this.buffer.readUInt32BE(this.#consume(4))
     else throw this.unexpected(at, expected)
-    const from = this.#need(size)
+    const from = this.#consume(size)
     this.textSize = size
     if (size <= cacheTextMax) {
       const buffer = this.buffer
@@ -198,11 +198,11 @@ export class Reader {
     const at = this.pos
     const head = this.#head()
     let size: number
-    if (head === 0xc4) size = this.buffer[this.#need(1)]!
-    else if (head === 0xc5) size = this.buffer.readUInt16BE(this.#need(2))
-    else if (head === 0xc6) size = this.buffer.readUInt32BE(this.#need(4))
+    if (head === 0xc4) size = this.buffer[this.#consume(1)]!
+    else if (head === 0xc5) size = this.buffer.readUInt16BE(this.#consume(2))
+    else if (head === 0xc6) size = this.buffer.readUInt32BE(this.#consume(4))
     else throw this.unexpected(at, expected)
-    const from = this.#need(size)
+    const from = this.#consume(size)
     return new Uint8Array(this.buffer.subarray(from, this.pos))
   }
 
@@ -215,17 +215,17 @@ export class Reader {
     }
     const head = this.#head()
     if (short < 16) throw truncated(this.end)
-    if (head === 0xdc) return this.#count(this.buffer.readUInt16BE(this.#need(2)), 1)
-    if (head === 0xdd) return this.#count(this.buffer.readUInt32BE(this.#need(4)), 1)
+    if (head === 0xdc) return this.#checkedCount(this.buffer.readUInt16BE(this.#consume(2)), 1)
+    if (head === 0xdd) return this.#checkedCount(this.buffer.readUInt32BE(this.#consume(4)), 1)
     throw this.unexpected(at, expected)
   }
 
   mapHeader(expected = 'a map'): number {
     const at = this.pos
     const head = this.#head()
-    if (head >= 0x80 && head < 0x90) return this.#count(head & 0x0f, 2)
-    if (head === 0xde) return this.#count(this.buffer.readUInt16BE(this.#need(2)), 2)
-    if (head === 0xdf) return this.#count(this.buffer.readUInt32BE(this.#need(4)), 2)
+    if (head >= 0x80 && head < 0x90) return this.#checkedCount(head & 0x0f, 2)
+    if (head === 0xde) return this.#checkedCount(this.buffer.readUInt16BE(this.#consume(2)), 2)
+    if (head === 0xdf) return this.#checkedCount(this.buffer.readUInt32BE(this.#consume(4)), 2)
     throw this.unexpected(at, expected)
   }
 
@@ -233,7 +233,7 @@ export class Reader {
    * Checks the announced item count of an array or map against the remaining bytes, and returns the count. Each item
    * needs at least one byte, so an impossible count is rejected before anything is allocated.
    */
-  #count(count: number, bytesEach: number): number {
+  #checkedCount(count: number, bytesEach: number): number {
     if (count * bytesEach > this.end - this.pos) throw truncated(this.end)
     return count
   }
@@ -249,9 +249,9 @@ export class Reader {
       const at = this.pos
       const head = this.#head()
       if (head < 0x80 || head >= 0xe0) continue
-      if (head < 0x90) left += this.#count(head & 0x0f, 2) * 2
-      else if (head < 0xa0) left += this.#count(head & 0x0f, 1)
-      else if (head < 0xc0) this.#need(head & 0x1f)
+      if (head < 0x90) left += this.#checkedCount(head & 0x0f, 2) * 2
+      else if (head < 0xa0) left += this.#checkedCount(head & 0x0f, 1)
+      else if (head < 0xc0) this.#consume(head & 0x1f)
       else {
         this.pos = at
         left += this.#skipLong(at, head)
@@ -269,15 +269,15 @@ export class Reader {
         return 0
       case 0xc4:
       case 0xd9:
-        this.#need(this.buffer[this.#need(1)]!)
+        this.#consume(this.buffer[this.#consume(1)]!)
         return 0
       case 0xc5:
       case 0xda:
-        this.#need(this.buffer.readUInt16BE(this.#need(2)))
+        this.#consume(this.buffer.readUInt16BE(this.#consume(2)))
         return 0
       case 0xc6:
       case 0xdb:
-        this.#need(this.buffer.readUInt32BE(this.#need(4)))
+        this.#consume(this.buffer.readUInt32BE(this.#consume(4)))
         return 0
       case 0xdc:
       case 0xdd:

@@ -18,7 +18,7 @@ export class Writer {
   buffer: Buffer = emptyBuffer
   pos = 0
   #start = 0
-  #frame = -1
+  #frameStart = -1
   #chunkSize = chunkSizeMin
 
   /** The number of bytes that were written and that {@link take} has not returned yet. */
@@ -39,12 +39,12 @@ export class Writer {
   /** Discards the bytes that were written since the last call of `take()`. */
   clear(): void {
     this.pos = this.#start
-    this.#frame = -1
+    this.#frameStart = -1
   }
 
   beginFrame(): void {
     this.ensure(limits.frameHeaderSize)
-    this.#frame = this.pos
+    this.#frameStart = this.pos
     this.pos += limits.frameHeaderSize
   }
 
@@ -55,7 +55,7 @@ export class Writer {
    *   frames are kept
    */
   endFrame(): void {
-    const size = this.pos - this.#frame - limits.frameHeaderSize
+    const size = this.pos - this.#frameStart - limits.frameHeaderSize
     if (size > limits.frameSizeMax) {
       this.abortFrame()
       throw new ProtocolError(
@@ -64,18 +64,18 @@ export class Writer {
         { field: 'frame', value: `${size} bytes`, expected: `at most ${limits.frameSizeMax} bytes` },
       )
     }
-    const at = this.#frame
+    const at = this.#frameStart
     this.buffer[at] = size >>> 24
     this.buffer[at + 1] = size >>> 16
     this.buffer[at + 2] = size >>> 8
     this.buffer[at + 3] = size
-    this.#frame = -1
+    this.#frameStart = -1
   }
 
   /** Discards the current, incomplete frame. Call it after an error in the middle of a frame. */
   abortFrame(): void {
-    if (this.#frame >= 0) this.pos = this.#frame
-    this.#frame = -1
+    if (this.#frameStart >= 0) this.pos = this.#frameStart
+    this.#frameStart = -1
   }
 
   ensure(count: number): void {
@@ -88,7 +88,7 @@ export class Writer {
     const size = needed > this.#chunkSize ? Math.max(needed, pending * 2) : this.#chunkSize
     const next = Buffer.allocUnsafe(size)
     this.buffer.copy(next, 0, this.#start, this.pos)
-    if (this.#frame >= 0) this.#frame -= this.#start
+    if (this.#frameStart >= 0) this.#frameStart -= this.#start
     this.buffer = next
     this.pos = pending
     this.#start = 0

@@ -26,7 +26,7 @@ export function changeConfig(tracker: Tracker, lastIndex: Index, change: ConfCha
   const plan = planOf(change)
   switch (plan.kind) {
     case 'simple':
-      return simple(tracker, lastIndex, change.changes)
+      return simpleChange(tracker, lastIndex, change.changes)
     case 'enterJoint':
       return enterJoint(tracker, lastIndex, plan.autoLeave, change.changes)
     case 'leaveJoint':
@@ -40,7 +40,11 @@ export function changeConfig(tracker: Tracker, lastIndex: Index, change: ConfCha
  * Computes the result of a change without joint consensus. At most one voter may be added or removed, so that every
  * majority of the old voters overlaps every majority of the new voters.
  */
-export function simple(tracker: Tracker, lastIndex: Index, changes: readonly SingleChange[]): ChangeResult {
+export function simpleChange(
+  tracker: Tracker,
+  lastIndex: Index,
+  changes: readonly SingleChange[],
+): ChangeResult {
   if (tracker.config.voters.isJoint) return refused('simpleWhileJoint')
   const draft = new Draft(tracker, lastIndex)
   draft.apply(changes)

@@ -3,7 +3,7 @@ import {
   type ChangeResult,
   enterJoint,
   leaveJoint,
-  simple,
+  simpleChange,
 } from '../../src/confchange/changer.ts'
 import { type MemberConfig, Tracker } from '../../src/tracker/tracker.ts'
 import type { NodeId } from '../../src/types.ts'
@@ -46,7 +46,7 @@ function run(tracker: Tracker, lastIndex: number, { command, args, input }: Dire
   const changes = parseChanges(input.join(' '))
   switch (command) {
     case 'simple':
-      return simple(tracker, lastIndex, changes)
+      return simpleChange(tracker, lastIndex, changes)
     case 'enter-joint': {
       const autoLeave = args.find(({ key }) => key === 'autoleave')?.values[0] === 'true'
       return enterJoint(tracker, lastIndex, autoLeave, changes)

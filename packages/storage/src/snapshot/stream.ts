@@ -83,7 +83,7 @@ export class ChunkReader {
     this.#number++
     this.#parts.push(chunk.subarray(chunkHeaderSize))
     this.#length += chunk.length - chunkHeaderSize
-    if (this.#length < this.#wanted()) return []
+    if (this.#length < this.#firstRowSize()) return []
     const bytes = this.#parts.length === 1 ? this.#parts[0]! : Buffer.concat(this.#parts)
     const rows: [string, Buffer][] = []
     let at = 0
@@ -104,7 +104,7 @@ export class ChunkReader {
 
   // Returns the size of the first buffered row, or 0 if the row's header is incomplete. The reader waits for that many
   // bytes, so that the chunks of a long row are concatenated only once.
-  #wanted(): number {
+  #firstRowSize(): number {
     const first = this.#parts[0]!
     return first.length < rowHeaderSize ? 0 : this.#rowSize(first, 0)
   }

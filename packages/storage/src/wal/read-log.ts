@@ -207,7 +207,7 @@ class LogReader {
         this.#dirty = !isZero(bytes)
         return
       case 'header':
-        this.#join(found.header, segment, file)
+        this.#checkHeader(found.header, segment, file)
         this.#begin({ segment, size: bytes.length, base: found.header.base })
         this.#frames(bytes, segment, active, file)
     }
@@ -221,7 +221,7 @@ class LogReader {
    * Checks a segment's header, which repeats the state of the log at the start of the segment, against the earlier
    * segments. For the first segment, takes the initial state from the header instead.
    */
-  #join(header: SegmentHeader, segment: number, file: string): void {
+  #checkHeader(header: SegmentHeader, segment: number, file: string): void {
     const refuse = (text: string) => new StorageRefusal('LOG_DAMAGED', text, { file, offset: 0 })
     if (header.segment !== segment) throw refuse(`the file holds segment ${header.segment}`)
     if (this.#options.owner !== undefined && header.owner !== this.#options.owner)

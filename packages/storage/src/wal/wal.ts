@@ -115,7 +115,7 @@ export class Wal {
     this.#position = frame.end
     this.#record = record
     this.#chain = frame.chain
-    for (let i = 0; i < pieces.length; i++) this.#follow(pieces[i]!)
+    for (let i = 0; i < pieces.length; i++) this.#recordWritten(pieces[i]!)
     return frame.bytes.length
   }
 
@@ -162,7 +162,7 @@ export class Wal {
     })
   }
 
-  #follow(piece: WalPiece): void {
+  #recordWritten(piece: WalPiece): void {
     if (piece.mark !== undefined) this.#last = piece.mark
     if (piece.span !== undefined) this.#last = piece.span.last
     if (piece.hardState !== undefined) this.#hardState = piece.hardState

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { Buffer } from 'node:buffer'
-import { nothing } from '../../src/directory.ts'
+import { emptyLogStart } from '../../src/directory.ts'
 import { diskStores } from '../../src/disk-stores.ts'
 import { MemoryDisk } from '../../src/memory-disk.ts'
 import type { NodeStorage } from '../../src/node-storage.ts'
@@ -124,7 +124,7 @@ async function damagedDirectory(disk: MemoryDisk): Promise<Witness> {
   await live(storage, new Witness())
   await storage.close()
   for (const path of disk.files().keys()) if (path.includes('/log/')) disk.plant(path, undefined)
-  return new Witness(nothing.confState)
+  return new Witness(emptyLogStart.confState)
 }
 
 function rejoin(leader: NodeStorage): Scenario['run'] {

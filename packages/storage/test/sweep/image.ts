@@ -1,4 +1,4 @@
-import { nothing } from '../../src/directory.ts'
+import { emptyLogStart } from '../../src/directory.ts'
 import { diskStores } from '../../src/disk-stores.ts'
 import { MemoryDisk } from '../../src/memory-disk.ts'
 import type { NodeStorage } from '../../src/node-storage.ts'
@@ -47,7 +47,7 @@ export async function makeImage(
 ): Promise<Image> {
   const disk = new MemoryDisk()
   const rejoining = name.startsWith('rejoin')
-  const witness = new Witness(rejoining ? nothing.confState : confState)
+  const witness = new Witness(rejoining ? emptyLogStart.confState : confState)
   const common = { name, ...owner, witness, rejoining }
   if (rejoining) {
     await (await openImage(disk, owner)).close()

@@ -2,7 +2,7 @@ import { counterKey } from '@tranca/protocol'
 import type { Range } from '../compare.ts'
 import { reportDocumented } from '../missing-rows.ts'
 import { single } from '../ranges.ts'
-import { type Author, attempt, CounterRelease, passing } from '../release.ts'
+import { type Author, attempt, CounterRepair, passing } from '../release.ts'
 import type { Requester } from '../types.ts'
 import { EVIDENCE_LEVEL } from './evidence.ts'
 import { keyOf } from './names.ts'
@@ -20,14 +20,14 @@ interface Work {
  * skipped if another program has changed its numbers meanwhile.
  */
 export async function applyToCounter(work: Work, steps: readonly Step[]): Promise<Step[]> {
-  const release = new CounterRelease(work.session, work.counter, work.author)
+  const release = new CounterRepair(work.session, work.counter, work.author)
   const done: Step[] = []
   const used: Range[] = []
   for (const [at, step] of steps.entries()) {
     if (step.code === 'used') {
       used.push(step)
       if (steps[at + 1]?.code !== 'used') await release.markUsed(used.splice(0), work.counter.file?.emergency)
-    } else if ((await take(work, release, step)) === false) continue
+    } else if ((await applyStep(work, release, step)) === false) continue
     done.push(step)
   }
   return done
@@ -37,7 +37,7 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
  * Executes one step of a plan that corrects a counter. Resolves to false if the step was skipped, and to any other
  * value if it was done.
  */
-async function take(work: Work, release: CounterRelease, step: Step): Promise<unknown> {
+async function applyStep(work: Work, release: CounterRepair, step: Step): Promise<unknown> {
   const { session, facts, counter, author } = work
   const { name, scope, spec, gaps } = counter
   const declaration = ({ from, to }: Range) => ({ ...author, name, scope, from, to })

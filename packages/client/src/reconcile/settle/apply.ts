@@ -64,7 +64,7 @@ export async function applySettlement(
   const last = groups.get('') ?? []
   if (steps.every(isShown)) {
     await expectSequences(session, last, author)
-    for (const step of last) if (await finish(session, step, facts, author)) done.push(step)
+    for (const step of last) if (await applyFinalStep(session, step, facts, author)) done.push(step)
   }
   const taken = new Set(done.map((step) => JSON.stringify(step)))
   const skipped = plan.steps.filter((step) => !taken.has(JSON.stringify(step)))
@@ -98,7 +98,7 @@ async function expectSequences(
  * Executes one of the final steps of a correction plan: stores a comparison result, accepts a database, or allows new
  * counters again. Returns false if the step was skipped.
  */
-async function finish(
+async function applyFinalStep(
   session: Requester,
   step: Step,
   { namespace, evidence }: SettlementFacts,

@@ -2,7 +2,7 @@ import { valueIn } from '../cells.ts'
 import { type Compared, compare, divider, includes, type Range } from '../compare.ts'
 import { joined, single, sizeOf, without } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
-import type { Draft, Lacked } from './draft.ts'
+import type { Draft, MissingRange } from './draft.ts'
 import { type CounterName, isSelected, keyOf } from './names.ts'
 import type { CounterFacts, SortedDocuments } from './types.ts'
 
@@ -45,7 +45,7 @@ export class CounterView {
    */
   readonly rows: readonly Range[]
   /** The counter's confirmed numbers whose rows are missing from a table `tranca_numbers`. */
-  readonly lacked: readonly Lacked[]
+  readonly lacked: readonly MissingRange[]
   /**
    * The numbers that the cluster may have issued in the time that a restore has lost. It is not yet known whether
    * documents have them.

@@ -54,7 +54,7 @@ export async function readDocuments(
   // the removal.
   if (name !== undefined && (await names.stateOf(name)) === 'removed')
     await new ClusterReader(session, name).definition()
-  if (name !== undefined) takers.set(name, await takerOf(session, name, evidence, options))
+  if (name !== undefined) takers.set(name, await collectorOf(session, name, evidence, options))
   const counters = [...(await listCountersOf(session, [session.namespace])), ...evidence.refused]
   const known = groupBy([...new Set(counters.map((one) => one.name))], looseName)
   const meant = new Map(name === undefined ? [] : [[name, name]])
@@ -102,7 +102,7 @@ export async function readDocuments(
       alike.get(own)?.add(row)
       if (name !== undefined && own !== name) continue
       if (!takers.has(own)) {
-        takers.set(own, await takerOf(session, own, evidence, options))
+        takers.set(own, await collectorOf(session, own, evidence, options))
         noteSpelling(own, takers.get(own)!, row.line ?? 0)
       }
       takers.get(own)!.add(row)
@@ -166,7 +166,7 @@ function checkName(name: string, line: number, known: number): void {
     })
 }
 
-async function takerOf(
+async function collectorOf(
   session: Requester,
   name: string,
   { heldMs, refused, isClosed }: Evidence,

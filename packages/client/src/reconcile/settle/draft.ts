@@ -19,7 +19,7 @@ type Asked = Line<Question['code']> & Partial<Pick<Question, 'id' | 'isOptional'
  * A range of numbers whose rows are missing from the table `tranca_numbers` of the database `of`. `isLoss` is true if
  * the database went back in time, and false if the table was only emptied or is one of two copies.
  */
-export type Lacked = Database['missing'][number] & { readonly of: Database; readonly isLoss: boolean }
+export type MissingRange = Database['missing'][number] & { readonly of: Database; readonly isLoss: boolean }
 
 /**
  * The mutable state from which a plan that corrects the numbers of a namespace is built. The planning functions add
@@ -52,7 +52,7 @@ export class Draft {
    */
   readonly incidentMs: number
   /** The numbers whose rows are missing from a table `tranca_numbers`, grouped by the counter's key from `keyOf`. */
-  readonly lacked: ReadonlyMap<string, readonly Lacked[]>
+  readonly lacked: ReadonlyMap<string, readonly MissingRange[]>
   /**
    * The counts of differences from the documents, for each sequence, company and branch (`branchKeyOf`). `recorded` is
    * the count that `tranca doctor` reports now, and `count` is the count that remains after the plan's steps.

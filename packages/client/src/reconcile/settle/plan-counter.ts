@@ -35,7 +35,7 @@ export function planCounter(
     draft.open.push(...view.summary('lost', view.lacked))
     if (view.facts.hasIdleNumbers) draft.open.push({ code: 'idle', ...view.about })
   } else {
-    planLacked(draft, view, coverage, neighbors.listed)
+    planMissing(draft, view, coverage, neighbors.listed)
     planDifferences(draft, view)
     if (coverage.from !== END) draft.compared.add(branchKeyOf(view.about))
   }
@@ -83,7 +83,7 @@ function planUnknown(
 }
 
 /** Plans the steps for confirmed numbers that have no row in the table `tranca_numbers`, or no document. */
-function planLacked(
+function planMissing(
   draft: Draft,
   view: CounterView,
   { from, gone }: Coverage,
@@ -114,7 +114,7 @@ function planLacked(
   // out of the new gaps, and report them.
   const recorded = evidence.level < EVIDENCE_LEVEL ? overlap(gone, facts.gaps, digits) : []
   add(draft, view.lines('gap', without([...lost, ...gone], recorded, digits)))
-  leave(draft, view, 'needsLevel', recorded)
+  reportUnresolved(draft, view, 'needsLevel', recorded)
 }
 
 function planDifferences(draft: Draft, view: CounterView): void {
@@ -134,8 +134,8 @@ function planDifferences(draft: Draft, view: CounterView): void {
   )
   if (declared.length > 0) draft.relyOnList(view.lines('onDocument', declared))
   add(draft, view.lines('used', used))
-  leave(draft, view, 'declared', without(view.faults('inGap'), used, digits))
-  leave(
+  reportUnresolved(draft, view, 'declared', without(view.faults('inGap'), used, digits))
+  reportUnresolved(
     draft,
     view,
     'notOurs',
@@ -152,7 +152,7 @@ function planDifferences(draft: Draft, view: CounterView): void {
     draft.facts.documents!.files > 1 && twice.length > 0 && twice[0]!.from === view.values[0]
   const isCopied = mayBeCopied && draft.ask({ code: 'copied', about: view.lines('numbers', twice) })
   if (isCopied === undefined) draft.refusals.push(...view.summary('overlaps', twice))
-  if (isCopied === false) leave(draft, view, 'twice', twice)
+  if (isCopied === false) reportUnresolved(draft, view, 'twice', twice)
   draft.resultOf(facts).documents += view.values.length
   const count = facts.runs.filter(({ state, from }) => state === 'confirmed' && !view.has(from)).length
   if (count > 0 && compared!.inFlight > 0)
@@ -163,7 +163,7 @@ function planDifferences(draft: Draft, view: CounterView): void {
  * Adds differences that the plan cannot correct to its unresolved items. A person must resolve them, and
  * `tranca doctor` keeps reporting them.
  */
-function leave(
+function reportUnresolved(
   draft: Draft,
   view: CounterView,
   code: 'twice' | 'declared' | 'notOurs' | 'needsLevel',

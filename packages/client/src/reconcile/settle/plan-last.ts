@@ -67,7 +67,7 @@ export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors):
   const { last, isHeld } = facts
   const beyond = view.faults('neverIssued').filter(({ from }) => from > (last ?? ''))
   const stored = largest(last, view.rows.at(-1)?.to, beyond.at(-1)?.to)
-  checkOurs(draft, view, beyond, neighbors.siblings)
+  checkDocumentsBeyondLast(draft, view, beyond, neighbors.siblings)
   const isStopped = isHeld || (last === undefined && facts.claim !== undefined)
   if (isStopped) {
     const known = { tables: view.rows.at(-1)?.to, clients: facts.claim?.value, documents: view.values.at(-1) }
@@ -159,7 +159,7 @@ function judgeClaim(
  * Asks the user whether suspicious document numbers above the counter's last number really belong to this counter. Such
  * numbers are expected after a restore. Otherwise they may come from another numbering.
  */
-function checkOurs(
+function checkDocumentsBeyondLast(
   draft: Draft,
   view: CounterView,
   beyond: readonly Range[],

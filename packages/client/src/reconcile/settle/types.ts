@@ -3,7 +3,7 @@ import type { Spec } from '../cells.ts'
 import type { CounterState, Range } from '../compare.ts'
 import type { Doubt } from '../read-cluster.ts'
 import type { Database } from '../read-databases.ts'
-import type { Pile } from '../sorter.ts'
+import type { CounterDocuments } from '../sorter.ts'
 import type { ReconcileOptions, Scope } from '../types.ts'
 
 export type Evidence = ResultOf<'sequence.evidence'>
@@ -26,7 +26,7 @@ export interface Selection extends Pick<ReconcileOptions, 'company' | 'branch' |
 /** The numbers on the ERP's documents of one sequence, grouped by counter. */
 export interface SequenceDocuments {
   /** The sorted document numbers of each counter, by `scopeKey` (company, branch and period). */
-  readonly piles: ReadonlyMap<string, Pile>
+  readonly piles: ReadonlyMap<string, CounterDocuments>
   /** The first number to compare, if the user gave one. The documents with smaller numbers are archived. */
   readonly from: string | undefined
 }
