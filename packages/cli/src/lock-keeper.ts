@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { RefusedError, type RequestOf, wireLimits } from '@tranca/client'
+import { MIN_LIFE_LEVEL } from '@tranca/client/internal'
 import type { Context } from './context.ts'
 
 const POLL_MS = 5
-const MIN_LIFE_LEVEL = 6
 
 export interface LockKeeper {
   /** Others were in the queue before it: they would get the lock too early, so its holder must keep it itself. */

@@ -4,6 +4,7 @@ import { Namespaces } from './capacity/namespaces.ts'
 import type { Stamp } from './entry.ts'
 import type { LedgerEvent } from './events.ts'
 import { Jobs } from './job/jobs.ts'
+import { KEEPS_WALL_LEVEL } from './levels.ts'
 import type { Limits } from './limits.ts'
 import type { LockMiss } from './lock/miss.ts'
 import type { Result } from './result.ts'
@@ -23,12 +24,6 @@ export interface Sink {
    */
   lockMissed?(miss: LockMiss): void
 }
-
-/**
- * From this feature level on, the ledger keeps the last wall clock time when a log entry carries none. Below it, the
- * time is reset to 0, because members of an older version do that, and all members must write the same rows.
- */
-const KEEPS_WALL_LEVEL = 3
 
 /** The id of a member that was removed from the cluster, and the wall clock time of the removal. */
 export type Removal = { readonly id: number; readonly wallMs: number }

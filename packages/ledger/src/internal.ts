@@ -4,7 +4,15 @@ export { type Kind, kinds } from './capacity/namespace.ts'
 export type { MemoryLimit } from './capacity/namespaces.ts'
 export type { Capacity, Observed } from './capacity/report.ts'
 export type { Sizes } from './capacity/sizes.ts'
-export { SCHEDULE_LEVEL } from './levels.ts'
+export {
+  FORBIDDEN_LEVEL,
+  FRAMING_LEVEL,
+  GATEWAY_LOGIN_LEVEL,
+  SCHEDULE_LEVEL,
+  SERVICE_LEVEL,
+  SUCCESSION_LEVEL,
+  USAGE_TERMS_LEVEL,
+} from './levels.ts'
 export { type Limit, limitTable } from './limits.ts'
 export type { LockContention } from './lock/contention.ts'
 export type { LockMiss } from './lock/miss.ts'

@@ -343,3 +343,78 @@ export const INCIDENT_LEVEL = 8
  * `database/moves.ts`.
  */
 export const MOVES_LEVEL = 9
+
+/**
+ * From this feature level on, the ledger keeps the last wall clock time when a log entry carries none. Below it, the
+ * time is reset to 0, because members of an older version do that, and all members must write the same rows.
+ */
+export const KEEPS_WALL_LEVEL = 3
+
+/**
+ * The feature level from which the ledger requires signed proofs of hardlocks (USB or TPM keys). Older members do not
+ * apply these rules, so the rules start only when all members support them.
+ */
+export const SIGNED_PROOFS_LEVEL = 3
+
+/**
+ * The feature level from which the history (audit trail) is stored. Older members do not write these rows, so no line
+ * is written until all members can. See the command `history.written`.
+ */
+export const HISTORY_LEVEL = 3
+
+/**
+ * From this feature level on, a license key that lists the namespace `*` gives the whole cluster one installation type,
+ * such as homologation (test).
+ */
+export const SOLE_INSTALLATION_LEVEL = 4
+
+/** From this feature level on, the history of license keys records how each key changed the numbers of units. */
+export const QUANTITIES_LEVEL = 4
+
+/**
+ * From this feature level on, `member.set` ignores a member that was removed. Below it, members of the previous version
+ * may be in the cluster, and their ledgers would differ.
+ */
+export const KNOWS_REMOVED_LEVEL = 3
+
+/**
+ * From this feature level on, a machine that replaces a member's machine gets a higher generation number, by which the
+ * old machine is refused.
+ */
+export const GENERATION_LEVEL = 5
+
+/**
+ * The feature level from which changes of a sequence's settings are written to the history. Members of older versions
+ * do not write these entries.
+ */
+export const SEQUENCE_CHANGES_LEVEL = 4
+
+/**
+ * The feature level from which the forward jump of a counter is limited in size and can be undone. Members of older
+ * versions support neither.
+ */
+export const JUMP_LEVEL = 3
+
+/** The lowest feature level at which the Raft log can store whether the vendor's terms of use require usage reports. */
+export const USAGE_TERMS_LEVEL = 4
+
+/** The lowest feature level at which the ledger can store the URL and public keys of the vendor's service. */
+export const SERVICE_LEVEL = 4
+
+/** The lowest feature level at which all HTTP gateways accept a member's certificate as a login. */
+export const GATEWAY_LOGIN_LEVEL = 5
+
+/**
+ * The lowest feature level at which the URL of a syslog server may have `?framing=`. A leader of an earlier release
+ * would not understand such a URL.
+ */
+export const FRAMING_LEVEL = 6
+
+/**
+ * The feature level from which forbidden requests are recorded in the history (audit trail). Below this level, some
+ * members would not count `request.refused` lines against the limited space for refusals.
+ */
+export const FORBIDDEN_LEVEL = 6
+
+/** The feature level from which the ledger stores successions (changes of the vendor's signing key). */
+export const SUCCESSION_LEVEL = 5

@@ -4,7 +4,7 @@ import type { Sentence } from '@tranca/tool/sentences'
 
 /**
  * The result of a successful operation: a plain object of plain values. Its fields depend on the operation (see
- * `Answer`).
+ * `OperationResult`).
  */
 export type Value = { readonly [field: string]: unknown }
 

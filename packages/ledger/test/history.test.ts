@@ -1,9 +1,9 @@
 import { duties } from '@tranca/protocol'
 import t from 'tap'
 import type { HistoryLine } from '../src/contract.ts'
-import { HISTORY_LEVEL } from '../src/history/history.ts'
 import { restored } from '../src/index.ts'
 import { Ledger } from '../src/ledger.ts'
+import { HISTORY_LEVEL } from '../src/levels.ts'
 import { checkout, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
 function lines(

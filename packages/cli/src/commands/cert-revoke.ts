@@ -1,6 +1,6 @@
 import { certificatesIn } from '@tranca/certificates'
 import type { ResultOf } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
+import { CREDENTIAL_LIST_LEVEL, collect } from '@tranca/client/internal'
 import { readSecret, readText } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -11,8 +11,6 @@ import { CliError, Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { given } from '../given-files.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
-
-const LIST_LEVEL = 5
 
 /** `cert list`, `cert revoke` and `cert allow`: the list of clients that the cluster stores. */
 export function addRevocation(kit: Kit, cert: Command): void {
@@ -215,9 +213,9 @@ async function mustKeepList(context: Context): Promise<void> {
   )
   if (principal?.name === '') throw new CliError('NO_CREDENTIALS', 'the cluster asks for no credentials')
   const level = status.featureLevel ?? 1
-  if (level < LIST_LEVEL)
+  if (level < CREDENTIAL_LIST_LEVEL)
     throw new CliError('NO_CLIENT_LIST', `the cluster is at feature level ${level}`, {
       level,
-      needs: LIST_LEVEL,
+      needs: CREDENTIAL_LIST_LEVEL,
     })
 }

@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import type { NodeStatus } from '@tranca/client'
+import { CLONE_IN_KEY_LEVEL } from '@tranca/client/internal'
 import {
   type ClusterRequest,
   clusterTermText,
@@ -13,9 +14,6 @@ import type { Context } from '../context.ts'
 import { CliError, failed } from '../errors.ts'
 import { refused } from '../hardlock-refusal.ts'
 import { statusOfMembers } from '../member-statuses.ts'
-
-/** Members below this feature level cannot take their clone from the license key. */
-const CLONE_IN_KEY_LEVEL = 4
 
 /** `tranca hardlock tpm request`: the TPM of this machine, for a clone file. */
 export async function requestOwnTpm(

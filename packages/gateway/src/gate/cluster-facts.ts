@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import { RefusedError, type Session } from '@tranca/client'
+import { REQUEST_LEVEL } from '@tranca/client/internal'
 import type { LicenseKey } from '@tranca/license-key'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
 import { limits } from '../limits.ts'
@@ -18,7 +19,6 @@ export interface Facts {
   readonly address: string | undefined
 }
 
-const REQUEST_LEVEL = 8
 const NO_KEY: Catalog = { products: [], features: [] }
 /**
  * The catalog and other check-out data that the gate (the licensing reverse proxy) assumes if it started in emergency

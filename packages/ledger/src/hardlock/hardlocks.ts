@@ -1,12 +1,8 @@
 import type { Verifier } from '@tranca/license-key'
 import type { Core } from '../core.ts'
+import { SIGNED_PROOFS_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/**
- * The feature level from which the ledger requires signed proofs of hardlocks (USB or TPM keys). Older members do not
- * apply these rules, so the rules start only when all members support them.
- */
-const SIGNED_PROOFS_LEVEL = 3
 /**
  * The limit on the stored verifiers (challenges with which a candidate's hardlock is checked). More are useless: a
  * member that lags further behind can neither be elected nor check a candidate.

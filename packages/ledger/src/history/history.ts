@@ -3,15 +3,9 @@ import type { HistoryKind, RequestOf, ResultOf } from '@tranca/protocol'
 import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { INCIDENT_LEVEL, RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
+import { HISTORY_LEVEL, INCIDENT_LEVEL, RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type Target, Trail, type TrailRow } from './trail.ts'
-
-/**
- * The feature level from which the history (audit trail) is stored. Older members do not write these rows, so no line
- * is written until all members can. See the command `history.written`.
- */
-export const HISTORY_LEVEL = 3
 
 /** The largest share of the stored history lines that lines about refused requests may take. */
 const REFUSALS_SHARE = 1 / 4

@@ -2,7 +2,7 @@ import type { Installation } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Waiter } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { COUNTING_LEVEL } from '../levels.ts'
+import { COUNTING_LEVEL, SOLE_INSTALLATION_LEVEL } from '../levels.ts'
 import type { Sessions } from '../session/sessions.ts'
 import type { Users } from '../user/users.ts'
 import type { Waiters } from '../wait/waiters.ts'
@@ -28,12 +28,6 @@ import { normalizedSubject, normalizedUser } from './spelling.ts'
 import { Tally } from './tally.ts'
 import { UsageLog } from './usage.ts'
 import { Validity } from './validity.ts'
-
-/**
- * From this feature level on, a license key that lists the namespace `*` gives the whole cluster one installation type,
- * such as homologation (test).
- */
-const SOLE_INSTALLATION_LEVEL = 4
 
 /**
  * The root object of all license state. `catalog` has the products of the license key. `seats` are the units that

@@ -1,8 +1,6 @@
 import { distributionOf, type LicenseKey } from '@tranca/license-key'
 import type { KeyView } from '../contract.ts'
 
-/** From this feature level on, the history of license keys records how each key changed the numbers of units. */
-export const QUANTITIES_LEVEL = 4
 /**
  * The limit on changed product quantities that are recorded for one license key. A key may have thousands of products,
  * and the history stores a row for each key.

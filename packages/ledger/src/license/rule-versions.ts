@@ -1,5 +1,5 @@
 import type { Core } from '../core.ts'
-import { HISTORY_LEVEL } from '../history/history.ts'
+import { HISTORY_LEVEL } from '../levels.ts'
 import { RULE_VERSIONS_MAX } from '../limits.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { RuleVersionRow } from './row-shapes.ts'

@@ -1,13 +1,8 @@
 import { expect } from '@tranca/messages'
+import { KNOWS_REMOVED_LEVEL } from '../levels.ts'
 import { isName, NAME_EXPECTED } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE, invalid } from '../result.ts'
-
-/**
- * From this feature level on, `member.set` ignores a member that was removed. Below it, members of the previous version
- * may be in the cluster, and their ledgers would differ.
- */
-const KNOWS_REMOVED_LEVEL = 3
 
 /**
  * Adds a member to the ledger's list, or updates the addresses of one that has moved. A removed member stays removed,

@@ -1,4 +1,5 @@
 import type { Session } from '../graph.ts'
+import { SEQUENCE_CHANGES_LEVEL } from '../levels.ts'
 import { nameOf } from '../names.ts'
 import type { State } from '../state.ts'
 import type { Counter, Sequence } from './sequence.ts'
@@ -6,11 +7,6 @@ import type { Counter, Sequence } from './sequence.ts'
 // This file writes changes of sequences and counters to the cluster's history. Each change of a sequence's settings is
 // recorded, whether `sequence.configure` or `sequence.define` made it.
 
-/**
- * The feature level from which changes of a sequence's settings are written to the history. Members of older versions
- * do not write these entries.
- */
-const CHANGES_LEVEL = 4
 /**
  * The length at which the description of changed settings is cut. The protocol limits this text field to 512 bytes, and
  * a description with two prefixes of 64 bytes and all other settings could be longer.
@@ -32,7 +28,7 @@ export function settingsOf(
  * setting has changed.
  */
 export function recordChanges(state: State, session: Session, sequence: Sequence, before: Settings): void {
-  if (state.core.level < CHANGES_LEVEL) return
+  if (state.core.level < SEQUENCE_CHANGES_LEVEL) return
   const changes = Object.entries(settingsOf(state, sequence))
     .filter(([setting, now]) => now !== before[setting])
     .map(([setting, now]) => `${setting} ${JSON.stringify(before[setting])} -> ${JSON.stringify(now)}`)

@@ -1,10 +1,11 @@
 import type { RequestOf } from '@tranca/protocol'
+import { JUMP_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
 import { countBetween } from './digits.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
-import { JUMP_LEVEL, jump, lookAtJump } from './jump.ts'
+import { jump, lookAtJump } from './jump.ts'
 import { hasSeed, isOfEarlierPeriod, noteSeed } from './seeds.ts'
 import { type CounterLookup, nextNew, type Sequences, toSafeCount } from './sequences.ts'
 

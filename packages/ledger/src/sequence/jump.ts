@@ -2,6 +2,7 @@ import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import { gapReasons } from '../frozen-texts.ts'
 import type { Session } from '../graph.ts'
+import { JUMP_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
@@ -12,12 +13,6 @@ import { type CounterLookup, nextNew, type Sequences } from './sequences.ts'
 
 // The code that `sequence.ensureAtLeast` and `sequence.set` share. Both make a counter jump, so that it continues after
 // a value that is already in use.
-
-/**
- * The feature level from which the forward jump of a counter is limited in size and can be undone. Members of older
- * versions support neither.
- */
-export const JUMP_LEVEL = 3
 
 type Jump = RequestOf<'sequence.ensureAtLeast' | 'sequence.set'>
 

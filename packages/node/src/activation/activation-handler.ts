@@ -1,4 +1,5 @@
 import type { Ledger, Result } from '@tranca/ledger'
+import { USAGE_TERMS_LEVEL } from '@tranca/ledger/internal'
 import { formatKeyFile, sendsUsage, usageTermsOf } from '@tranca/license-key'
 import {
   type ActivationAnswer,
@@ -33,9 +34,6 @@ import {
   urlsInForce,
   type VendorChoice,
 } from './vendor-choice.ts'
-
-/** The lowest feature level at which the Raft log can store whether the vendor's terms of use require usage reports. */
-const USAGE_TERMS_LEVEL = 4
 
 /** An administrator's request about the activation of the cluster at the vendor's license service. */
 export type ActivationAdminRequest = Extract<AdminRequest, { op: `activation.${string}` }>

@@ -1,4 +1,5 @@
 import type { Ledger } from '@tranca/ledger'
+import { SERVICE_LEVEL, SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { KeyMaterialError } from '@tranca/license-key'
 import { checkPublicKey, keyIdsOf } from '@tranca/license-key/activation'
 import type { VendorService } from '@tranca/license-key/activation-text'
@@ -6,17 +7,8 @@ import { newSuccessions, type Succession } from '@tranca/license-key/internal'
 import { FieldError } from '@tranca/license-key/shape'
 import { expect, expecting } from '@tranca/messages'
 import { complaintAboutUrl } from '../config/validation-url.ts'
-import {
-  currentKeyIds,
-  SUCCESSION_LEVEL,
-  type Vendor,
-  vendorInForce,
-  vendorWith,
-} from '../licenses/vendor-key.ts'
+import { currentKeyIds, type Vendor, vendorInForce, vendorWith } from '../licenses/vendor-key.ts'
 import { type Refusal, refuse } from '../parts/refusal.ts'
-
-/** The lowest feature level at which the ledger can store the URL and public keys of the vendor's service. */
-const SERVICE_LEVEL = 4
 
 /** The vendor's public keys and service URLs, as this member's configuration file gives them. */
 export interface Configured {

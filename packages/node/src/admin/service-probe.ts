@@ -1,3 +1,4 @@
+import { GATEWAY_LOGIN_LEVEL } from '@tranca/ledger/internal'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
 import { formatAddress } from '@tranca/protocol/internal'
 import { addressPlace } from '../config/virtual-address.ts'
@@ -17,8 +18,6 @@ const TIMEOUT_MS = 5_000
  */
 const FRESH_MS = 5_000
 const EXAMINE_WAIT_MS = 500
-/** The lowest feature level at which all HTTP gateways accept a member's certificate as a login. */
-const GATEWAY_LOGIN_LEVEL = 5
 
 type Port = 'client' | 'http'
 

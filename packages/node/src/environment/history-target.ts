@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto'
+import { FRAMING_LEVEL } from '@tranca/ledger/internal'
 import { expect, expecting } from '@tranca/messages'
 import { type Address, isLoopback, parseAddress, type RequestOf } from '@tranca/protocol'
 import { formatAddress } from '@tranca/protocol/internal'
@@ -12,11 +13,6 @@ export interface Endpoint extends Address {
   readonly framing?: 'lines' | 'octets'
 }
 
-/**
- * The lowest feature level at which the URL of a syslog server may have `?framing=`. A leader of an earlier release
- * would not understand such a URL.
- */
-const FRAMING_LEVEL = 6
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
 /**

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import type { Result } from '@tranca/ledger'
+import { FORBIDDEN_LEVEL } from '@tranca/ledger/internal'
 import {
   expect,
   expecting,
@@ -42,11 +43,6 @@ export interface Reporter {
 type Batch = RequestOf<'history.noted'>
 
 const LEVEL = duties['history.noted'].level
-/**
- * The feature level from which forbidden requests are recorded in the history (audit trail). Below this level, some
- * members would not count `request.refused` lines against the limited space for refusals.
- */
-const FORBIDDEN_LEVEL = 6
 const NOTES_MAX = 64
 const RESEND_MS = 2_000
 const WAITING_MAX = 1_000

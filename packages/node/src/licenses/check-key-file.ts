@@ -1,8 +1,9 @@
+import { SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { canonicalize, KEY_BODY_SIZE_MAX, type KeyCause, parseKeyFile, verifyKey } from '@tranca/license-key'
 import { newSuccessions } from '@tranca/license-key/internal'
 import { expect, expecting } from '@tranca/messages'
 import type { Cause, DutyRequest } from '@tranca/protocol'
-import { currentKeyIds, SUCCESSION_LEVEL, type Vendor } from './vendor-key.ts'
+import { currentKeyIds, type Vendor } from './vendor-key.ts'
 
 export type KeyInstallCommand = Extract<DutyRequest, { op: 'key.installed' }>
 

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import type { Ledger } from '@tranca/ledger'
+import { SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { keyIdOf } from '@tranca/license-key'
 import { keyIdsOf, pemOfPublicKey } from '@tranca/license-key/activation'
 import { followerNonce, keyIdOfLine, type Succession, trustedKeysOf } from '@tranca/license-key/internal'
@@ -8,9 +9,6 @@ import { refuseFile } from '../config/refuse-file.ts'
 import type { Config } from '../config/schema.ts'
 import type { HttpProxy } from '../environment/fetch.ts'
 import { NodeError } from '../errors.ts'
-
-/** The feature level from which the ledger stores successions (changes of the vendor's signing key). */
-export const SUCCESSION_LEVEL = 5
 
 /**
  * The public key of the vendor whose license keys this member accepts, and the id of the installation that those

@@ -1,10 +1,10 @@
 import { counterKey } from '@tranca/protocol'
+import { EVIDENCE_LEVEL } from '../../levels.ts'
 import type { Range } from '../compare.ts'
 import { reportDocumented } from '../missing-rows.ts'
 import { single } from '../ranges.ts'
 import { type Author, attempt, CounterRepair, passing } from '../release.ts'
 import type { Requester } from '../types.ts'
-import { EVIDENCE_LEVEL } from './evidence.ts'
 import { keyOf } from './names.ts'
 import type { CounterFacts, SettlementFacts, Step } from './types.ts'
 

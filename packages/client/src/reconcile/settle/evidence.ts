@@ -1,16 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { RefusedError } from '../../errors.ts'
+import { SETTLE_LEVEL } from '../../levels.ts'
 import { passing } from '../release.ts'
 import type { Requester } from '../types.ts'
 import type { Evidence } from './types.ts'
-
-/** The lowest feature level at which a plan that corrects the numbers (`reconcile --settle`) can be made. */
-export const SETTLE_LEVEL = 6
-/**
- * The lowest feature level at which the cluster collects evidence about lost numbers from the tables `tranca_numbers`
- * and from clients.
- */
-export const EVIDENCE_LEVEL = 7
 
 /**
  * A company and branch that no real counter has. A lookup with this scope shows whether the cluster currently allows

@@ -1,3 +1,4 @@
+import { EVIDENCE_LEVEL, SETTLE_LEVEL } from '../../levels.ts'
 import { collect } from '../../lists.ts'
 import { CounterKeys, listCountersOf, partsOf } from '../counter-keys.ts'
 import { ReconcileError } from '../error.ts'
@@ -7,7 +8,7 @@ import { type Database, readDatabases } from '../read-databases.ts'
 import { earlierThan } from '../reconcile.ts'
 import { isRemovedCounter } from '../removed.ts'
 import type { Requester } from '../types.ts'
-import { EVIDENCE_LEVEL, readEvidence, SETTLE_LEVEL } from './evidence.ts'
+import { readEvidence } from './evidence.ts'
 import { type CounterName, groupBy, keyOf, latestOf } from './names.ts'
 import type { CounterFacts, Evidence, Selection, SettlementFacts, SortedDocuments } from './types.ts'
 
