@@ -35,8 +35,8 @@ export const limits = {
    */
   hardlockNewTermMs: 300,
   /**
-   * The interval at which the leader commits a new challenge for the hardlocks (USB or TPM keys). Candidates in later
-   * elections must answer such a challenge.
+   * The interval at which the leader commits a new challenge for the hardlocks (USB or TPM keys). In later elections, a
+   * candidate proves that it has a hardlock by answering a committed challenge.
    */
   hardlockEscrowMs: 300_000,
   /**
@@ -78,8 +78,8 @@ export const limits = {
    */
   entryWorkMax: 256,
   /**
-   * The time for which an uncommitted Raft entry stays the only one in flight. After this time, the leader may propose
-   * further entries without waiting for the commit.
+   * The time for which the leader proposes no further Raft entry while an earlier entry is uncommitted. After this
+   * time, the leader may propose the next entry without waiting for the commit.
    */
   entryAloneMs: 5,
   /**
@@ -88,15 +88,18 @@ export const limits = {
    */
   gatherMs: 2,
   /**
-   * The minimum number of just applied and queued commands at which the leader delays the next Raft entry to batch more
-   * commands.
+   * The minimum load at which the leader delays the next Raft entry to batch more commands. The load is the number of
+   * commands that were just applied, plus those that are queued.
    */
   gatherMin: 20,
-  /** The fraction of the active clients' commands that must be queued to end the leader's batching delay early. */
+  /**
+   * The fraction of the expected commands that must be queued to end the leader's batching delay early. The leader
+   * expects as many commands as were just applied or already queued when the delay began.
+   */
   gatherShare: 0.9,
   /**
-   * The upper limit of the backoff for batching delays: the number of Raft entries that the leader proposes without a
-   * delay after earlier delays collected too few commands.
+   * The maximum number of consecutive Raft entries that the leader proposes without a batching delay. The leader skips
+   * the delay for more and more entries (a backoff) if its delays collect too few commands.
    */
   gatherSparedMax: 255,
   /**
@@ -139,16 +142,16 @@ export const limits = {
    */
   jobReadWaitMs: 2_000,
   /**
-   * The age at which a number in doubt (an invoice number whose use is unknown) causes a warning. By then, the receiver
-   * of the document has long since responded.
+   * The age at which a number in doubt (an invoice number that may or may not have been used) causes a warning. By
+   * then, the receiver of the invoice has long since responded, so the doubt should have been resolved.
    */
   doubtAgeMs: 3_600_000,
   stuckLock: {
     /** A lock is reported as stuck when requests have waited this long for the same holder to release it. */
     waitMs: 600_000,
     /**
-     * The maximum gap between two waits for a lock that the detection of stuck locks still treats as one continuous
-     * wait.
+     * The maximum gap between two requests that wait for the same lock, if their waits are to count as one long wait. A
+     * long wait makes the lock be reported as stuck.
      */
     pauseMs: 300_000,
     /**
@@ -156,8 +159,8 @@ export const limits = {
      */
     refusingMs: 3_600_000,
     /**
-     * A lock is reported as stuck when it has been held this long and a request for it is refused, such as the next run
-     * of a nightly job.
+     * A lock is reported as stuck when it has been held this long and a request for it is refused. For example, the
+     * next run of a nightly job finds that the previous run still holds the lock.
      */
     oldHoldMs: 12 * 3_600_000,
     /**
@@ -172,8 +175,8 @@ export const limits = {
      */
     namedMax: 100,
     /**
-     * The maximum total size of the additional lock names that a report of stuck locks lists for one holder. The names
-     * must fit into a command line that people paste.
+     * The maximum total size of the lock names that a report of stuck locks lists for one holder, after the holder's
+     * first lock. The names must fit into a command line that people paste.
      */
     namesSizeMax: 3_000,
   },
@@ -189,7 +192,7 @@ export const limits = {
    * warning even if nobody requests the report.
    */
   capacityTightLookMs: 30_000,
-  /** The time for which memory must have been sufficient before the log warns of low memory again. */
+  /** The time for which the ledger must have had enough memory before a new shortage is logged as a warning again. */
   capacityCalmMs: 600_000,
   /**
    * The throttling of scans over all namespaces. If a scan takes `quickMs` or more, its result is cached for
@@ -197,9 +200,9 @@ export const limits = {
    */
   walk: { quickMs: 10, restFactor: 200, restMsMax: 60_000 },
   /**
-   * The maximum size of the entries in one Raft append message that has several entries. A member processes a message
-   * without yielding. A thousand small entries take it 0.1 s, and a mebibyte of them would take longer than the other
-   * members wait for a heartbeat.
+   * The maximum total size of the entries in one Raft append message, unless it has only one entry. The receiver blocks
+   * its event loop while it processes a message. A thousand small entries take 0.1 s, and a mebibyte of them would
+   * block it for longer than the other members wait for a heartbeat.
    */
   appendSizeMax: 128 * 1024,
   /** The maximum number of unacknowledged Raft append messages to one member. */
@@ -226,8 +229,9 @@ export const limits = {
    */
   snapshotFollowMs: 30_000,
   /**
-   * The number of changed ledger rows that triggers a checkpoint. Collecting the rows blocks the process, for 30 µs per
-   * row during a full garbage collection. A smaller number would write frequently changing rows too often.
+   * The number of changed ledger rows that triggers a checkpoint. The process is blocked while it gathers the rows for
+   * a checkpoint (30 µs per row if a full garbage collection is running), so the number must not be large. A smaller
+   * number would write frequently changing rows too often.
    */
   changedRowsMax: 5_000,
   /**
@@ -286,7 +290,7 @@ export const limits = {
   peerConnectionsMax: 256,
   /**
    * The minimum time between two queries about the logs of the other members. A member repeats the query while it
-   * suspects that another member has lost entries, because it cannot take part until that is resolved.
+   * suspects that another member has lost entries, because until then it accepts nothing from a leader.
    */
   historyAskMs: 1_000,
   /**
@@ -335,8 +339,8 @@ export const limits = {
   /** The longest idle timeout that a member may request for its connections to other members. */
   silenceMsMax: 120_000,
   /**
-   * The minimum interval between keep-alive frames to a member that has only one network path. Unless this minimum
-   * applies, two are sent per election timeout.
+   * The minimum interval between keep-alive frames to a member that has only one network path. The interval is half an
+   * election timeout, but never less than this value.
    */
   beatMsMin: 250,
   /**
@@ -352,8 +356,8 @@ export const limits = {
   /** The number of keep-alive frames (beats) per echo request (ping) to a member that has only one network path. */
   beatsPerEcho: 2,
   /**
-   * The minimum number of heartbeats per election timeout at which an idle follower may answer only every second
-   * heartbeat.
+   * An idle follower may answer only every second heartbeat, but only if the election timeout is at least this many
+   * heartbeat intervals long.
    */
   sparseAnswersHeartbeatsMin: 10,
   /**
@@ -377,10 +381,10 @@ export const limits = {
    */
   pathTrustMs: 10_000,
   /**
-   * The extra wait for a slow leader; all values are in election timeouts. A leader that responds again after a silence
-   * of `afterElections` is considered slow for `forElections`. During that time, followers wait `extraElections` longer
-   * before an election. Including the staggered start of the candidates, the whole wait stays below two timeouts, as
-   * `timing.electionMs` promises.
+   * The settings that give a slow leader more time before an election; all values are in election timeouts. A leader
+   * that responds again after a silence of `afterElections` is considered slow for `forElections`. During that time,
+   * followers wait `extraElections` longer before an election. The total wait, including the delays between candidates,
+   * stays below the two timeouts that the setting `timing.electionMs` promises.
    */
   slowLeader: { afterElections: 0.5, forElections: 60, extraElections: 0.8 },
   /**
@@ -394,8 +398,8 @@ export const limits = {
    */
   probeAnswerRoundTrips: 1.5,
   /**
-   * The silence of the leader, in probe intervals, after which a follower starts to probe the leader's machine with TCP
-   * connects.
+   * The time without a message from the leader after which a follower starts to probe the leader's machine with TCP
+   * connects. The unit is the interval between two probes.
    */
   probeAfterGaps: 7,
   /**
@@ -516,7 +520,8 @@ export const limits = {
   helloDeniedMax: 64,
   /**
    * The maximum interval at which the leader writes the cluster time to the Raft log while a session is within its
-   * minimum lifetime. A new leader needs that time to know how much lifetime is left.
+   * minimum lifetime (a period in which it cannot expire). A new leader computes the remaining lifetime from the last
+   * written time.
    */
   timeNoteMs: 60_000,
   /**
@@ -600,20 +605,21 @@ export const limits = {
    */
   callsPerWaitMax: 16,
   /**
-   * The delay after which a watch (subscription to events) is notified of the revision up to which the member has
-   * checked events for it.
+   * The delay before the client of a watch (subscription to events) gets a progress report: the ledger revision up to
+   * which the member has checked events for that watch.
    */
   watchProgressMs: 200,
   /**
-   * The maximum number of marks (signed records of how far the cluster has come) that are queued for one connection
-   * until this member serves as leader. An HTTP gateway presents the marks of all its callers.
+   * The maximum number of marks (signed records of how far the cluster has come) from one connection that wait to be
+   * checked until this member serves as leader. One connection can bring many marks, because an HTTP gateway forwards
+   * those of all its callers.
    */
   unjudgedMarksMax: 64,
   /** The maximum number of watches (subscriptions to events) on one connection. */
   watchesPerConnectionMax: 64,
   /**
-   * The maximum time that a starting member waits for the response of another member that accepts the connection but
-   * does not respond.
+   * The maximum time that a starting member waits for the remaining handshake responses after a quorum has responded.
+   * It waits this long only for members that have accepted the connection.
    */
   voicesMs: 3_000,
   /** The timeout for the query that asks which process listens at a member's address. */
@@ -661,7 +667,10 @@ export const limits = {
   validationAnswerSizeMax: 16 * 1024,
   /** The interval between the log lines that say which other members this member is waiting for. */
   waitingLogMs: 10_000,
-  /** The default lifetime of the virtual IP address in the kernel. The configuration can override it. */
+  /**
+   * The default time after which the kernel removes the virtual IP address from the machine, unless the leader renews
+   * it. The configuration can override this time.
+   */
   addressLifetimeMs: 3_000,
   /**
    * The duration of the leader's lease on the virtual IP address, in election timeouts. A pause that is too short to
@@ -686,8 +695,8 @@ export const limits = {
   /** The maximum number of members in one cluster. */
   membersMax: wireLimits.membersMax,
   /**
-   * The maximum number of ids that the id of a new member may skip. Ids below the largest one are never assigned later,
-   * so a typing mistake must not use them all up.
+   * The maximum number of unused ids that may be skipped when the id of a new member is chosen. Skipped ids can never
+   * be assigned later, so a mistyped large id must not use up all ids.
    */
   memberIdsSkippedMax: 100,
 } as const

@@ -56,8 +56,8 @@ export class Node {
    */
   #status: 'opening' | 'open' | 'leaving' | 'closing' | 'closed' = 'opening'
   /**
-   * The ledger with which the member will start Raft, if the other members admitted it before it listened on all its
-   * addresses. `start` uses this ledger when all listeners are open.
+   * The ledger with which Raft will start, saved if the member was admitted to the cluster while it was still opening
+   * its listeners. `start` starts Raft with this ledger when all listeners are open.
    */
   #pendingLedger: Ledger | undefined
   #resolveStopped: (error: Error | undefined) => void = () => {}
@@ -175,8 +175,8 @@ export class Node {
         this.#replica.tick()
         for (const part of this.#parts.with('raftTick')) part.raftTick()
       }
-      // On a leader, run the components' `tick` hooks together with the Raft heartbeat, so that their messages share
-      // its packets.
+      // On a leader, run the periodic `tick` hooks of the node's components at the same moment as the Raft heartbeat,
+      // so that their messages and the heartbeat share network packets.
       const { role, ticksUntilDue } = this.#replica.raft
       ticks = role === 'leader' && ticksUntilDue === heartbeatTick ? 0 : (ticks + 1) % heartbeatTick
       if (ticks === 0) for (const part of this.#parts.with('tick')) part.tick()

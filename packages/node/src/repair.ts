@@ -14,8 +14,9 @@ export async function repairNode(config: Config): Promise<{ setAside?: string; s
 }
 
 /**
- * Returns the clients that a data directory records as revoked, or an empty list if the directory is damaged. A restore
- * on another machine may lack these revocations.
+ * Returns the names of the clients that a data directory records as revoked, or an empty list if the directory is
+ * damaged. Used for a warning when the directory is set aside, because a cluster that was restored from a backup may
+ * lack these revocations.
  */
 export async function revokedIn(directory: string): Promise<string[]> {
   const source = await readSource(directory).catch(() => undefined)

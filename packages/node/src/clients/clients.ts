@@ -149,8 +149,8 @@ export class Clients implements Part {
   }
 
   applied({ op }: DutyRequest): void {
-    // The command `cluster.setBack` (the cluster has lost committed entries) makes the ledger's revision jump, as a
-    // restore does. In that case, reset the watches to the new revision.
+    // The command `cluster.setBack` records that the cluster has lost committed entries, and makes the ledger's
+    // revision (its event counter) jump. After a jump, reset the watches (event subscriptions) to the new revision.
     const { revision } = this.#context.ledger()
     if (op === 'cluster.setBack' && revision !== this.#watches.latest) this.#watches.reset(revision)
   }

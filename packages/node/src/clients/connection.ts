@@ -124,8 +124,9 @@ export class Connection implements Worker {
    */
   #idMax = 0
   /**
-   * The ids of responses that the client acknowledged in requests that are not written to the Raft log, such as reads.
-   * The next command carries these ids into the log.
+   * The request ids whose responses the client has acknowledged, so that the ledger can delete these stored responses.
+   * The acknowledgments arrived in requests that are not written to the Raft log, such as reads, and the next command
+   * carries them into the log.
    */
   #heldAcks: number[] = []
   #namespace = ''
@@ -223,8 +224,8 @@ export class Connection implements Worker {
   }
 
   /**
-   * The name and address of the client at the other end, such as a gateway, for the audit trail. That client is
-   * accountable when it acts on behalf of other users. Undefined if a cluster member acts on their behalf.
+   * The name and address of the directly connected client, such as an HTTP gateway. The audit trail records it when
+   * that client acts on behalf of other users. Undefined if a cluster member acts on their behalf.
    */
   get via(): string | undefined {
     return this.#vouched ? this.#vouched.via : viaOf(this.#principal?.name ?? '', this.stream.remote)
@@ -361,8 +362,8 @@ export class Connection implements Worker {
   }
 
   /**
-   * Returns true if the send buffer has space for more watch events. If the buffer is full, all watches of the
-   * connection resume after the next write.
+   * Returns true if the send buffer has space for more watch events. If the buffer is full, also records that the
+   * connection's paused watches must be resumed after the next write.
    */
   hasRoom(): boolean {
     const hasRoom = this.#writer.size < limits.clientSocketSizeMax
@@ -377,8 +378,9 @@ export class Connection implements Worker {
   }
 
   /**
-   * Stores acknowledgments that arrived in a request that is not written to the Raft log, so that the next command
-   * carries them. Acknowledgments beyond the number of responses that a session can have are useless, and are dropped.
+   * Stores acknowledgments of responses until the next command can carry them into the Raft log. Used when the request
+   * that brought them is not written to the log. They are dropped if more would be stored than a session can have
+   * responses.
    */
   holdAcks(acks: readonly number[]): void {
     if (acks.length === 0 || this.#session === 0) return
@@ -420,8 +422,8 @@ export class Connection implements Worker {
     if (this.#isClosed) return
     try {
       const value = this.visible(whole, name)
-      // The cast of `value` below is safe: for each operation name, the ledger's result has the shape that the
-      // protocol's schema describes.
+      // Encode the response in the format of the client's release. The cast in the `else` branch is safe, because the
+      // ledger's result for each operation has the shape that the protocol's schema describes.
       if (this.isOfFirstRelease) encodeFirstReleaseOk(this.#writer, name, id, value)
       else encodeOk(this.#writer, name, id, value as never)
     } catch (error) {
@@ -470,8 +472,8 @@ export class Connection implements Worker {
   }
 
   /**
-   * Ends a watch because its event at `revision` cannot be encoded, which would leave a gap. The client is advised to
-   * restart after that revision, because a watch from that revision would fail again.
+   * Ends a watch because its event at `revision` cannot be encoded, and skipping the event would leave a gap. The
+   * client is notified that a new watch must begin after that event, which would otherwise fail again.
    */
   #endWatch(watch: number, revision: number): void {
     this.endWatch(watch)
@@ -679,8 +681,8 @@ export class Connection implements Worker {
   }
 
   /**
-   * Records that a request id was received, so that the client may acknowledge the id from now on. Every request gets a
-   * response, even if only a refusal.
+   * Records that a request id was received, so that the client may acknowledge the response to it from now on. Refused
+   * requests count too, because a refusal is also a response.
    */
   #noteRequestId(id: number): void {
     if (id > this.#idMax) this.#idMax = id
@@ -728,8 +730,8 @@ export class Connection implements Worker {
   }
 
   /**
-   * Adds the acknowledgments that were saved from earlier requests to a command. Those that would make the command too
-   * large wait for the next command, because every node must be able to decode the stored command.
+   * Adds saved acknowledgments of responses, which came with earlier requests, to a command. Acknowledgments that would
+   * exceed the size limit wait for the next command, because every node must be able to decode the stored command.
    */
   #withHeldAcks(acks: readonly number[], bytes: Buffer): Pick<ClientProposal, 'acks' | 'bytes'> {
     const room = Math.floor((wireLimits.frameSizeMax - bytes.length) / ACK_SIZE_MAX) - 1

@@ -23,9 +23,9 @@ export class CredentialChecks {
   }
 
   /**
-   * Checks all connections again after the configuration or the cluster's credential list has changed, and closes those
-   * that are refused now. Also reports the credentials of open sessions to the ledger, which needs them when the
-   * cluster first starts to keep the list.
+   * Checks the credentials of all connections again after the configuration or the cluster's credential list has
+   * changed, and closes the connections that are refused now. Also reports each open session's credential to the
+   * ledger, because the session may be older than the credential list.
    */
   judgeAgain(): void {
     for (const connection of this.#hub.connections) {

@@ -75,7 +75,8 @@ export function withConfiguration(result: Result, access: Access): Result {
   const clients = page.clients.map((client) => ({
     ...client,
     credentials: client.credentials.map((credential) => {
-      // A token's file does not contain the token's role, so take a missing role from the configured tokens.
+      // A token may be listed without a role, because a token's file does not contain one. In that case, take the role
+      // from the tokens in the configuration.
       const role = (credential.role || roleOfToken(credential.serial)) as Role
       const why = access.whyWithdrawn({ name: client.name, role, credential })
       if (why !== undefined) return { ...credential, state: why === 'badToken' ? 'notConfigured' : 'revoked' }

@@ -26,9 +26,9 @@ export class LeaderNews {
   }
 
   /**
-   * Notifies the clients of a leader change. Standby (idle) connections are notified after a delay if the change
-   * concerns other members: the new leader notifies the same clients first, and until then the election needs the
-   * processor.
+   * Notifies the clients of a leader change. If this node is neither the old nor the new leader, it notifies its
+   * standby (idle) connections only after a delay. The new leader notifies the same clients sooner, and the delay
+   * leaves the CPU free for the election.
    *
    * @param isOwn true if this node has begun to serve as leader, or has stopped being the leader
    */

@@ -101,8 +101,8 @@ export class Reception {
 
   /**
    * Records the client's certificate for the `node.certificates` list. Skips a relayed client, because the relaying
-   * member has recorded its certificate. Also skips a client that uses a token, because its certificate proves nothing
-   * then.
+   * member has recorded its certificate. Also skips a client that authenticates with a token, because then the
+   * certificate does not identify the client.
    */
   #noteCertificate(connection: Connection, hi: RequestOf<'hello'>['hi'], principal: Principal): void {
     const { stream } = connection
@@ -225,9 +225,9 @@ export class Reception {
   }
 
   /**
-   * Returns true if this node may declare the refusal of a revoked client final. The leader always may. A follower may
-   * not yet have a new certificate of the revoked name, so its refusal is final only for a client that cannot reach the
-   * leader.
+   * Returns true if this node may tell a revoked client that the refusal is final. The leader always may. A follower's
+   * ledger may still lack a certificate that was newly issued to that client. So a follower may only if a leader is
+   * known and the client cannot reach it (`relay`).
    */
   #mayRefuseFinally({ relay }: RequestOf<'hello'>['hi']): boolean {
     const leader = this.#services.leader()?.node

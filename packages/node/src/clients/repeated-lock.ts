@@ -2,8 +2,8 @@ import type { CommandRequest } from '@tranca/protocol'
 
 /**
  * Returns the detail for a refusal if a lock request names the same lock twice, or undefined if it does not. Older
- * client libraries send such a list unchecked, and would mistake the second hold count in the response for the loss of
- * the first hold.
+ * client libraries can send such a request, but misread the response: they would conclude that the lock was lost after
+ * its first acquisition.
  */
 export function repeatedLock(operation: CommandRequest): object | undefined {
   for (const part of operation.op === 'bundle' ? operation.parts : [operation]) {

@@ -126,8 +126,8 @@ export class SessionCommands {
     const isOpened = replica.ledger.opensSession(session, key)
     if (isOpened === undefined) return connection.refuse(proposal.id, 'sessionUnknown', { session })
     if (!isOpened) return connection.refuse(proposal.id, 'badKey')
-    // Record the session's activity before the command is proposed. Then any expiry that follows the command in the log
-    // was decided after this activity, and is justified.
+    // Record the session's activity before the command is proposed, so that the leader does not expire the session
+    // right after the command because of earlier silence.
     this.#hub.services.sessionHeard(session)
     this.#credentials.note(connection, session)
     this.command(connection, proposal)
@@ -149,9 +149,9 @@ export class SessionCommands {
           : this.#hub.services.commandRefused?.(session, operation as CommandRequest, result)
         if (changesStatus) this.#onStatusChange()
         this.#applied(connection, op, session, result)
-        // Delay the response to a close until the ledger has released all that the session held. Delay a refused resume
-        // too: a client whose close got no response tries to resume, and treats the refusal as the response to its
-        // close.
+        // Delay the response to `session.close` until the ledger has released all that the session held. Delay a
+        // refused `session.resume` too: a client whose close got no response tries to resume, and takes the refusal as
+        // proof that the session is closed.
         if (op === 'session.close' || (op === 'session.resume' && !result.ok)) {
           const closed = operation.op === 'session.resume' ? operation.session : session
           whenClosed(this.#hub, connection, closed, () =>
@@ -255,8 +255,8 @@ export class SessionCommands {
 }
 
 /**
- * The operations for which the ledger stores the identity of the client that gave the command. Administrators need that
- * identity, because the program name alone says too little.
+ * The operations for which the ledger stores the authenticated identity of the client that sent the command. The
+ * program name alone would not tell an administrator who sent it.
  */
 const operationsWithActor: ReadonlySet<OperationName> = new Set([
   ...Object.values(operations)

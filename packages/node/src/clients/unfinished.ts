@@ -9,7 +9,7 @@ interface Frame {
 /**
  * Limits the memory for request frames that have arrived only in part. All partial frames share one size limit, and
  * each must be completed within a time limit. When the size limit is exceeded, the connection with the oldest partial
- * frame is closed. A client that completes its frames uses the memory only briefly.
+ * frame is closed, which spares the clients that complete their frames quickly.
  */
 export class PartialFrames<C extends object> {
   readonly #clock: Clock

@@ -3,9 +3,9 @@ import type { Logger } from 'pino'
 import { limits } from '../limits.ts'
 
 /**
- * Extends a follower's election timeout if the leader was slow a short time ago. On a busy machine, the leader's next
- * stall is probably harmless too. A failover there costs more than the stall, because the virtual IP address then moves
- * slowly.
+ * Extends a follower's election timeout if the leader recently stalled and then recovered. Such a leader is on a busy
+ * machine, and will probably recover from its next stall too. A failover would take longer than the stall, because a
+ * busy machine is slow to move the virtual IP address.
  *
  * This class only withholds ticks from Raft, which is always safe. A dead process or a lost machine is detected without
  * the election timeout.
@@ -51,8 +51,8 @@ export class ElectionDelay {
       return false
     }
     this.#lateTerm = term
-    // Withhold ticks only for a slow leader, and only at the last tick before the election timeout. At that point Raft
-    // still refuses to vote for members that have waited less.
+    // Withhold ticks from Raft only if the leader is known to be slow, and only one tick before the election timeout.
+    // Raft then still follows the leader, and refuses its vote to members that start an election sooner.
     if (this.#slowTicks === 0 || silentTicks !== electionTick - 1) return false
     return ++this.#skippedTicks <= limits.slowLeader.extraElections * electionTick
   }

@@ -4,7 +4,10 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 
-/** The time that the first candidate waits for vote refusals, before it retries an election with a split vote. */
+/**
+ * The minimum time that a candidate waits before it retries an election, so that the refusals that reveal a split vote
+ * can arrive.
+ */
 const REFUSAL_MS = 5
 /** The delay between the election attempts of one member and the next, so that two candidates do not split the vote. */
 const STAGGER_MS = 40
@@ -65,9 +68,9 @@ export class Failover implements Part {
     const early = this.#ignoredPreVote
     this.#ignoredPreVote = undefined
     const { config, environment } = this.#context
-    // Replay the pre-vote request that was ignored before this node detected the loss of the leader, unless the request
-    // is older than an election timeout. A distant member detects the loss much later than a near candidate, which
-    // would otherwise wait a whole timeout for the response.
+    // Pass Raft the pre-vote request that it ignored while this node still followed the lost leader, unless the request
+    // is older than an election timeout. The candidate may have detected the loss much earlier than this node, and
+    // would otherwise wait a whole timeout for a response.
     if (early === undefined || environment.clock.nowMs() - early.atMs > config.timing.electionMs) return
     replica.step(early.request)
     this.preVoted(early.request)
@@ -104,8 +107,8 @@ export class Failover implements Part {
   }
 
   /**
-   * Schedules an election attempt in this member's turn, if there is no leader. Called when this member has become
-   * eligible to lead.
+   * Schedules an election attempt if there is no leader, after a delay that grows with this member's rank by id. Called
+   * when this member has become eligible to lead.
    */
   stand(): void {
     const replica = this.#context.replica()
@@ -123,8 +126,8 @@ export class Failover implements Part {
     const { term } = replica.leadership
     const rank = electable.sort((a, b) => a - b).indexOf(replica.raft.id)
     if (rank < 0) return
-    // Schedule two election attempts. If only this member may lead, no other candidate would ask again the voters that
-    // had not yet detected the loss of the leader.
+    // Schedule two election attempts. The first may fail because some voters have not yet detected the loss of the
+    // leader, and there may be no other candidate to ask them again.
     for (const turn of [rank, electable.length + rank]) {
       environment.clock.after(firstMs + turn * STAGGER_MS, () => {
         const now = replica.leadership

@@ -55,10 +55,10 @@ const MINUTE_MS = 60_000
 const HOUR_MS = 3_600_000
 
 /**
- * Asks the vendor's server once a day whether the installed license key is valid, for an installation with a hardlock
- * (USB or TPM key). Only the leader asks, and only over an outbound connection.
- * The ledger stores the time of the last validation, so a new leader does not start the count again. The ledger also
- * stores the last failure for administrators, and counts the days without a validation.
+ * Asks the vendor's server periodically (by default once a day) whether the installed license key is valid, for an
+ * installation with a hardlock (USB or TPM key). Only the leader asks, and only over an outbound connection.
+ * The ledger stores the time of the last validation, so a change of leader does not restart the interval. The ledger
+ * also stores the last failure for administrators, and counts the days without a validation.
  */
 export class LicenseValidation {
   readonly #options: ValidationOptions

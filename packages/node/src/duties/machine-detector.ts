@@ -33,7 +33,10 @@ export class MachineDetector {
   readonly #ticks: Ticks
   /** The number of consecutive probes of the leader's machine that got no response. */
   #unanswered = 0
-  /** The number of probes that are sent before the response to the first probe is due. */
+  /**
+   * The number of probes that can be unanswered only because of the round-trip time. If more are unanswered when a
+   * response arrives, the network has lost a probe.
+   */
   #inFlightMax = 1
   /** The number of ticks since the last probe was sent. */
   #waited = 0

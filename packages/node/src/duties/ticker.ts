@@ -38,8 +38,8 @@ export class Ticker {
   }
 
   /**
-   * Runs the deferred ticks whose time has passed, and then calls `handle` to process a message. The tick that must run
-   * on time is left to the timer.
+   * Runs the ticks that were deferred to save wake-ups and whose time has passed, and then calls `handle` to process a
+   * message. The last planned tick is not run here; it runs when the timer fires.
    */
   afterPassedTicks(handle: () => void): void {
     const nowMs = this.#clock.nowMs()

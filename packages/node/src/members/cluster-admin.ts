@@ -189,9 +189,9 @@ export class ClusterAdmin implements Part {
 
   async #remove(id: number, by: string): Promise<Result> {
     if (id === this.#replica()!.raft.id && this.successor() !== undefined) {
-      // The leader transfers leadership instead of removing itself. It could otherwise leave as the only member that
-      // has seen the removal committed, which the others need to learn. The requester then repeats the request at the
-      // new leader.
+      // A leader that is asked to remove itself transfers leadership instead, and the requester repeats the request at
+      // the new leader. Otherwise the leader could leave before any other member has learned that the removal is
+      // committed.
       await this.#handOvers.insist(undefined, { reason: 'asked', by })
       if (!this.#replica()!.isServing) return refuse('notLeader')
     }

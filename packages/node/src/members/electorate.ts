@@ -35,9 +35,9 @@ export function storedElectorates(
 }
 
 /**
- * Returns the start count (the number of process starts) in the log's last promotion of member `id` to voter, or 0 if
- * the log has none. For the member itself it does not matter whether that entry is committed: the leader that wrote the
- * entry had checked that the member has every entry that it ever acknowledged.
+ * Returns the start count (the number of process starts) that member `id` had at its last promotion to voter in the
+ * log, or 0 if the log has no promotion. A member may trust its own promotion even if the entry is uncommitted, because
+ * the leader first checked that the member has every entry that it ever acknowledged.
  */
 export function storedPromotion(
   log: Pick<Storage, 'entries' | 'firstIndex' | 'lastIndex'>,

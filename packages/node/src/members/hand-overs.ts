@@ -135,8 +135,8 @@ export class HandOvers {
 
   /**
    * Returns the member that is best suited to become the next leader, or undefined if no member can take over. Drained
-   * members are excluded. The order of preference is: no recent failure to take over, able to hold the virtual address,
-   * longest replicated log.
+   * members (in maintenance) and witnesses (meant only to vote) are excluded. The order of preference is: no recent
+   * failure to take over, able to hold the virtual address, longest replicated log.
    */
   successor(): number | undefined {
     return this.#candidates()[0]
@@ -270,9 +270,10 @@ export class HandOvers {
   }
 
   /**
-   * Writes a transfer of leadership to the audit trail, in a cluster whose members are too old for the next leader to
-   * write it. The entry is written before the transfer, because nothing can be proposed during one. The wait ends if
-   * the target disconnects: when all members stop at once, none is left to store the entry.
+   * Writes a transfer of leadership to the audit trail, and waits until the entry is applied. Used if the members'
+   * versions are too old for the next leader to write the entry. Call this before the transfer, because nothing can be
+   * proposed during one. The wait ends if the target disconnects, because all members may be stopping, and the entry
+   * would then never be committed.
    */
   async #writeHandOver(to: number, line: DutyRequest): Promise<void> {
     if (!this.#replica()!.proposeDuty(line)) return

@@ -144,8 +144,8 @@ export class Histories {
     const { log } = this.#options
     this.#update(member.id, { ...this.#peer(member.id), committedVerdict: committed })
     if (last !== 'same' || member.standing !== 'member') return
-    // Accept the response as proof that the member has this node's whole log only if this log is unchanged since the
-    // question. The member could lack entries that were appended later.
+    // The response proves that the member has this node's whole log only if this log is unchanged since the handshake
+    // request was sent. The member could lack entries that were appended later.
     if (verdictOn(log, asked) === 'same' && asked.index === log.lastIndex()) this.proved(member.id)
   }
 
@@ -166,8 +166,8 @@ export class Histories {
   }
 
   /**
-   * Records that a member has stored this leader's entries up to `match`. A suspicion that the member lost data ends
-   * when it has all entries that this log had when the suspicion arose.
+   * Records that a member has stored this leader's entries up to `match`. If the member is suspected of having lost
+   * data, the suspicion ends once the member has all entries that the leader had when the suspicion began.
    */
   acknowledged(id: NodeId, match: number): void {
     const peer = this.#peer(id)
@@ -190,8 +190,8 @@ export class Histories {
   /** Returns true if a snapshot from the member may replace this node's log. */
   mayInstall(id: NodeId): boolean {
     if (this.isForked(id)) return false
-    // Refuse the snapshot and repeat the handshake while a loss of data is suspected, or if the sender's log was too
-    // short for a comparison at the last handshake. By now the sender's log is long enough to compare.
+    // Refuse the snapshot while a member is suspected of having lost data, or if the sender's log was too short to be
+    // compared with this log at the last handshake. A new handshake then compares the logs again.
     const isOpen = this.isInDoubt || this.#peer(id).committedVerdict === 'beyond'
     if (isOpen) this.ask()
     return !isOpen

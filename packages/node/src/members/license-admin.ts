@@ -135,8 +135,9 @@ export class LicenseAdmin {
   }
 
   /**
-   * Returns true if this cluster is activated under the installation id. For a dry run (`isLook`), an activation that
-   * has only begun is enough, because the vendor's response is previewed before the cluster gets its id.
+   * Returns true if this cluster is activated (registered at the vendor) under the installation id. For a dry run
+   * (`isLook`), an activation that has only begun is enough, because an administrator previews the vendor's response
+   * before the activation is complete.
    */
   #hasIdentity(installationId: string, isLook: boolean): boolean {
     const { binding, begun } = this.#replica()!.ledger.identity ?? {}
@@ -197,7 +198,7 @@ export class LicenseAdmin {
     const signed = borrowToken(ledger, borrow, this.#borrowKey)
     if (!signed.ok || duties['license.tokenIssued'].level > ledger.level) return signed
     // Record in the ledger that the token for a borrowed license unit is issued, before any client gets the token. The
-    // ledger also checks the client's ticket for that unit.
+    // ledger also checks the client's ticket (the secret code that proves who borrowed the unit).
     const issued = await this.#propose({
       op: 'license.tokenIssued',
       borrow,
@@ -209,8 +210,8 @@ export class LicenseAdmin {
   }
 
   /**
-   * Adds license units that the customer's central cluster has lent to this site. The vendor's license key names the
-   * signer whose tokens are accepted for these units.
+   * Adds license units that the customer's central cluster has lent to this site. Each unit arrives as a signed token,
+   * and the installed license key specifies whose signature is accepted.
    */
   async #lend({ tokens, ageMs }: Extract<AdminRequest, { op: 'site.lend' }>): Promise<Result> {
     const { ledger } = this.#replica()!

@@ -44,8 +44,9 @@ export class MemberDuties {
   /** The ids of the members that restarted with lost data and must be demoted from voter to learner. */
   readonly #toDemote = new Set<number>()
   /**
-   * The voters that catch up after a loss of data without being demoted, by id. Each value names the process start
-   * whose replication progress was reset, and says whether its promotion was proposed.
+   * The voters that have lost data and catch up without a demotion to learner, by id. `start` identifies the member's
+   * process start for which the leader has reset the replication progress. `isPromoted` is true once the leader has
+   * proposed to restore the member's vote.
    */
   readonly #inPlace = new Map<number, { readonly start: string; isPromoted: boolean }>()
   #ticks = 0
@@ -157,8 +158,8 @@ export class MemberDuties {
   }
 
   /**
-   * Writes the members' start counts and log positions to the Raft log. It writes when a member has restarted, or when
-   * `withPositions` asks for the periodic update.
+   * Writes the members' start counts and log positions to the Raft log, if a member has restarted since the last write
+   * or `withPositions` is true (the periodic update).
    */
   #mark(withPositions: boolean): void {
     const known = new Set(this.#members().map((member) => member.id))
@@ -203,8 +204,8 @@ export class MemberDuties {
   }
 
   /**
-   * Returns the start count and log position of this node itself. A node sends no handshake to itself, so without this
-   * the ledger would miss the start of a member that has been the leader ever since.
+   * Returns this node's own start count and log position, for the ledger's record of the members. The other members'
+   * values come from their handshakes, but a leader gets no handshake from itself.
    */
   #ownMark(): Mark {
     const { id, starts, run, lastIndex } = this.#hello()

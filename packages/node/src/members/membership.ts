@@ -151,8 +151,9 @@ export class Membership implements Part {
     this.#memory.founded(new Map(founding))
     for (const member of ledger().members()) this.#memory.remember(member.id, member)
     for (const mark of storedMarks(storage.log)) this.#memory.remember(mark.id, mark)
-    // Load the committed promotions of learners from the stored log. A member that has missed its own promotion asks
-    // about it only once, and may ask before this node has applied its log.
+    // Load the committed promotions of learners to voters from the stored log. A member that has missed its own
+    // promotion learns of it from this node's handshake response, which may be sent before this node has applied its
+    // log.
     for (const id of confState.learners) {
       const promoted = storedPromotion(storage.log, id, storage.log.hardState.commit)
       this.#memory.remember(id, { ...this.#memory.of(id), promoted })
@@ -313,8 +314,8 @@ export class Membership implements Part {
   }
 
   /**
-   * Returns true if no majority of the voters still runs in the processes that the ledger has recorded. Only after such
-   * a restart can the cluster be running on copies of its disks.
+   * Returns true if the cluster as a whole has restarted: no majority of the voters still runs the process that the
+   * ledger recorded for it. Only after such a restart can the members be running on copies of their disks.
    */
   isRestart(isConnected: (id: number) => boolean): boolean {
     const { config, ledger, replica } = this.#context
@@ -334,13 +335,14 @@ export class Membership implements Part {
   ahead(): Hello[] {
     const { log } = this.#context.storage
     const { ledger, raft } = this.#context.replica()!
-    // Do not compare logs until an entry of the current term is on this node's disk. A slow disk may lack the latest
-    // entries, or may still hold entries that they replace.
+    // Do not compare this leader's log with other members' logs until an entry of the current term is on its disk.
+    // Until then, a slow disk may lack the latest entries, or may still hold entries that were replaced.
     if (log.durableEnd.term !== raft.term) return []
     return [...this.#latest.values()].filter(({ log: { committed }, position }) => {
       if (committed.index > raft.lastIndex || verdictOn(log, committed) === 'other') return true
-      // Also compare the positions of the ledgers, because the log may have been compacted. Skip a position from the
-      // current term (same nonce), because a follower may apply an entry a moment before its leader.
+      // Also compare how far the member's ledger and this leader's ledger have come, because the log entries may have
+      // been compacted. Skip a position from the current term (each term has a random `nonce`), because a follower may
+      // apply an entry a moment before its leader.
       if (position === undefined || position.nonce === ledger.position?.nonce) return false
       return ledger.verdictOn(position) === 'lost'
     })
@@ -453,11 +455,10 @@ export class Membership implements Part {
   }
 
   /**
-   * Stops this node because it has met a member of the same cluster after a restore from backup, which makes this
-   * node's data obsolete. The id of the restored cluster (`by`) is stored on disk, because its members may be down at
-   * this node's next start.
-   * The stop is delayed by one heartbeat, so that the node still answers the handshake, and the other side learns
-   * whether this node has served. The stop does not wait for a slow disk.
+   * Stops this node because the cluster was restored from a backup, and this node's data is from before the restore.
+   * The id of the restored cluster (`by`) is stored on disk, because its members may be down at this node's next start.
+   * The stop is delayed by one heartbeat, so that the node still answers the restored member's handshake and reports
+   * when it last served clients. The stop does not wait for a slow disk.
    */
   #superseded(error: Error, by: string | undefined): void {
     const { config, environment, fail, logger, storage } = this.#context
@@ -520,8 +521,8 @@ export class Membership implements Part {
   #promoted(): void {
     const { fail, logger, probe, storage } = this.#context
     logger.info('has caught up: votes again')
-    // Store the end of the rejoining on disk, together with the current start count. That count may have been raised to
-    // a value that only the other members had recorded.
+    // Store on disk that this node has finished rejoining the cluster. Store its start count too, because the count may
+    // have been raised to exceed what the other members had recorded for this node.
     storage
       .endToJoin(this.standing.starts)
       .then(() => probe?.votesAgain())

@@ -21,11 +21,11 @@ const SKEW_MS = 5_000
  * and certificates (rule O28 in docs/internals/invariants.md).
  *
  * A node that meets a later incarnation stops, even if it is serving. A node that meets an earlier one reports when
- * that one last served. Two incarnations with the same number have no order: a node that has no vote yet stops, and a
- * voter reports a health problem.
+ * that one last served. If neither incarnation is later (both have the same number), a node that has no vote yet stops,
+ * and a voter reports a health problem.
  *
- * A member that has lost its disk may found the cluster a second time, if it had no other members in its list. In that
- * case the node that is starting is the one with the data, so no node stops.
+ * The exception is a cluster that was founded twice, by a member that lost its disk and had no other members in its
+ * configuration. The node without a vote may then be the one that has the real data, so no node stops.
  */
 export class OtherIncarnations {
   readonly #own: () => Greeted
@@ -101,8 +101,8 @@ export class OtherIncarnations {
   #noteService({ standing, takesPart, wall }: Greeted): void {
     const nowMs = Math.floor(this.#clock.wallMs())
     if (wall === undefined) {
-      // A node of an earlier release does not report when it last served. If it takes part as a member, a majority of
-      // the cluster from before the restore was running, so assume that it served until now.
+      // The other node is from before a restore, and its release is too old to report when it last served clients. If
+      // it takes part as a member, a majority of the old cluster was running, so assume that it served until now.
       if (takesPart && standing === 'member') this.#served(nowMs)
       return
     }

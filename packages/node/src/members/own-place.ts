@@ -62,9 +62,10 @@ export class OwnIdentityCheck {
   }
 
   /**
-   * Checks at start-up that this process is not a copy of a running member. If the configured address differs from the
-   * address in the ledger, asks which process answers at the ledger's address, and calls `free` unless the original
-   * does. The only member of a cluster has no other way to detect its original.
+   * Checks at start-up that this process does not run on a copy of a running member's data directory. If the configured
+   * address differs from the address in the ledger, asks which process answers at the ledger's address. Stops the node
+   * if the original member answers, and otherwise calls `free`. In a cluster of one member, no other check can detect a
+   * copy.
    */
   look(ask: (address: string, answered: (answer: PeerAnswer) => void) => void, free: () => void): void {
     const { generation = 0, id, run, peer } = this.#hello()
@@ -118,8 +119,8 @@ export class OwnIdentityCheck {
         }
         return this.#recordRefusal(id, name, words, 'another process runs as this member: stop one of them')
       }
-      // These refusals need no action from this node. Either the other member has not finished verifying this process,
-      // or it logs the reason for its refusal itself.
+      // The next three codes, with which another member refuses this node's handshake, need no action. Either that
+      // member has not finished verifying this process, or it logs the reason for its refusal itself.
       case 'unproved':
       case 'otherIncarnation':
       case 'otherAddress':
@@ -150,8 +151,8 @@ export class OwnIdentityCheck {
   }
 
   /**
-   * Returns the remaining voters, taken from the handshake of a member that reports this member's removal. Only voters
-   * that are also in this member's own list are returned, because it is not in contact with the others.
+   * Returns the voters that remain after this member's removal, taken from the handshake of the member that reported
+   * the removal. Voters that this member does not know are left out, because it has no connection to them.
    */
   #remainingVoters(electorate: Hello['electorate']): readonly number[] {
     const known = this.#hello().electorate?.voters ?? []

@@ -36,14 +36,15 @@ export interface PeerHistory {
   readonly forkIndex?: number | undefined
   readonly doubt?: HistoryDoubt | undefined
   /**
-   * The id of the member's process run that is no longer suspected of having lost data: the member has rejoined, or a
-   * log was shown to contain all entries in question. Without this field, a member that only responds to handshakes
-   * would be suspected and cleared in an endless loop.
+   * The id of the member's process run (one start of a member) that was cleared of the suspicion of lost data. That run
+   * is not suspected again. Otherwise each further handshake response from it could raise the same suspicion, in an
+   * endless loop.
    */
   readonly clearedRun?: string
   /**
-   * The id of the member's process run that has sent this node a greeting (handshake request). That process greets
-   * again whenever its own findings about forked logs or lost data change.
+   * The id of the member's process run (one start of a member) that has sent this node a handshake request. That run
+   * sends a new request whenever its findings about forked logs or lost data change, so the possibly older findings in
+   * its responses are ignored.
    */
   readonly greetedRun?: string
   /** True if the member reports that this node's log has forked from its own log. */
@@ -107,8 +108,9 @@ export function cleared(peer: PeerHistory): PeerHistory {
 }
 
 /**
- * Compares the member's log with this node's log, and returns the member's record with a fork added or removed. A fork
- * ends when the member has a new data directory, which either lacks the diverging entries or has this node's entries.
+ * Compares the member's log with this node's log, and returns the member's record with a fork (conflicting log) added
+ * or removed. A fork is removed when the member has a new data directory, whose log either ends before the fork or
+ * matches this node's log.
  */
 function afterComparison(peer: PeerHistory, hello: Hello, own: OwnHistory): PeerHistory {
   const index = forkOf(own.log, own.commit, hello.log)
@@ -156,8 +158,8 @@ function afterMemory(peer: PeerHistory, greeting: Greeting, log: OwnLog): PeerHi
 function reasonToDoubt(peer: PeerHistory, { hello, known }: Greeting): string | undefined {
   if (hello.run === known.run || hello.run === peer.clearedRun || peer.forkIndex !== undefined)
     return undefined
-  // Do not suspect a member that began to rejoin at or after its last recorded start. It has been promoted since, so it
-  // has recovered whatever it had lost.
+  // Do not suspect a member of lost data if it began to rejoin the cluster at or after the last start that this node
+  // recorded for it. The member is a voter again, so it has recovered whatever it had lost.
   if (hello.joined.at > 0 && hello.joined.at >= known.starts) return undefined
   return contradiction(hello, known)
 }

@@ -172,8 +172,8 @@ export class RaftTraffic {
     if (!histories.isInDoubt) return true
     switch (message.type) {
       case 'appendResponse': {
-        // A leader receives no appends that could show that a suspected member has all entries. So the leader uses the
-        // member's acknowledgments to end the suspicion of lost data.
+        // On a leader, use a member's acknowledgment to end the suspicion that the member has lost data. A follower
+        // gets such proof from the appends that it receives, but a leader receives none.
         const isOwnLog = replica.leadership.role === 'leader' && message.term === replica.raft.term
         if (isOwnLog && !message.reject) histories.acknowledged(from, message.index)
         return true
@@ -242,8 +242,8 @@ export class RaftTraffic {
    * committed entries.
    */
   #recallTerm(replica: Replica, from: NodeId, reportedTerm = 0): void {
-    // Save the reported term for the next message, because the Raft core accepts a term only from a member in its
-    // configuration, and this sender may not be one.
+    // Save the reported term, so that this node can still adopt it when the next message arrives. Raft adopts a term
+    // only from a member in its configuration, and the current sender may not be one.
     this.#reportedTerm = Math.max(this.#reportedTerm, reportedTerm)
     const term = Math.max(this.#reportedTerm, this.#newestTerm())
     if (term <= replica.raft.term || isFarAhead(replica.raft, term)) return

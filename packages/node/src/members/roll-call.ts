@@ -133,9 +133,9 @@ export class RollCall {
       // founding. This node need not have met all other founders: they complete the founding too, and will contact this
       // node.
       if (memory.founders.length > 0) return { kind: 'found', founding: new Map(memory.founders) }
-      // This empty node joins if the responding member already belongs to a cluster. Skip a response that a newer
-      // greeting has overtaken: it dates from before the founding, and the next response will have the list of
-      // founders.
+      // This node has an empty data directory, so it joins if the responding member already belongs to a cluster.
+      // Ignore the response if newer handshake data from that member has arrived (`self !== answer`): the old response
+      // may lack the list of founders, which could include this node.
       if (self === answer && this.#belongs(self))
         return this.#join(memory.starts, say('belongsAlready', { name: self.name }))
     }
@@ -304,8 +304,9 @@ function isEmpty({ standing, joined }: Hello): boolean {
 }
 
 /**
- * Returns true if a node that has lost data may vote for this candidate. The candidate's log must reach the ballot's
- * log end. A real vote (not a pre-vote) also needs a term in which no member has voted before.
+ * Returns true if a node that has lost data may vote for this candidate. The candidate's log must be at least as up to
+ * date as `ballot.end`. A real vote (not a pre-vote) also needs a term after `ballot.term`, so that no member can have
+ * voted in it before.
  */
 export function allowsCandidate(
   ballot: Ballot,

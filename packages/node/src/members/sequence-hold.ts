@@ -16,10 +16,10 @@ const NOTE_MS = 10_000
 const RETRY_MS = 1_000
 
 /**
- * Suspends the sequences when members from before a restore have served again, because they may have issued the same
- * numbers. Such a member stops as soon as it meets the restored cluster, so one handshake may be the only evidence. The
- * member that receives the evidence stores it on disk, and repeats it in its own handshakes until a leader has
- * committed the suspension.
+ * Suspends the sequences of a restored cluster if members from before the restore have served clients again, because
+ * both sides may have issued the same numbers. An old member stops as soon as it meets the restored cluster, so one
+ * handshake may be the only evidence. The member that receives the evidence stores it on disk, and repeats it in its
+ * own handshakes until a leader has committed the suspension.
  */
 export class SequenceHold {
   readonly #context: NodeContext
@@ -68,9 +68,9 @@ export class SequenceHold {
       this.#proposeMs = nowMs + RETRY_MS
       return
     }
-    // The feature level is too low for the command that suspends the sequences, so raise it, ignoring learners that
-    // have never started. Data from an earlier release normally keeps its level until all members have joined, but the
-    // suspension cannot wait for lost machines.
+    // The feature level is too low for the command that suspends the sequences, so raise the level. Normally the level
+    // rises only after all members have joined the restored cluster. The suspension cannot wait for that, so learners
+    // that have never started are ignored.
     const raise = this.#levels.due(running.confState.learners)
     if (raise !== undefined) running.proposeDuty(raise)
   }

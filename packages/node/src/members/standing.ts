@@ -131,8 +131,8 @@ export class OwnStanding {
   }
 
   /**
-   * The voters or log entries that the cluster lacks for an election, according to this node's data. Undefined if
-   * nothing is lacking.
+   * The voters or log entries that the cluster lacks for an election, according to this node's data. Undefined if this
+   * node may vote and a quorum has answered its handshake.
    */
   get lack(): Lack | undefined {
     return this.mayVote && this.#roll.isQuorum ? undefined : this.#roll.lack()
@@ -164,8 +164,9 @@ export class OwnStanding {
   }
 
   onWelcome(welcome: Welcome): void {
-    // A rejoining node raises its start count above the count that the other member recorded for its earlier disk. This
-    // is needed even if the start-up check found no problem.
+    // A rejoining node raises its start count (the number of its process starts) above the count that the responding
+    // member recorded for it. The count on its new or outdated disk may be too low, even if the start-up check found no
+    // problem.
     if (this.#standing === 'joining') this.#raise(welcome)
     this.#take(this.#roll.onWelcome(welcome))
     this.promotedBy(welcome.memory.promoted)
@@ -181,9 +182,9 @@ export class OwnStanding {
   }
 
   /**
-   * Restores this node's right to vote if a committed promotion was meant for its current data directory. That is the
-   * case if the directory had begun to rejoin by start number `starts`, and has reached that start count. The directory
-   * then still has the data that it had at the promotion.
+   * Restores this node's right to vote if a committed promotion to voter applies to its current data directory.
+   * `starts` is the node's start count at that promotion. It must lie between the start at which the directory began to
+   * rejoin and the current start, which shows that the directory still has the data that it had at the promotion.
    */
   promotedBy(starts: number): void {
     if (this.#decided && this.#standing === 'joining' && isPromoted(this, starts)) this.#becomeMember()
@@ -218,8 +219,8 @@ export class OwnStanding {
 
   #take(verdict: RollCallVerdict): void {
     if (this.#decided || verdict.kind === 'wait') return
-    // Wait briefly for the remaining voters, even though a quorum has confirmed this node. A member that has answered
-    // may have lost the record of this node that another member still has.
+    // Wait briefly for the remaining voters, even though a quorum has found no sign that this node lost data. The
+    // members that have answered may have lost their records of this node, while another member still has its record.
     if (verdict.kind === 'vouched' && this.#standing === 'member' && !this.#roll.hasHeardAll)
       return this.#linger()
     this.#settle(verdict)

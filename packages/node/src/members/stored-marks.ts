@@ -3,9 +3,9 @@ import type { Storage } from '@tranca/raft-ts'
 import { batchTime, decodeBatch } from '../replica/batch.ts'
 
 /**
- * Yields the records of the members' start counts and log ends from the stored log, including entries that are not
- * known to be committed. A leader wrote each record from its own observation, so the record is true in any case. The
- * records can only make this node stricter with members that restart.
+ * Yields the records of the members' start counts and log ends from the stored log. Uncommitted entries are included,
+ * because each record is a fact that a leader observed. The records are used only to detect members that restart with
+ * lost data.
  */
 export function* storedMarks(log: Storage): Generator<RequestOf<'member.promoted'>['mark']> {
   const last = log.lastIndex()

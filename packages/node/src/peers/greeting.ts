@@ -60,13 +60,14 @@ export const helloSchema = z.object({
   lastTerm: z.int().min(0),
   /** The newest Raft term that the sender has seen. */
   term: z.int().min(0).max(limits.termMax),
-  /** The highest committed log index that the sender remembers any member to have had. */
+  /** The highest committed log index that any member has had, according to the sender's records of the members. */
   remembers: z.int().min(0),
   /** The random id of the sender's data directory. A directory that was wiped and created again has a new id. */
   directory: z.string().max(64),
   /**
-   * The sender's current or latest join of the cluster. `at` is the number of the process start at which the join
-   * began. `as` is the reason: a new member, a repaired directory, or less data than other members remember.
+   * When and why the sender last began to join the cluster without a vote. `at` is the sender's start count (how often
+   * its process had started) at that time. `as` is the reason: a new member, a repaired directory, or less data than
+   * other members have recorded for it.
    */
   joined: z.object({ at: z.int().min(0), as: z.enum(['new', 'repaired', 'less']) }),
   /** True once the starting sender has decided how it takes part in the cluster, that is, with or without a vote. */
@@ -98,8 +99,8 @@ export const helloSchema = z.object({
    */
   wall: z.object({ nowMs: z.int(), writtenMs: z.int() }).optional(),
   /**
-   * The time at which the old cluster, from before a restore, last served clients. Absent once the restored cluster has
-   * put its sequences on hold because of that.
+   * The time at which the old cluster, from before a restore, last served clients. The old cluster may have issued
+   * duplicate numbers, so the restored cluster suspends its sequences. Absent once it has done so.
    */
   oldServedMs: z.int().min(0).max(8.64e15).optional(),
   /** The position in the cluster's history that the sender's ledger has reached. Absent below feature level 6. */
@@ -136,11 +137,14 @@ const pointVerdict = z.enum(['same', 'other', 'beyond', 'cut'])
 
 const memorySchema = z.object({
   starts: z.int().min(0),
-  /** The id of the calling member's last known process run (one start of a member). Empty if it is unknown. */
+  /**
+   * The id of the last known process run (one start of a member) of the member that sent the handshake. Empty if it is
+   * unknown.
+   */
   run: z.string().max(64),
   /**
-   * The log index up to which the calling member is remembered to have acknowledged all entries. These entries are
-   * committed.
+   * The log index up to which the member that sent the handshake has acknowledged all entries, according to the
+   * responder's record. These entries are committed.
    */
   lastIndex: z.int().min(0),
   /**
@@ -150,14 +154,15 @@ const memorySchema = z.object({
   promoted: z.int().min(0),
   /**
    * The member id and data directory id of each founder of the cluster, in the response to a handshake. The list is
-   * empty unless the responder founded the cluster together with the data directory that the caller has now.
+   * empty unless both the responder and the requester, with its current data directory, are founders.
    */
   founders: z.array(z.tuple([z.int().min(1), z.string().max(64)])).max(limits.membersMax),
 })
 
 /**
- * What a member remembers about the member that sends it a greeting (handshake). The sender uses this to detect that it
- * has lost data (docs/internals/members.md, "What is on disk").
+ * The record that a member keeps of another member's starts and log, as sent in the response to that member's
+ * handshake. The receiver compares the record with its own state to detect that it has lost data
+ * (docs/internals/members.md, "What is on disk").
  */
 export type Memory = z.infer<typeof memorySchema>
 

@@ -26,8 +26,8 @@ export class HeartbeatAnswers {
   }
 
   /**
-   * Returns true if the messages are just one heartbeat response that need not be sent. Call this with all messages
-   * that Raft sends: one call for the messages of one event loop turn to one member.
+   * Returns true if `messages` is just one heartbeat response that need not be sent. Call this for every batch of
+   * outgoing Raft messages, where a batch has the messages of one event loop turn to one member.
    */
   maySkip(messages: readonly Message[]): boolean {
     const [message] = messages

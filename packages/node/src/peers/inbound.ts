@@ -29,8 +29,8 @@ export interface InboundPorts {
   /** Throws unless the connection's TLS certificate belongs to the member `id`. */
   prove(stream: Stream, id: number): void
   /**
-   * Registers the id of a connecting process. Throws if too many ids that are not cluster members have already
-   * connected.
+   * Registers the member id that a connecting process claims. Throws if the id is not in the list of members and too
+   * many unlisted ids have already connected.
    */
   admit(id: number): void
   judge(hello: Hello, done: (verdict: RunVerdict) => void): void
@@ -262,8 +262,8 @@ export class Inbound {
    */
   #echo({ stream, lifeline }: InboundConnection, number: number): void {
     if (stream.isFull) return
-    // The next keep-alive frame (beat) is sent only with the next echo response, so request a correspondingly longer
-    // idle timeout from the other end.
+    // The next keep-alive frame will be sent only with the next ping response, which is later than usual. So ask the
+    // other end for an idle timeout that is longer by that delay.
     const { beatMs, silenceMs: usualMs } = this.#ports.rhythm
     const silenceMs = Math.min(usualMs + (limits.beatsPerEcho - 1) * beatMs, limits.silenceMsMax)
     stream.write(Buffer.concat([echoFrame(number), beatFrame({ beatMs, silenceMs })]))

@@ -111,10 +111,10 @@ export interface Rhythm {
 }
 
 /**
- * Computes the keep-alive interval and the idle timeout of connections between members. After four election timeouts of
- * silence, a process is considered dead. The connection must outlast the election that replaces a stalled leader,
- * because that leader uses it to report that it has released the virtual IP address. On a busy machine, a new
- * connection takes seconds.
+ * Computes the keep-alive interval and the idle timeout of connections between members. The idle timeout is normally
+ * four election timeouts, so that a connection outlasts the election that replaces a stalled leader. That leader needs
+ * the connection to report that it has released the virtual IP address, and a new connection takes seconds on a busy
+ * machine.
  *
  * @param hasPaths true if members have several network paths; keep-alives are then more frequent, to detect in time
  *   which path works

@@ -97,9 +97,9 @@ export interface PeerHandlers {
  * outgoing connection. On incoming connections, it only reads messages, after the greeting (handshake). Messages may be
  * lost, because Raft repeats them.
  *
- * A member also connects back to a process that greets it but is not in its list of members. A member that was offline
- * may not know the current leader, and without responding to that leader it would never get the entries that add the
- * leader to the list.
+ * A member also connects back to a process that greets it but is not in its list of members. That process may be a
+ * leader that was added while the member was offline. Without responding to it, the member would never get the log
+ * entries that update its list.
  */
 export class PeerHub {
   readonly #self: number
@@ -442,8 +442,8 @@ export class PeerHub {
   #replaced(id: number): void {
     this.#inbound.replaced(id)
     this.#links.get(id)?.renew(this.#runs.of(id)!.run)
-    // Report that the previous process died at an unknown time (`-Infinity`), because the new process's greeting may
-    // have waited unread in the socket.
+    // Report that the member's previous process has died. The time of death is unknown (`-Infinity`), because the
+    // handshake of the new process may have waited unread in the socket.
     this.#handlers().onGone(id, Number.NEGATIVE_INFINITY)
   }
 
@@ -452,8 +452,8 @@ export class PeerHub {
     // that must be detected whatever its version is.
     const words = this.#handlers().stranger(who)
     if (words !== undefined) return { code: 'otherIncarnation', words }
-    // Refuse a replaced machine with the code `removed`, because every software version stops permanently when it
-    // receives that code.
+    // If another machine has replaced this process's machine as the member, refuse the process with the code `removed`.
+    // Every software version stops permanently when it receives that code.
     const replaced = this.#handlers().replaced(who)
     if (replaced !== undefined) return { code: 'removed', words: replaced }
     const outdated = this.#handlers().outdated(who)

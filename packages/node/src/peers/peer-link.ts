@@ -101,8 +101,8 @@ export class PeerLink {
   /** True if this connection is one of several network paths to the member. */
   readonly #isOneOfSeveral: boolean
   /**
-   * The number of the last echo request (ping) sent on this connection. `#lastEchoAnswered` is the number of the last one that
-   * was answered.
+   * The sequence number of the last echo request (ping) sent on this connection. `#lastEchoAnswered` is the sequence
+   * number of the last one that was answered.
    */
   #lastEchoSent = 0
   #lastEchoAnswered = 0
@@ -416,8 +416,8 @@ export class PeerLink {
   }
 
   #echo(number: number): void {
-    // Limit the number of the answered echo (ping) to the last one that was sent, in case the other end sends a wrong
-    // number.
+    // Store the sequence number of the answered ping. Cap it at the last number that was sent, in case the other end
+    // returns a wrong number.
     this.#lastEchoAnswered = Math.min(number, this.#lastEchoSent)
     if (this.#timedEcho?.askedMs === undefined || this.#lastEchoAnswered < this.#timedEcho.number) return
     this.#roundTripsMs.push(this.#ports.clock.nowMs() - this.#timedEcho.askedMs)

@@ -44,8 +44,8 @@ export class Peers implements Part {
   }
 
   /**
-   * Sends the keep-alive frames (beats) together with Raft heartbeats and clock reports, so that they share packets.
-   * Does nothing if keep-alives are too frequent for that.
+   * Sends the keep-alive frames at the same moment as Raft heartbeats and clock reports, so that they share packets.
+   * Does nothing if the keep-alive interval is too short to be aligned with the heartbeats.
    */
   tick(): void {
     const heartbeats = this.#hub.beatMs / this.#context.config.timing.heartbeatMs

@@ -95,7 +95,8 @@ export class RunJudge {
         this.#take(other, place)
         return done(other.run === run ? undefined : anotherRun(place))
       }
-      // While the query was pending, the same process may have been verified over another network path.
+      // Accept the process if it was verified over another network path while this identity check waited for a
+      // response.
       if (this.#runs.isCurrent(id, run)) return done(undefined)
       const why = 'who' in answer ? `member ${answer.who.id} answers` : answer.failure
       if (peer === place) return done(unproved(`${place}: ${why}`))
@@ -109,7 +110,8 @@ export class RunJudge {
   #tryClaim(hello: Hello, done: (verdict: RunVerdict) => void): void {
     const { id, run, peer } = hello
     this.#ports.ask(peer, (answer) => {
-      // While the query was pending, a process of this member may have responded at another address.
+      // While this identity check waited for a response, a process with this member id may have responded at another
+      // address. In that case, accept the connecting process only if it is that process.
       if (!this.#runs.isSilent(id, this.#ports.nowMs())) {
         return done(this.#runs.isCurrent(id, run) ? undefined : unproved('another process was heard from'))
       }

@@ -108,8 +108,8 @@ export class SnapshotSender implements Part {
   }
 
   /**
-   * Returns the log index after which entries must be kept for members that are catching up from a snapshot. If the log
-   * were truncated further, a member that receives snapshots slowly would need one after another forever.
+   * Returns the log index after which entries must be kept for members that are catching up from a snapshot. Without
+   * these entries, a slow member would need a new snapshot each time that it finished one, and would never catch up.
    */
   neededAfter(): number {
     const nowMs = this.#clock.nowMs()
@@ -128,7 +128,8 @@ export class SnapshotSender implements Part {
     const match = this.#matchOf(to)
     if (this.#matchWhenKnown.get(to) !== match) this.#stalledMembers.delete(to)
     else if (!this.#stalledMembers.has(to)) return this.#pause(to, match)
-    // After the retry delay, the snapshot is sent once more, because the member's problem may have been fixed.
+    // Clear the member's stalled flag and send the snapshot. A stalled member (one that made no progress after its last
+    // snapshot) has already waited for the retry delay, and its problem may have been fixed.
     this.#stalledMembers.delete(to)
     this.#send(message)
       .then(
@@ -324,8 +325,9 @@ export function receiveSnapshot(options: {
     if (kind === FrameKind.snapshotBegin) {
       const begin = beginSchema.parse(packr.unpack(body))
       const judged = options.judge({ from, ...begin })
-      // Report an already known snapshot as `known` and not as `refused`, because a refused one would be resent
-      // forever. The response to the next append tells the leader how far the local log is.
+      // End the transfer if the snapshot is refused or this member already has its data. The second case is reported as
+      // `known`, because the leader would resend a refused snapshot forever. The leader learns this member's log
+      // position from the response to its next append.
       if (judged !== 'new') return end(judged)
       term = begin.term
       incoming = await storage.receiveSnapshot(begin.meta)
