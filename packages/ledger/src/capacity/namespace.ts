@@ -41,8 +41,8 @@ export const rowBytes = {
   claim: 500,
   holding: 350,
   /**
-   * The estimated bytes of a reserved number. They are at least those of a number in doubt, which a reservation may
-   * become.
+   * The estimated bytes of a reserved number. A reservation may become a number in doubt (one that may or may not have
+   * been used), so this estimate must not be smaller than `doubt`.
    */
   reservation: 550,
   grant: 1_200,
@@ -86,14 +86,14 @@ export class Namespace {
   readonly bytes = Object.fromEntries(kinds.map((kind) => [kind, 0])) as Record<Kind, number>
   totalBytes = 0
   /**
-   * The bytes that stored responses and leases take beyond their fixed estimate. No command's result depends on this
-   * value, so any release may compute it differently.
+   * The additional bytes of stored responses and owner leases that memory reports include, beyond the fixed estimates.
+   * No command's result depends on this value, so any release may compute it differently.
    */
   reportedBytes = 0
   sessionCount = 0
   /**
-   * The number of open reservations in this namespace that an application's database records in its table
-   * `tranca_numbers`.
+   * The number of open number reservations in this namespace that are bound to an application's database. That database
+   * records in its table `tranca_numbers` whether the number was used.
    */
   boundCount = 0
   readonly #totals: Totals

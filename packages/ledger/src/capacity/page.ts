@@ -42,8 +42,8 @@ export function page<Row extends { readonly key: string }>(
   const visit = (row: Row, key: string): void => {
     if ((afterKey !== undefined && key <= afterKey) || (prefix !== '' && !key.startsWith(begin))) return
     const isBeyond = bound !== undefined && key > bound
-    // Skip unwanted rows, and rows beyond the end of the page. Only the first page counts the rows beyond its end,
-    // because it reports the total.
+    // Skip unwanted rows. Also skip rows that sort after the end of the page, except for the first page, which must
+    // count them to report the total.
     if ((isBeyond && afterKey !== undefined) || isWanted?.(row) === false) return
     total += 1
     if (isBeyond || keys.push(key) < 2 * size) return

@@ -14,8 +14,8 @@ export interface Consumer {
   /** True if a memory limit refuses more data of this kind in the namespace. */
   readonly isRefused: boolean
   /**
-   * The number of names, for a kind of data with names, such as locks. `pattern` is the prefix that most of the names
-   * share, followed by `*`.
+   * The number of named items, such as locks or counters, that take this memory. `pattern` is the prefix that at least
+   * half of a sample of their names share, followed by `*`.
    */
   readonly count?: number
   readonly pattern?: string
@@ -30,7 +30,10 @@ export interface Observed {
   readonly growing: readonly Pick<Consumer, 'namespace' | 'kind'>[]
 }
 
-/** A limit on the number of sessions or of numbers in doubt that a namespace has nearly reached. */
+/**
+ * A limit that a namespace has nearly reached: on its sessions, or on its numbers in doubt (reserved numbers that may
+ * or may not have been used).
+ */
 export interface NearLimit {
   readonly namespace: string
   readonly limit: 'sessionsMax' | 'doubtsMax'

@@ -72,8 +72,8 @@ export function withState(row: ClientRow, shown: CredentialId, isRevoked: boolea
 
 /**
  * Adds a certificate or token to a client's list, or fills in the entry that has its serial number. If the list is
- * full, it drops an entry that has expired, or one that would be accepted or refused in the same way if it were
- * unknown.
+ * full, one entry is dropped. The first choice is a redundant entry: a revoked one if the whole client name is revoked,
+ * or a valid one if it is not. The second choice is an expired entry.
  *
  * @returns the new row, or the limit on entries if no entry can be dropped
  */
@@ -126,8 +126,8 @@ export function merged(one: ClientRow, other: ClientRow): ClientRow {
       !known || entry.changes > known.changes || (entry.changes === known.changes && entry.isRevoked)
     if (isLater) entries.set(entry.serial, entry)
   }
-  // If the two states have revoked the client name at different times, it is unknown whether each revocation covers the
-  // newer credentials of the other state. All credentials are then revoked.
+  // Check whether the two merged copies of the cluster's state have revoked the client name at different times. A
+  // credential that one copy accepts may then predate the other copy's revocation, so all credentials are revoked.
   const isForked = one.revocation?.atMs !== other.revocation?.atMs
   return {
     ...one,

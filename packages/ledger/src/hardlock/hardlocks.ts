@@ -4,8 +4,8 @@ import { SIGNED_PROOFS_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 
 /**
- * The limit on the stored verifiers (challenges with which a candidate's hardlock is checked). More are useless: a
- * member that lags further behind can neither be elected nor check a candidate.
+ * The limit on the stored verifiers (challenges with which voters check a candidate's USB or TPM key). Only a member
+ * far behind the log would need an older one, and such a member can neither be elected nor check a candidate.
  */
 const ESCROWS_MAX = 4
 /**

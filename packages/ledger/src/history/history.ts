@@ -36,8 +36,8 @@ export type LineRow = HistoryLine & { readonly isOlder?: boolean }
 class Line implements Row {
   readonly view: HistoryLine
   /**
-   * True if the line is no longer among the latest lines of the history, and is kept only because its class of lines,
-   * such as incidents, is below its own limit.
+   * True if this history line is older than the latest `historyMax` lines. It is still kept because each class of
+   * lines, such as incidents, may also keep `historyMax` lines.
    */
   isOlder = false
   dirtyAt = -1
@@ -197,8 +197,8 @@ export class History {
     const before = this.target
     const isSame = before !== undefined && before.url === wanted?.url
     if (before !== undefined && !isSame && before.sent + 1 < this.#oldest) {
-      // Record the lines that were deleted before the previous export server received them. The range includes the
-      // oldest stored line, because writing this record pushes that line out too.
+      // The export server of the history is being replaced or removed, so record which lines were deleted before it
+      // received them. The range includes the oldest stored line, because writing this record deletes that line too.
       this.#writeHole('dropped', `${before.sent + 1}..${this.#oldest}`)
     }
     const sent = isSame ? before.sent : this.#oldest - 1
@@ -382,8 +382,9 @@ export class History {
   #sumRefusals(): void {
     const { count, sinceMs = 0 } = this.trail.value?.uncounted ?? {}
     if (count === undefined) return
-    // The daily line with the total of refusals is forced only if the history is not exported. With an export, it could
-    // push out a line that is not sent yet.
+    // Without an export server, write the total of refused requests to the history after a day, even if refusals have
+    // filled their share of it. With an export server, wait for space, because the new line could displace one that is
+    // not sent yet.
     const isDue = this.target === undefined && this.#core.wallMs - sinceMs >= REFUSAL_TOTAL_INTERVAL_MS
     if (!isDue && !this.#hasRoomForRefusal) return
     this.#change({ uncounted: undefined })

@@ -12,8 +12,8 @@ import { countText, NO_NAMES, nameSetShape, namesText, withNames } from './name-
 /** The limit on open incidents, chosen so that all of them fit into one response. */
 const OPEN_MAX = 250
 /**
- * Once this many incidents are open, further namespaces get no incident of their own for affected users. Their users
- * are counted in one shared incident.
+ * The number of open incidents from which affected users are no longer recorded in a separate incident for each
+ * namespace. The users of further namespaces are counted in one shared incident.
  */
 const SEPARATE_INCIDENTS_MAX = 150
 const AWAITED_MAX = 100
@@ -119,8 +119,8 @@ export class Incidents {
       // An interruption of service lasts from the previous log entry to this one. None is recorded for the cluster's
       // first entry, because there was no service before it.
       const gapMs = this.#core.wallMs - this.#core.wallMsBefore
-      // Date the start of the interruption no earlier than the previous log entry. If the gap is not positive, this
-      // leader's clock is behind the previous leader's, so use the reported age alone.
+      // The interruption of service began `ageMs` ago, but not before the previous log entry, which was `gapMs` ago. If
+      // `gapMs` is not positive, this leader's clock is behind the previous leader's, so use only `ageMs`.
       this.#begin(request, gapMs > 0 ? this.#ago(Math.min(gapMs, ageMs ?? gapMs)) : atMs)
       this.#end(incident, this.#ago(0))
     }

@@ -48,15 +48,16 @@ export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusa
 }
 
 /**
- * Returns true if a license key was already replaced by a key of which only the history entry is left. Earlier releases
- * stored only the last installed key in full, even if that key had not begun.
+ * Returns true if this license key was already replaced by a key whose content has been deleted. The history entry of a
+ * deleted key is enough to decide that. Earlier releases kept the content of only the last installed key, even if its
+ * first day was in the future.
  */
 function wasReplaced(validity: Validity, key: LicenseKey): boolean {
   const { utcOffsetMinutes } = key
   const forgotten = validity.keys
     .filter(({ view, license }) => view.kind === 'license' && license === undefined)
-    // The key history does not store the date of issue. With a date in 1970, only the first valid day of each key
-    // affects the result.
+    // `replacedMsOf` needs a date of issue for each license key, but the key's history entry has none. Use a date in
+    // 1970, so that only the key's first valid day affects the result.
     .map(({ view }) => ({ ...view, utcOffsetMinutes, issuedAt: new Date(0).toISOString() }))
   return replacedMsOf(key, forgotten) <= validity.nowMs()
 }

@@ -90,8 +90,8 @@ export class LicenseRequest implements Found {
     const { consumerKey } = pool.spec
     for (const part of consumerKey) {
       if (part === 'session' || part === 'owner') continue
-      // A license key without modules defines no business groups. The group may then be empty, if another field still
-      // identifies the consumer.
+      // Allow an empty business group if the license key defines no groups, and another field still identifies the
+      // consumer.
       if (part === 'group' && !this.isGroupFromKey && consumerKey.length > 1) continue
       if ((part === 'callerGroup' ? this.callerGroup : this.subject[part]) === '') return part
     }
@@ -161,8 +161,8 @@ export class LicenseRequest implements Found {
    * of this request.
    */
   coolKeyIn(pool: Pool): string {
-    // The cool-down key of a lease has the host's name, and two more NUL-separated parts than a consumer's key. So the
-    // cool-down blocks only leases of this host, and no ordinary check-out.
+    // For a lease, build the key of the cool-down (a temporary block after a forced release) from the host's name. The
+    // NUL prefix makes it differ from every consumer's key, so the block affects only the leases of this host.
     if (this.isLease) return '\0'.repeat(pool.spec.consumerKey.length + 1) + this.subject.host
     return this.keyIn(pool) ?? this.subject.user
   }

@@ -53,8 +53,8 @@ export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = (
     const asked = requestOfDenial(licenses, denial)
     if (asked === undefined || licenses.canGive(asked, undefined)) continue
     const group = groupOf(asked, denial.product)
-    // Skip a refusal that becomes `invalid` only when it is repeated as a check-out. That happens for a refused lease
-    // or loan, which lacks fields that a check-out needs.
+    // The report of blocked users evaluates each stored refusal again, as a check-out. Skip a refusal that is `invalid`
+    // only in this evaluation: it was for a lease or a loan, which lacks fields that a check-out needs.
     if (group.cause === 'invalid' && denial.cause !== 'invalid') continue
     people.set(group, (people.get(group) ?? new Set<string>()).add(denial.user || denial.host))
   }
@@ -116,9 +116,8 @@ function newGroup(
 }
 
 /**
- * Chooses which of the products that a refused request tried is reported as the cause. A product that a `reserve` or
- * `max` rule blocks is preferred. A product without free units has a separate health warning, and must not hide a rule
- * that blocks another product of the same feature.
+ * Chooses the product to report as the cause of a blocked license request. A product that a `reserve` or `max` rule
+ * blocks is preferred to one without free units, because a lack of units already has a separate health warning.
  */
 function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): LicenseTried | undefined {
   return (

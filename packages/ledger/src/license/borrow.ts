@@ -20,11 +20,11 @@ import type { Seat } from './seat.ts'
 import { namespaceField } from './tenants.ts'
 import { noteServed } from './unmet-demand.ts'
 
-// `license.borrow` lends a unit to a user for offline use. The unit counts as used until it is returned or the loan
-// ends, even if the session ends. The loan's end is a time on the ledger's calendar, and is never after the end of the
-// license.
-// At a site (a cluster that leases units from a central cluster), the loan is shortened to the lease, because the
-// central cluster gives the unit to others afterwards.
+// `license.borrow` lends a license unit to a user for offline use. The unit counts as used until it is returned or the
+// loan ends, even if the session ends. The loan's end is measured by the ledger's calendar, and is never after the end
+// of the license.
+// If this cluster has leased the unit from a central cluster, the loan is shortened to end with that lease, because the
+// central cluster may then give the unit to others.
 
 export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
   look({ licenses }, session, { owner, product, user: given, untilWallMs, group }) {
@@ -75,8 +75,8 @@ export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
     licenses.usage.checkedOut(licenses.tally.accountOf(seat))
     const sinceMs = nowOf(licenses)
     const deadlineMs = core.timeMs + (untilWallMs - sinceMs)
-    // The secret part of the loan's ticket is the beginning of the session's key. These few digits do not reveal the
-    // rest of that key.
+    // Use the first characters of the session's secret key as the secret in the loan's ticket (the code needed to
+    // return the unit). They do not reveal the rest of the key.
     const secret = licenses.isStrict ? session.key.slice(0, SECRET_LENGTH) : ''
     const entry = new Borrow(seat, core.nextOrder(), {
       sinceMs,
@@ -109,9 +109,10 @@ export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
 const SECRET_LENGTH = 12
 
 /**
- * Returns the identity (user, group, company, host) to which the license rules are applied for a loan, and the seat
- * (counted units) that the loan shares. If the user is signed in, the loan takes the identity of that sign-in. If not,
- * the rules see the user's name and a business group.
+ * Returns the borrower's identity (user, group, company, host) for the license rules, and the borrower's existing seat
+ * (counted units), which the loan will share. A borrower who is signed in has the identity of that sign-in. For any
+ * other borrower, the identity comes from the existing seat or only the user name, with the requested or default
+ * business group.
  */
 function borrowerOf(
   licenses: Licenses,

@@ -5,8 +5,8 @@ import type { ValidityRow } from './row-shapes.ts'
 
 const JUMP_MS_MAX = 25 * HOUR_MS
 /**
- * The tolerance for confirming a forward jump of the clocks. The second clock report may differ from the first by this
- * much, apart from the time between them. It may also arrive this much earlier than the required hour.
+ * The tolerance for confirming a large forward jump of the wall clocks, which takes two clock reports one hour apart.
+ * The second report may deviate from the expected time by this much, and may arrive this much too early.
  */
 const CONFIRM_TOLERANCE_MS = 10 * 60_000
 
@@ -92,8 +92,9 @@ export class Calendar {
   }
 
   /**
-   * Sets the calendar when a license key is installed. From `SCHEDULE_LEVEL` on, an unconfirmed forward jump of the
-   * clocks stays pending, because the key may be months old and so does not disprove the jump.
+   * Sets the ledger's calendar (the time that decides license validity) when a license key is installed. From
+   * `SCHEDULE_LEVEL` on, a forward jump of the clocks that awaits confirmation stays pending. The key may be months
+   * old, so its date does not show that the clocks are wrong.
    */
   setByLicense(ms: number): void {
     const pending = this.#pending

@@ -32,8 +32,9 @@ import { noteServed, noteUnmet, noteWaitEnded } from './unmet-demand.ts'
 type Checkout = RequestOf<'license.checkout'>
 
 /**
- * The handler of `license.checkout`. `look` returns the request with its decision: the pool that grants the units, or
- * no pool if the request must wait.
+ * The handler of `license.checkout`. Its method `look` decides the request without changing state: it refuses the
+ * request, chooses a pool, or leaves the pool undefined if the request must wait. `take` then grants the units or
+ * queues the request.
  */
 export const licenseCheckout: SessionCommand<'license.checkout', LicenseRequest> = {
   look({ licenses }, session, request) {

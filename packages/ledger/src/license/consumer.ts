@@ -41,8 +41,8 @@ export function resolveRequest(
   const isGroupFromKey = isStrict && catalog.hasGroups
   const group = isGroupFromKey ? groupOf(licenses, module, feature, request.product) : request.group
   const ofRequest = licenses.core.level >= REQUEST_LEVEL ? requestFieldsOf(request) : undefined
-  // Only a request for a feature may share a unit of another product in the same business group. A request that names a
-  // product gets only that product.
+  // Decide whether the request may share a unit that its user has of another product in the same business group. Only a
+  // person's request for a feature may do so. A request that names a product gets only that product.
   const mayShare = isGroupFromKey && feature !== '' && ofRequest === undefined
   return new LicenseRequest(session, owner, pools, {
     subject: licenses.subjectOf({ user, group, company, host, ...ofRequest }),

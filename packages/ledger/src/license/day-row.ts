@@ -21,9 +21,9 @@ export const dayShape = rowOf({
   isFull: flag,
   isCut: flag,
   /**
-   * The unmet demand, as pairs of an id and the missing units. The id is the hash of a refused consumer, or the negated
-   * order number of a waiting request. A consumer with 0 units was served later. The list is emptied when the day is
-   * over.
+   * The license units that were needed but not granted on this day, as pairs of an id and a number of units. For a
+   * refused consumer, the id is a hash, and the number becomes 0 once the consumer is served. For a waiting request,
+   * the id is its negated order number. The list is emptied when the day is over.
    */
   lacking: list(tuple(whole, count)),
 })

@@ -7,7 +7,7 @@ export class Deadline implements Timed {
   readonly deadlineMs: number
   readonly order: number
   readonly fire: () => void
-  /** A copy of this timer, with the same time, in the pool's own list of timers that free units. */
+  /** A copy of this timer in `pool.dues`, the list from which a refusal reports when a license unit may become free. */
   twin: Deadline | undefined = undefined
   heapAt = -1
 

@@ -132,8 +132,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
   giveUpAll(returns: number, calendarMs: number): number {
     if (calendarMs > this.#notBeforeMs) {
       this.#notBeforeMs = calendarMs
-      // Below `ORDER_LEVEL`, `#notBeforeMs` is stored only with the next change of this row. Older releases do that,
-      // and all members must have identical rows.
+      // Mark the row for storage only from feature level `ORDER_LEVEL` on. Older releases store a new `#notBeforeMs`
+      // only with the row's next change, and all members must have identical rows.
       if (this.#core.level >= ORDER_LEVEL) this.#core.rows.mark(this)
     }
     const alive = this.list().filter((one) => this.leftMs(one) > 0)
@@ -172,9 +172,9 @@ export class Delegated implements Row<'G', DelegatedRow> {
   }
 
   /**
-   * Stores the row of leased units, which earlier feature levels may have left outdated. It also sets the timer for the
-   * next lease end again, so that the timer gets the tie-break order of the new level. Call it when the feature level
-   * has risen.
+   * Updates the units leased from the central cluster after the feature level has risen. It stores their row again,
+   * because earlier levels did not store every change. It also restarts the timer for the next end of a lease, because
+   * the new level orders simultaneous timers differently.
    */
   upgrade(): void {
     if (this.#core.level < ORDER_LEVEL || !this.exists) return
@@ -215,8 +215,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
     if (this.#deadline !== undefined) this.#core.timers.clear(this.#deadline)
     this.#deadline = undefined
     if (left.length === 0) return
-    // Timers that are due at the same time fire by their order. The timer of the license key's validity has order 0, so
-    // from `ORDER_LEVEL` on this timer uses -1 to avoid a tie.
+    // Timers that are due at the same time fire in the sequence of their `order` values. The timer of the license key's
+    // validity has order 0, so from feature level `ORDER_LEVEL` on the timer for leased units has -1 to avoid a tie.
     const order = this.#core.level < ORDER_LEVEL ? 0 : -1
     this.#deadline = new Deadline(this.#core.timeMs + Math.min(...left), order, () => {
       this.#deadline = undefined

@@ -57,8 +57,8 @@ export class DenialLog {
   add(session: Session, denial: Omit<DenialView, 'id' | 'atMs' | 'ticket'>): string | undefined {
     const { denialsMax } = this.#core.limits
     if (denialsMax === 0 || this.#keeping.usageDays === 0) return undefined
-    // Restart the ids at 1 when the log is empty. A member that restarts derives the last id from the stored rows, so
-    // without rows all members must begin again to stay identical.
+    // Restart the ids of refusals at 1 when their log is empty. A restarted member derives the last id from the stored
+    // rows, so it would begin at 1, and all members must assign the same ids.
     if (this.#ring.size === 0 && this.#core.level >= ticketLevel) {
       this.#oldest = 1
       this.#last = 0

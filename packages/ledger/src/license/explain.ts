@@ -127,8 +127,8 @@ export function explain(
       bestRank = rank
       best = tried.length - 1
     }
-    // Stop at an on-demand product that is over its limit. The later products in the list are only for customers who do
-    // not have this product.
+    // Stop explaining at an on-demand product whose metric (such as the number of employees) is over its limit. The
+    // later products of the requested feature are only for customers who do not have this product.
     if (asked.isStrict && pool?.isOverMetric === true) break
   }
   const decider = tried[best]
@@ -204,8 +204,8 @@ export function deny(
     { subject, feature, poolId: poolId(product, installation), lacked },
     cause,
   )
-  // A loan request copies host and company from the sign-in whose unit it would share. Store the denial under the
-  // session's namespace only if these values do not come from another namespace.
+  // A request to borrow a unit takes its host and company from the user's sign-in, which may be in another namespace.
+  // In that case the refusal is stored without a namespace, so that the requester's namespace cannot read those values.
   const isOwn =
     asked.seat === undefined || asked.seat.firstGrant?.owner.session.namespace === session.namespace
   const ticket = licenses.denials.add(session, {

@@ -202,8 +202,9 @@ export class Grants {
       else if (kept?.seat === seat && seat.borrows === 0) status = this.#seats.keepAgain(kept)
       else if (seat.isIdle) {
         const isTaken = reason === 'forced' || reason === 'excluded'
-        // Free the unit at once after an undo, a forced release or an exclusion by a rule. But a named-user unit with a
-        // waiting time before reassignment (`reassignMs`) is not freed, so that force cannot bypass that time.
+        // Decide whether the license unit is freed at once: after a rolled-back check-out, a forced release or an
+        // exclusion by a rule. In the last two cases, a named-user unit must still wait for `reassignMs` before another
+        // user gets it.
         const isGone = reason === 'undone' || (isTaken && pool.spec.reassignMs === undefined)
         status = isGone ? this.#seats.release(seat) : this.#seats.retire(seat, grant)
       }
@@ -246,8 +247,8 @@ export class Grants {
   }
 
   /**
-   * Returns the state that `undo` needs to restore, if this check-out would take over units that are still kept for its
-   * consumer (lingering). Call it before the check-out is granted.
+   * Returns a snapshot of the released units that are still kept for the check-out's consumer (lingering), or undefined
+   * if there are none. Call it before granting the check-out, so that `undo` can restore these units.
    */
   keptBefore(asked: LicenseRequest): LingeringSnapshot | undefined {
     if (asked.chosen === undefined || this.#core.level < COUNTING_LEVEL) return undefined

@@ -36,8 +36,8 @@ export const keyInstalled: Duty<'key.installed'> = (state, file) => {
   if (!read.ok) return refuse('keyDamaged', { ...read.detail })
   const key = read.body
   const have = licenses.validity.key
-  // The installation id from the online activation takes precedence over that of the installed license key. That key
-  // may still belong to the earlier installation, which used a hardlock (USB or TPM key).
+  // Determine the installation id that the new license key must have. The id from an online activation takes precedence
+  // over that of the installed key, which may still belong to an earlier installation with a hardlock (USB or TPM key).
   const expected = activation.installationId ?? have?.installationId ?? key.installationId
   if (expected !== key.installationId) {
     return refuse('keyForOther', { installationId: key.installationId, expected })

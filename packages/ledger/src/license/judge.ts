@@ -68,8 +68,8 @@ export function blockingRuleOf(
 ): RuleBlock | undefined {
   const { rules } = pool
   if (rules === undefined || (verdict !== 'overMax' && verdict !== 'reservedForOthers')) return undefined
-  // Do not cache the reason for blocking if a borrowed unit is involved, because the decision then depends on more than
-  // one rule.
+  // Report no blocking rule if the requester has borrowed a unit, or would share a unit that another user has borrowed.
+  // The decision then depends on more than one rule, so it cannot be cached.
   if (pool.loans.has(asked.subject.user) || isLentToOther(ownSeat(pool, asked), asked)) return undefined
   const need = asked.unitsOf(pool) - unitsOfConsumer(pool, asked)
   const bounds = rules.match(asked.subject)

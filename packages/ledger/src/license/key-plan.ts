@@ -65,10 +65,11 @@ export class KeyPlan {
   }
 
   /**
-   * Returns the schedule of license keys at the time of the members' clocks, if the key at that time grants something
-   * that the current key does not. In all other cases it returns this schedule.
-   * After an outage or a restore, the ledger's calendar is behind the clocks for an hour, until their jump is
-   * confirmed. The unconfirmed time never makes a license expire, and correcting the clocks undoes its effect.
+   * Returns the schedule of license keys evaluated at `clocksMs`, if the key at that time grants more than the current
+   * key. Returns this schedule in all other cases.
+   * `clocksMs` is a wall-clock time that has jumped forward, for example after an outage or a restore. The ledger needs
+   * an hour to confirm such a jump. Meanwhile the new time can start a license key early, but never makes one expire,
+   * and correcting the clocks undoes its effect.
    */
   aheadAt(clocksMs: number | undefined): KeyPlan {
     if (clocksMs === undefined || clocksMs <= this.atMs) return this

@@ -32,9 +32,9 @@ export function leasedLoanEndMs(licenses: Licenses, pool: Pool, user: string): n
 }
 
 /**
- * Returns true if the user must not borrow a unit, because leased units have expired and the loans of other users take
- * all remaining units. Signed-in users keep their units after the lease from the central cluster ends, but they cannot
- * borrow these units.
+ * Returns true if the user cannot borrow a unit, because units leased from the central cluster have expired, and other
+ * users have borrowed all remaining ones. This applies even to a signed-in user, who keeps an expired unit but must not
+ * take it offline.
  */
 export function isLostToCenter(licenses: Licenses, pool: Pool, user: string): boolean {
   if (!licenses.delegated.exists || pool.used <= pool.inForce) return false
@@ -60,8 +60,9 @@ export function uncoveredLoans(
 }
 
 /**
- * The tolerance for comparing the end of an offline loan with the end of a leased unit. The calendar and the lease are
- * adjusted to the clocks in steps, so two ends that were equal may differ a little later.
+ * The tolerance for comparing the end of an offline loan with the end of a unit leased from the central cluster. The
+ * two ends use different clocks, which are corrected from time to time, so ends that were equal may later differ a
+ * little.
  */
 const ROUNDING_MS = 60_000
 

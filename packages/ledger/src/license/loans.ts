@@ -10,10 +10,9 @@ import type { Seat } from './seat.ts'
 import type { Seats } from './seats.ts'
 
 /**
- * Keeps all offline loans of a user in one pool on one seat (the counted units of one consumer). If the user is signed
- * in with a seat that no other user shares, the loans use that seat. If not, their seat has no consumer key and no
- * host, and the user's next sign-in takes it over. Below `SHARED_LOAN_LEVEL`, `pool.loans` is empty, so this class does
- * nothing.
+ * Makes all offline loans of one user in one pool share a single seat (the counted units of one consumer). If the user
+ * is signed in with a seat that no other user shares, the loans use that seat. If not, the loans have a separate seat,
+ * which the user's next sign-in will use too. The class does nothing below feature level `SHARED_LOAN_LEVEL`.
  */
 export class Loans {
   readonly #core: Core
@@ -115,9 +114,9 @@ export class Loans {
   }
 
   /**
-   * Makes a seat (counted unit) with loans count for the borrower given in `subject`. The seat always gets the
-   * borrower's user name. It also gets the group, company and host, unless that would break a `max` rule or the limit
-   * for one host.
+   * Sets the identity under which a borrowed seat (counted unit) is counted. The seat always gets the user name in
+   * `subject`. It also gets the group, company and host, unless that would break a `max` rule or the limit for one
+   * host.
    */
   countFor(seat: Seat, subject: Subject): void {
     const next = fitsLimits(seat, subject, seat.units) ? subject : { ...seat.subject, user: subject.user }

@@ -19,8 +19,9 @@ export function ownSeat(pool: Pool, asked: LicenseRequest): Seat | undefined {
   if (lent === undefined || lent.grantCount > 0) return seat
   const units = asked.unitsOf(pool)
   if (seat !== undefined && seat.state !== 'resting') {
-    // If a product counts hosts, two borrowers who sign in on one host need a third unit for that host. If the pool has
-    // no free unit, each borrower signs in with their own borrowed unit instead.
+    // Check whether the pool has no free unit. If a product counts hosts, two users who have each borrowed a unit
+    // normally need a third unit to sign in on the same host. In a full pool, each of them signs in with their own
+    // borrowed unit instead.
     const isFull = pool.used + (pool.rules?.unfilled ?? 0) >= pool.inForce
     if (!isFull || !isLentToOther(seat, asked)) return seat
   }

@@ -154,10 +154,10 @@ export class WaitQueue implements PoolQueue {
   }
 
   /**
-   * Returns true if a waiting request that needs units is ahead of a new request with this priority, or ahead of
-   * `self`.
+   * Returns true if a license request must wait because another request that needs units is ahead of it in the queue.
    *
-   * @param self the request itself, if it is already in the queue. No rule may be blocking it at this moment.
+   * @param self the request, if it is already in the queue, or undefined for a new request with this priority. `self`
+   *   must not be blocked by a license rule at this moment.
    */
   isBehind(pool: Pool, priority: number, self: Waiter | undefined): boolean {
     for (const rank of this.#ranks) {

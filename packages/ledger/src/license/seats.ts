@@ -235,8 +235,8 @@ export class Seats {
 
   /**
    * Releases a seat (counted unit) after an unassignment or the end of a loan, if nothing else holds it. Another user
-   * gets the unit only after the waiting time from the license key, so that many people cannot take turns with one
-   * named-user unit. A unit that was never used is free at once, because its assignment was a mistake.
+   * gets a named-user unit only after the waiting time from the license key; this prevents several people from taking
+   * turns with one unit. A unit that was never used is free at once, because its assignment is assumed to be a mistake.
    */
   leave(seat: Seat): void {
     if (!seat.isIdle) return
@@ -301,8 +301,9 @@ export class Seats {
       const parts = key.split('\0')
       for (const [place, part] of pool.spec.consumerKey.entries()) {
         if (part !== 'user' && part !== 'group' && part !== 'company' && part !== 'host') continue
-        // Replace this part of the consumer key only if it equals the old name. If it differs, the key was built before
-        // the product began to count by this field.
+        // The consumer key joins fields such as user and host. Normalize this field in the key only if the key has its
+        // old value at this position. A key that was built before the product counted by this field has something else
+        // there.
         if (parts[place] === before[part]) parts[place] = subject[part]
       }
       const wanted = parts.join('\0')

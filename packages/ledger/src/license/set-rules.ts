@@ -25,9 +25,9 @@ export const licenseRules: SessionCommand<'license.rules'> = {
 
   take({ licenses, core, history }, session, { rules, version, usageDays }) {
     const { book } = licenses
-    // Close the running periods of license use before the settings change. If usage records were off, this keeps the
-    // past use out of the log. If they were on, the step is skipped from feature level 3 on, because it would write a
-    // row for each hour of each unit in use.
+    // Account for the time that license units have been in use so far, before the retention setting changes. If usage
+    // records were off, that time is discarded, so it is not logged once they are on. If they were on, skip this from
+    // feature level 3 on, because it would write a row for each hour of each unit in use.
     if (book.usageDays === 0 || !licenses.isStrict) licenses.settleUsage()
     book.replace(core, { version, rules, usageDays: usageDays ?? book.usageDays, by: session.who })
     for (const pool of licenses.catalog.poolList) licenses.refit(pool)

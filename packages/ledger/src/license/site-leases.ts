@@ -67,8 +67,8 @@ function atSite(licenses: Licenses, pool: Pool, wallMs: number): Trouble[] {
     units.length === 0 ? 0 : Math.floor(core.wallMs + Math.min(...units.map((one) => delegated.leftMs(one))))
   const renewedEndMs = endOf(alive.filter(({ unit }) => unit <= wanted))
   const loans = pool.borrowed === 0 ? 0 : uncoveredLoans(licenses, pool)
-  // The number of named users beyond the available units. It is 0 if the pool has no units at all, because the named
-  // users are then refused like all other users, and use no units.
+  // The number by which the assigned named users exceed the pool's units. It is 0 for a pool without any units, because
+  // such a pool refuses its named users too.
   const named = pool.distributed ? pool.assigned - pool.inForce : 0
   return [
     ...(hasLeaseEnded(licenses, pool) ? [{ kind: 'ended', endMs: 0, count: 0 }] : []),

@@ -17,10 +17,10 @@ import {
 } from '../sequence/spans.ts'
 import type { Site, Sites } from './sites.ts'
 
-// This file detects document numbers that two clusters of one customer have both issued. Once any site (a remote
-// cluster) has a range of a sequence, each site reports the numbers that it has issued of that sequence. The central
-// cluster compares them with its own numbers and those of the other sites. Nothing is refused, because a counter that
-// only one cluster uses needs no range.
+// This file detects document numbers that two clusters of one customer have both issued. The central cluster can give
+// ranges of a sequence to sites (remote clusters). From then on, all sites report the numbers that they issue in that
+// sequence, and the central cluster compares them with each other and with its own. Conflicts are only reported. A site
+// may issue numbers without a range, because that is safe for a counter that no other cluster uses.
 
 type Issued = NonNullable<RequestOf<'site.report'>['issued']>
 type Terms = RequestOf<'site.terms'>
@@ -97,8 +97,8 @@ export function compareNumbers(
       .flatMap((range) => conflictOf('unknownRange', site, range, runsOf([range]), range.to.length)),
   ]
   const all = new Map(site.conflicts.map((one) => [idOf(one), one]))
-  // Delete each `unknownRange` conflict (the remote cluster has a range of numbers that this cluster has no record of)
-  // that this report no longer causes. The range has been recorded again.
+  // An `unknownRange` conflict means that a remote cluster uses a range of numbers of which this cluster has no record.
+  // Delete the stored conflicts of that kind that the latest report does not show any more.
   for (const [id, { kind }] of all)
     if (kind === 'unknownRange' && !found.some((one) => idOf(one) === id)) all.delete(id)
   const grown = found.filter((one) => {
@@ -165,9 +165,9 @@ function conflictOf(
 }
 
 /**
- * Returns the conflicts of document numbers with a site (a remote cluster) that no administrator has dismissed. The
- * list begins with the conflicts, dismissed or not, in which this cluster's next number is one that the site has
- * already issued.
+ * Returns the open conflicts of document numbers with a site (a remote cluster). First come those in which this cluster
+ * is about to issue a number that the site has already issued; they cannot be dismissed. Then come the others that no
+ * administrator has dismissed.
  */
 export function openConflicts(sequences: Sequences, site: Site): Conflict[] {
   const next = site.conflicts.filter((one) => isNext(sequences, one))

@@ -73,11 +73,11 @@ export class Tally {
   }
 
   /**
-   * Returns the record that sums the use of the seat's pool for one feature. Returns undefined if the use is not
-   * counted for a feature.
+   * Returns the usage record of one feature in the pool of this seat (one consumer's license units). Returns undefined
+   * if the feature is empty, or if the feature level does not record usage by feature.
    *
-   * @param feature by default the feature whose check-out took the units, because their time of use counts for that
-   *   feature
+   * @param feature by default the feature whose check-out took the units. Their time of use is recorded under that
+   *   feature.
    */
   featureAccountOf(seat: Seat, feature = seat.feature): Account | undefined {
     if (this.#usage.countedFeature(feature) === '') return undefined
@@ -128,8 +128,8 @@ export class Tally {
     this.#countSubject(pool, seat.subject, by)
     if (by < 0 && pool.ceiling > pool.inForce) pool.ceiling = Math.max(pool.inForce, pool.used)
     if (seat.key !== undefined && pool.queue.size > 0) pool.queue.forgetHolds(seat.key)
-    // Recheck the pool's queue even when more units are in use. A request that waited for free units may now be blocked
-    // by a rule instead, and then it no longer blocks the requests behind it.
+    // Recheck the pool's queue after every change, even if no unit became free. A request that waited for free units
+    // may now be blocked by a rule instead, and then the requests behind it may overtake it.
     this.#waiters.touchLine(pool)
   }
 

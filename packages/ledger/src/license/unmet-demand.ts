@@ -22,8 +22,8 @@ export function noteUnmet(licenses: Licenses, asked: LicenseRequest, waiter?: Li
   if (waiter === undefined || stableConsumerKey(pool, asked) !== undefined) {
     row.setLack(consumer, Math.max(units, row.lackOf(consumer)))
   } else {
-    // Count this waiting request separately from others of the same user, because requests that wait at the same time
-    // are not retries of each other.
+    // Record the missing units under the waiting request's own id, and not under its consumer. Requests of one user
+    // that wait at the same time are not retries, so their units must add up.
     row.setLack(consumer, 0)
     row.setLack(-waiter.order, units)
   }
@@ -92,8 +92,8 @@ function poolToEnlarge(
 }
 
 /**
- * Returns the key that identifies the request's consumer in this pool. Returns undefined if the key contains the
- * session or the owner, because a retry may then have a different key.
+ * Returns the key that identifies the request's consumer in this pool. Returns undefined if there is no such key, or if
+ * it contains the session or the owner, because a retry may then have a different key.
  */
 function stableConsumerKey(pool: Pool, asked: LicenseRequest): string | undefined {
   const isPassing = pool.spec.consumerKey.some((part) => part === 'session' || part === 'owner')

@@ -33,8 +33,8 @@ interface Refused {
 }
 
 /**
- * The divisor that limits the license usage log: it may have one row for each 1,500 bytes of the cluster's memory
- * budget. Usage rows are not charged to any namespace, so a full log adds about 25% on top of that budget.
+ * The license usage log may have one row for every 1,500 bytes of the memory budget of the cluster. Usage rows are not
+ * charged to any namespace, so a full log takes about 25% of the budget in additional memory.
  */
 const BUDGET_PER_ROW = 1_500
 /** The limit on hosts whose missing units one usage row records separately. Further hosts share one entry. */

@@ -294,9 +294,9 @@ export class Validity implements Row {
   }
 
   #changeKey(key: LicenseKey): void {
-    // Check whether this is the first license key that requires a hardlock (USB or TPM key). The current leader is then
-    // excused from proving one, but only if the feature level uses proofs, because older releases do not store the
-    // excuse.
+    // Check whether the new license key requires a hardlock (USB or TPM key) and the previous one did not. The leader
+    // then gets a short time to prove that it has the device. Feature levels without such proofs skip that, because
+    // older releases do not store this time.
     const isNew = key.hardlock !== undefined && this.key?.hardlock === undefined
     if (isNew && this.#hardlocks.needsProofs) this.#hardlocks.excuse()
     this.#hardlocks.dropEscrows()
@@ -317,8 +317,8 @@ export class Validity implements Row {
       key.serial !== serial || (before !== undefined && before.period.key !== plan.period.key)
     if (isOtherKey || key.products.some(({ quantity }, at) => quantity !== products[at]?.quantity))
       this.onTakeOver(key)
-    // When another license key takes over, excuse the current leader from proving its hardlock (USB or TPM key). A
-    // leader that was just elected has made its proof for the previous license key.
+    // When another license key comes into force, give the leader a short time to prove its hardlock (USB or TPM key)
+    // again. Even a leader that was just elected has proved it only for the previous license key.
     if (isOtherKey && key.hardlock !== undefined) this.#hardlocks.excuse()
     if (isOtherKey || key.hardlock !== hardlock) this.#changeKey(key)
     else this.key = key

@@ -32,8 +32,8 @@ export class Affected {
   }
 
   /**
-   * Lists a license holder as possibly affected, without raising the count: the holder got a unit only because of the
-   * order of sign-ins. Call this method after all calls of {@link hit}.
+   * Lists a license holder as possibly affected by the previewed change, without counting it as certainly affected. Use
+   * it for a holder whose outcome depends on the order of sign-ins, and only after all calls of {@link hit}.
    */
   mayHit({ id, kind, subject: { user, host }, session: { client } }: UnitHolder): void {
     this.#ids.add(id)
@@ -41,8 +41,8 @@ export class Affected {
   }
 
   /**
-   * Records the product or rule at which one holder's shortage of license units began. The preview reports the most
-   * frequent origin of the group.
+   * Records the root cause (a product or a rule) of one holder's shortage of license units. The preview reports the
+   * most frequent root cause for this group of holders.
    */
   addOrigin(reason: Reason): void {
     const key = reasonKey(reason)
@@ -110,8 +110,9 @@ export class Effects {
   }
 
   /**
-   * Records a license holder that is refused if it is the first to sign in again. Each such refusal frees a unit for
-   * the others, so only one holder of each group counts as certainly refused.
+   * Records a license holder that would be refused if it were the first to sign out and in again. Its refusal would
+   * leave a unit free for the next holder. So of all holders with the same reason, only one counts as certainly
+   * refused, and the others as possibly refused.
    */
   addIfFirst(reason: Reason, holder: UnitHolder, units: number): void {
     const group = this.groups.get(groupKey('refused', reason, holder))

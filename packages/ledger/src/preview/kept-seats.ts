@@ -20,14 +20,15 @@ export function keepSeat(state: State, kept: KeptSeat, effects: Effects): void {
   const { licenses, core } = state
   const { pool, subject } = kept.seat
   const share = licenses.sites.share(subject.user, pool.product)
-  // Keep the loans that still exist at the simulated time. A site's loans do not expire, because the site renews them,
-  // but the site returns them if its share is zero. Other loans end at their deadline.
+  // Select the loans that still exist at the simulated time. A user's loan ends at its deadline. A site (a remote
+  // cluster) renews its loans, so they last unless the site is allowed no units at all.
   const loans = kept.loans.filter(({ deadlineMs }) => (share ? share.max > 0 : deadlineMs > core.timeMs))
   const before = loans.some(({ isReturned }) => !isReturned) ? askLoan(state, pool, subject) : undefined
   copySeat(state, { ...kept, loans })
   if (before === undefined) return
-  // Request the loan a second time, now that its seat (the borrower's license units) is copied. Exclusion rules about
-  // host and company match only with the seat, while a shortage of units shows only without it.
+  // Simulate the loan request again, now that the borrower's seat (license units) exists in the temporary ledger. Only
+  // this second attempt detects rules that exclude the borrower's host or company, which are stored with the seat. Only
+  // the first attempt, without the seat, detects a shortage of units.
   const after = askLoan(state, pool, subject)
   if (!after.ok && after.cause === 'excluded') refuseLoan(state, pool, subject, after, effects)
   else if (!before.ok && before.cause !== 'excluded') refuseLoan(state, pool, subject, before, effects)

@@ -25,9 +25,9 @@ export class Origins {
   }
 
   /**
-   * Returns the reason why a holder does not get its current product again, or undefined if that product has a unit for
-   * it. If the product is exhausted by holders that moved in from other products, the reason of one of them is
-   * returned, and is used only once.
+   * Returns the reason why a license holder would not get its current product again in the preview, or undefined if it
+   * would. The product may be full because other holders have switched to it from their own products. The result is
+   * then the reason why one of them switched, and each such reason is returned only once.
    */
   take(asked: LicenseRequest, held: Pool): Reason | undefined {
     const { id: product, name } = held.spec

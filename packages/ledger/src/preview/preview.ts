@@ -64,9 +64,9 @@ export function beginPreview(
       const trial = { terms, holders, change, timeMs, namesMax }
       const found = yield* effectsOf(trial)
       if (at === 0) ended = found.ended
-      // Simulate the same moment without the change too, to flag effects that exist already. Skip that if a new license
-      // key leaves a period without a valid key: the period is attributed to the new key, although the old key would
-      // also have ended.
+      // Decide whether to simulate this moment without the change too, to find the effects that would occur anyway. Do
+      // not compare if a newly installed license key leaves this moment without a valid key. The preview reports that
+      // as an effect of the new key, even if the old key would have ended too.
       const compares = found.groups.size > 0 && !isOld && !(isClosed && change.op === 'key.installed')
       const unchanged = compares ? yield* effectsOf({ ...trial, change: undefined }) : undefined
       yield* effects.add(calendarMs, compared(found, isOld ? found : unchanged), isOld)

@@ -4,7 +4,7 @@ import { type CountedRule, type Subject, unfilledOf } from '../license/rules.ts'
 
 interface Reserved {
   readonly units: number
-  /** The number of units kept by `reserve` rules that the product's current holders may leave unused. */
+  /** The number of units that `reserve` rules set aside and that may stay unused in some order of sign-ins. */
   readonly unfilled: number
 }
 
@@ -14,8 +14,8 @@ export class Reserves {
   readonly #totals = new Map<Pool, Reserved>()
 
   /**
-   * Records that a user may request a unit of this pool that it does not hold already. The `reserve` rules that match
-   * this user then guarantee a unit to no particular holder.
+   * Records that a user who has no unit of this pool may request one. That user competes for the units of the `reserve`
+   * rules that match it, so these rules no longer guarantee a unit to their current holders.
    */
   contest(pool: Pool, subject: Subject): void {
     for (const bound of pool.rules?.match(subject) ?? []) this.#contested.add(bound)

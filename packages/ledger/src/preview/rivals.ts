@@ -45,9 +45,9 @@ export class Rivals {
   }
 
   /**
-   * Lists the holders that got a unit as possibly refused, if they compete with refused holders for the same limit. A
-   * holder that signs in later would try the other products of its feature, so the shortage can spread to those
-   * products.
+   * Marks as possibly refused each holder that got a license unit in the simulation, but competes with a refused holder
+   * for the same limit. If such a holder were refused, it would try the other products of its feature. So the holders
+   * of those products may be marked too.
    */
   *name(catalog: Catalog): Steps {
     for (let hasSpread = this.#reached.size > 0; hasSpread; ) {

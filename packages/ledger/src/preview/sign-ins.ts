@@ -19,8 +19,8 @@ import { Rivals } from './rivals.ts'
 import type { Steps } from './types.ts'
 
 /**
- * The weight of one matching rule when holders are sorted for the simulated sign-ins. It outweighs any number of
- * products that a holder can choose from.
+ * The weight of one matching license rule in the sort key that orders the simulated sign-ins. The key's other part is
+ * the number of products that a holder can choose from; this weight is large so that rules always take precedence.
  */
 const RULE_WEIGHT = 100_000
 
@@ -76,8 +76,8 @@ export class SignIns {
       yield
     }
     let hasMoved = false
-    // Compute the order of the simulated sign-ins before the holders' current units are marked as used. With full
-    // pools, no holder would seem to have a choice of products.
+    // Sort the simulated sign-ins before the holders' current units are marked as used. The sort depends on how many
+    // products have a free unit for each holder, and full pools would hide these choices.
     const batches = yield* this.#inWorstOrder(grants, ruled)
     const signOut = yield* occupy()
     for (const batch of batches) {
@@ -85,8 +85,9 @@ export class SignIns {
         signOut(real)
         const grant = this.#signIn(signInOfGrant(real), staysPut ? real.pool : undefined)
         hasMoved ||= grant !== undefined && grant.pool.id !== real.pool.id
-        // Record the holder as one that another order of sign-ins could refuse, unless its unit is assigned to it as a
-        // named user. No other user competes for an assigned unit.
+        // Record that this holder got a unit, so that it can be listed later if another order of sign-ins would refuse
+        // it. Skip a named user whose unit was assigned before the simulation, because no other user competes for that
+        // unit.
         if (grant?.seat && !(grant.seat.assigned && grant.seat.id <= keptOrder))
           this.#rivals.served(real, grant)
         yield
@@ -151,8 +152,8 @@ export class SignIns {
       this.#refused('refused', holder, answer, request.max)
       return undefined
     }
-    // A lease that gets fewer units than it asked for is not refused. To find the reason for the shortage, check a
-    // second request, which is refused.
+    // A lease request that gets fewer units than it asked for still succeeds, so its response has no reason for the
+    // shortage. If units are missing, evaluate the request again, and take the reason from its refusal.
     const missing = request.max - answer.value.units
     const rest = missing > 0 ? licenseLease.look(state, session, request) : undefined
     if (rest?.ok === false) this.#refused('reduced', holder, rest, missing)
