@@ -64,7 +64,7 @@ export interface BenchResult extends ExperimentResults {
   readonly machine: Machine
   readonly settings: {
     readonly quick: boolean
-    /** Whether where the time of a request goes is to be told. */
+    /** Whether to report how the time of a request divides among its stages. */
     readonly stages: boolean
     readonly seconds: number
     readonly warmSeconds: number

@@ -22,7 +22,7 @@ export interface RunOptions {
   /** Where a cluster of its own may keep its data. */
   readonly home: string
   readonly signal: AbortSignal
-  /** Told of what goes on, for people. */
+  /** A callback for progress messages to people. */
   readonly onEvent: (text: string) => void
   readonly onRow: (row: RowResult) => void
 }

@@ -11,7 +11,7 @@ import { Visitor } from './visitor.ts'
 export interface VendorDemoOptions {
   readonly directory: string
   readonly language: Language
-  /** Told of each step and of each user. */
+  /** A callback that prints a line for each step and each user. */
   readonly say: (line: string) => void
   readonly signal: AbortSignal
 }

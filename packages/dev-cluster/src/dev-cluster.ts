@@ -60,7 +60,7 @@ export interface DevClusterOptions {
    * The file of another build's command line (`cli/bin/tranca.js`), with which members start. Default: this build's.
    */
   readonly bin?: string | undefined
-  /** Told of every process that ends; `expected` when this cluster object ended it. */
+  /** A callback for every process that ends. `expected` is true if this cluster object ended it. */
   readonly onExit?: ((member: DevMember, end: ProcessEnd, expected: boolean) => void) | undefined
 }
 
@@ -99,7 +99,7 @@ const POLL_MS = 25
  * so each look that took all of it gives twice as much to the next one.
  */
 const ANSWER_MS = { min: 1_000, max: 16_000 } as const
-/** A member that ends is told at once; this is for machines on which a start takes a minute. */
+/** The time limit for the start of a member, for slow machines. A member that exits is reported at once. */
 const READY_TIMEOUT_MS = 300_000
 /** A member gives up what does not end after ten seconds, and a busy machine may need some more for the rest. */
 const STOP_GRACE_MS = 30_000

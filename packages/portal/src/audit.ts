@@ -4,7 +4,7 @@ import { sql } from 'kysely'
 import type { Db, Tx } from './store/store.ts'
 import type { Tables } from './store/tables.ts'
 
-/** One deed, for the audit. */
+/** One action, for the audit. */
 export interface AuditEntry {
   /** The person's address; `cluster`, `desk` or `service` for programs. */
   readonly by: string

@@ -19,7 +19,7 @@ type RoutesOf<Table> = {
     : never
 }
 
-/** Every read and every deed of the API has its route: the compiler says so. */
+/** Every read and every action of the API has its route: the compiler says so. */
 export type ReadRoutes = RoutesOf<Omit<Reads, 'me'>>
 /** Those that change the sign-in itself are answered by `server/account.ts`. */
 export type ActionRoutes = RoutesOf<Omit<Actions, AccountAction>>

@@ -11,7 +11,7 @@ export interface Service {
   readonly now: () => number
   readonly settings: Settings
   readonly hooks: readonly Hook[]
-  /** Told of what an administrator of the service should see. */
+  /** The log, for events that an administrator of the service should see. */
   readonly log: Log
 }
 

@@ -21,7 +21,7 @@ export interface DialogProps {
   readonly aside?: ComponentChildren
   /** The way back says what stays. */
   readonly back: string
-  /** Repeats the deed. Absent: there is nothing to do here. */
+  /** Repeats the action. Absent: there is nothing to do here. */
   readonly action?: string | undefined
   readonly danger?: boolean
   readonly disabled?: boolean
@@ -37,7 +37,7 @@ const icons: Readonly<Record<Consequence['tone'], IconName>> = {
   bad: 'bad',
 }
 
-/** A question before a deed. Focus begins on the first field, else on the way back; Escape is the way back. */
+/** A question before an action. Focus begins on the first field, else on the way back; Escape is the way back. */
 export function Dialog(props: DialogProps) {
   const { title, sub, will = [], children, aside, back, action, danger, disabled, onAction, onClose } = props
   const id = useId()

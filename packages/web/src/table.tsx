@@ -63,7 +63,7 @@ export interface TableProps<Row> {
   readonly hasSearch?: boolean
   readonly foot?: ComponentChildren
   readonly dense?: boolean
-  /** Told of each answer. */
+  /** A callback for each page of rows that the server sends. */
   readonly onPage?: (page: Page<Row>) => void
 }
 

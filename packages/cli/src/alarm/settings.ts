@@ -58,7 +58,7 @@ const target = z
     command: z.array(z.string().min(1)).min(1).max(50).optional(),
     /** `bad`: not of warnings. */
     from: z.enum(['warn', 'bad']).default('warn'),
-    /** Meanwhile only what is bad is told; the rest waits. */
+    /** The quiet hours. During them, only findings of the severity `bad` are sent, and the others wait. */
     quiet: quiet.optional(),
   })
   .refine(

@@ -6,7 +6,7 @@ import type { Browser, Page } from 'playwright-core'
 import { pageNames } from './page-names.ts'
 import { password, playScene, type Scene } from './scene.ts'
 
-// node packages/monitor/dist/test/browser/pictures.js FOLDER [PAGE...]: a picture of each page, in both languages, on a desk,
+// node packages/monitor/dist/test/browser/pictures.js FOLDER [PAGE...]: a picture of each page, in both languages, on a desktop,
 // on a small screen, and on a telephone. With --docs: the pictures of docs/pictures only, for this folder.
 
 const isDocs = process.argv.includes('--docs')

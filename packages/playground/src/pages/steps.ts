@@ -5,7 +5,7 @@ import type { Texts } from '../texts/pt-br.ts'
 
 /** What the story remembers of the step before. */
 export interface Past {
-  /** Who led when the deed was done. */
+  /** Who led when the action was done. */
   readonly leader: number
   readonly atMs: number
 }
@@ -16,7 +16,7 @@ interface Step {
   readonly action?: (scene: Scene, leader: number) => number
 }
 
-/** Each step shows a consequence, and offers the next deed. */
+/** Each step shows a consequence, and offers the next action. */
 export const steps: readonly Step[] = [
   {
     name: 'begin',

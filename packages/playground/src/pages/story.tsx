@@ -5,7 +5,7 @@ import { isWhole, type SceneState } from '../scene/state.ts'
 import type { Texts } from '../texts/pt-br.ts'
 import { isReady, type Past, steps } from './steps.ts'
 
-/** The product in a minute: one deed after the other, and what comes of it. */
+/** The product in a minute: one action after the other, and what comes of it. */
 export function Story(props: {
   scene: Scene
   state: SceneState
@@ -27,9 +27,9 @@ export function Story(props: {
     setNow({ leader, atMs: state.erp.number?.atMs ?? state.nowMs })
     onSpeed(0.5)
   }, [isShown])
-  /** What was told before the last deed. */
+  /** What was told before the last action. */
   const before = useRef<{ readonly past: Past | undefined; readonly now: Past | undefined }>(undefined)
-  // Somebody has repaired what the deed broke: its consequence will not come, so it is offered again.
+  // Somebody has repaired what the action broke: its consequence will not come, so it is offered again.
   const isUndone = !isShown && past !== undefined && state.nowMs > past.atMs && isWhole(state)
   useEffect(() => {
     if (!isUndone) return

@@ -23,7 +23,7 @@ const open = async (t: Test, options = {}): Promise<Page> => {
   return page
 }
 
-/** The button of the story is there when the consequence of the last deed can be seen. */
+/** The button of the story is there when the consequence of the last action can be seen. */
 const nextButton = '.story .button.main:enabled'
 const leader = '.card.leads h3'
 

@@ -1,17 +1,17 @@
 /**
- * What the pages of the portal ask their server, in one list: `reads` are `GET /v1/portal/NAME?...`, `deeds` are
+ * What the pages of the portal ask their server, in one list: `reads` are `GET /v1/portal/NAME?...`, `actions` are
  * `POST /v1/portal/NAME` with a JSON body, and `lists` are `GET /v1/portal/list/NAME` with the query of `@tranca/web/server`
  * (`sort`, `page`, `size`, `find`, filters by column; `format=csv` gives all of it, with times in UTC or in a `zone`, and with
  * the words of the pages if it names a `language`).
  *
  * @example
  * // A page, with the server of `@tranca/web`:
- * const answer = await server.ask<Answer<'licenses'>>('/v1/portal/licenses?contract=C-1')
+ * const answer = await server.ask<RouteAnswer<'licenses'>>('/v1/portal/licenses?contract=C-1')
  *
  * A request is about the company that its header `Tranca-Company` names (the tax id, URL-encoded); a list also takes the query
  * `company`. Without them, it is about the company of the last `switchCompany`.
  *
- * A deed that writes over something takes the `version` of the read or preview that showed it, or the value that was `seen`. If that
+ * An action that writes over something takes the `version` of the read or preview that showed it, or the value that was `seen`. If that
  * has changed since, it is refused with `changedMeanwhile`. Without the field, nothing is compared.
  *
  * Refusals are problem documents (RFC 9457). Their `type` is one of `RefusalType`; `field`, `value` and `expected` say what is
@@ -31,14 +31,14 @@ export interface Reads extends PersonReads, CustomerReads, DeskReads, Activation
 export interface Actions extends PersonActions, CustomerActions, DeskActions {}
 export interface Lists extends CustomerLists, DeskLists {}
 
-/** The answer of a read or a deed. */
+/** The answer of a read or an action. */
 export type RouteAnswer<Name extends keyof Reads | keyof Actions> = Name extends keyof Reads
   ? Reads[Name]['answer']
   : Name extends keyof Actions
     ? Actions[Name]['answer']
     : never
 
-/** The query of a read (all values are texts), or the body of a deed. */
+/** The query of a read (all values are texts), or the body of an action. */
 export type Question<Name extends keyof Reads | keyof Actions> = Name extends keyof Reads
   ? Reads[Name]['question']
   : Name extends keyof Actions

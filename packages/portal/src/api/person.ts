@@ -45,7 +45,7 @@ export interface Me {
   readonly language: Language
   /** The time of the server. */
   readonly atMs: number
-  /** Goes into the header `Tranca-Page` of every deed. */
+  /** Goes into the header `Tranca-Page` of every action. */
   readonly page: string
   readonly secondFactor: 'on' | 'off' | 'needed'
   readonly desk?: DeskRole

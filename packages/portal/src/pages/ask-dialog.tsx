@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import { usePortal } from './context.ts'
 import { isChangedMeanwhile, refusalText } from './refusal-text.ts'
 
-/** One field of a question before a deed. */
+/** One field of a question before an action. */
 export interface Ask {
   /** As in the question of the API: the server's errors find their field by it. */
   readonly name: string

@@ -23,7 +23,7 @@ import { PasswordPage } from './password.tsx'
 import { SecondFactor } from './second-factor.tsx'
 import { SignIn } from './sign-in.tsx'
 
-/** Pages ask again this often without a deed: authorizations change once a day. */
+/** Pages ask again this often without an action: authorizations change once a day. */
 const beatMs = 30_000
 
 function App() {

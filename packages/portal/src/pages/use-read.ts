@@ -9,7 +9,7 @@ export interface Known<Value> {
   readonly trouble: unknown
 }
 
-/** What the server answers. It is asked again with each beat of the page: after a deed, and now and then. */
+/** What the server answers. It is asked again with each beat of the page: after an action, and now and then. */
 export function useRead<Name extends keyof Reads>(
   name: Name,
   question: Question<Name>,

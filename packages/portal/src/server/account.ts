@@ -19,7 +19,7 @@ import { factorOf, type Visit } from './visit.ts'
 /** Letters with links that may wait for one person at a time. */
 const linksMax = 5
 
-/** What concerns the sign-in itself: these deeds see the request with its cookies. */
+/** What concerns the sign-in itself: these actions see the request with its cookies. */
 export const accountActions: Readonly<
   Record<
     AccountAction,

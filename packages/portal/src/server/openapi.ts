@@ -11,7 +11,7 @@ interface Described {
   readonly check: Check<unknown>
 }
 
-/** Deeds that change the sign-in itself, with the fields of their bodies. */
+/** Actions that change the sign-in itself, with the fields of their bodies. */
 const account: Readonly<Record<string, readonly string[]>> = {
   signIn: ['email', 'password'],
   signOut: [],

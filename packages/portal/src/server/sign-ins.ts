@@ -95,7 +95,7 @@ export class SignIns {
   /**
    * Who asks.
    *
-   * @throws HttpError `unauthenticated`; `denied` for a deed that does not come from a page of the portal
+   * @throws HttpError `unauthenticated`; `denied` for an action that does not come from a page of the portal
    */
   async of(exchange: Exchange): Promise<Visit> {
     const program = /^Bearer (\S+)$/.exec(exchange.header('authorization') ?? '')?.[1]

@@ -10,7 +10,7 @@ export interface Visit {
   readonly person: PersonRow
   readonly companies: readonly CompanyChoice[]
   readonly company: CompanyChoice | undefined
-  /** Goes into the header `Tranca-Page` of every deed; empty for programs. */
+  /** Goes into the header `Tranca-Page` of every action; empty for programs. */
   readonly page: string
   readonly address: string
   readonly agent: string

@@ -16,7 +16,7 @@ export interface StoreOptions {
   readonly place: string
   /** Works beside a service that has the folder. */
   readonly isGuest?: boolean
-  /** Told what an administrator should know. */
+  /** The log, for events that an administrator should know of. */
   readonly log?: Log
 }
 

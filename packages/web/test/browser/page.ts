@@ -61,7 +61,7 @@ export async function checkWidth(t: Test, page: Page, what: string): Promise<voi
   t.equal(wider, 0, `${what}: as wide as the window`)
 }
 
-/** No table is cut. On a desk, what people can do with a row is at its end, and must be in sight. */
+/** No table is cut. On a desktop, what people can do with a row is at its end, and must be in sight. */
 export async function checkTables(t: Test, page: Page, what: string): Promise<void> {
   const cut = await page.evaluate(() =>
     innerWidth < 1_000

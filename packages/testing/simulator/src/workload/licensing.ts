@@ -96,7 +96,7 @@ export const bundle: Action = {
   },
 }
 
-/** The refusals of licenses that a correct cluster may give to these deeds. */
+/** The refusals of licenses that a correct cluster may give to these actions. */
 export const refusals = [
   'notLicensed',
   'noHardlock',

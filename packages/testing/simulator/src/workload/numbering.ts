@@ -69,7 +69,7 @@ export const carry: Action = {
   },
 }
 
-/** The document leaves the house. In every third case its user dies before it reports the result. */
+/** The document is sent to its receiver. In every third case, its user dies before reporting the result. */
 export const depart: Action = {
   name: 'reserve and send',
   async perform({ owner, random, saw, note, pause }) {
