@@ -342,8 +342,8 @@ export const mutants: readonly Mutant[] = [
     id: 'pause-spared-for-ever',
     bug: 'pauses that are worth it again stay as rare as they were',
     file: `${src}/replica/gathering.ts`,
-    find: ': this.#backoffEntries >> 1)',
-    replace: ': this.#backoffEntries)',
+    find: ': this.#backoffEntries >> 1,',
+    replace: ': this.#backoffEntries,',
     catchers: ['table:node/gathering'],
   },
   {
