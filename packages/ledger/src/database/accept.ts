@@ -54,8 +54,9 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
       return { ok: true, value: { count: dismissClaim(state, session, dismissal, reason) } }
     const { core, history } = state
     const { databases, claims } = state.sequences
-    // While a replica may lag, or a second table has the same database id, the missing numbers are not listed as lost.
-    // The administrator has not seen them then, so a request that names no numbers must not accept them.
+    // The numbers that a database lacks are not shown to the administrator as lost while a replica may lag, or while a
+    // second table has the same database id. A request that accepts the whole database must not write off numbers that
+    // were not shown.
     const areListed = !mayLag(database, core.wallMs) && otherTable(state, database, core.wallMs) === undefined
     let numbers = 0n
     for (const confirmed of database.confirmed.values()) {

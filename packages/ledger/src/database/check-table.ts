@@ -80,8 +80,9 @@ export function isCheckDue(database: Database | undefined, wallMs: number): bool
   if (database === undefined || database.value.isAsked) return true
   const { issued, mark = issued, other, failing, askedUntilMs = 0, missingSinceMs } = database.value
   if (wallMs < askedUntilMs) return true
-  // While checks fail repeatedly or come from a second table, measure the interval from the last accepted check, not
-  // from the last one begun. A client with useless checks must not take the turns of the other clients.
+  // Choose the time from which the interval to the next table check is measured. It is normally the start of the last
+  // check (`issued`). While checks keep failing or come from a second table, it is the last accepted check (`mark`), so
+  // that useless checks do not delay those of other clients.
   const lastMs = other !== undefined || (failing?.tries ?? 0) > 1 ? mark : issued
   const changedMs = missingSinceMs ?? other?.sinceMs
   const isBusy =
@@ -102,8 +103,9 @@ function answer(
   // already taken this turn.
   if (task === undefined && request.ifDue && !isCheckDue(database, core.wallMs)) return {}
   if (task === undefined) noteCheckAttempt(state, session, database)
-  // Send a new task if the request has none, or if the task's marker row has an outdated name. The name changes when
-  // the feature level or the table's id changes during the check.
+  // Send the client a new task (one step of the table check) if the request includes none, or if the task uses an
+  // outdated name for its marker row. The name changes when the feature level or the table's id changes during the
+  // check.
   if (task?.counter !== ownMarkCounter(database)) return nextTask(state, database, task)
   const stepsMax = start === undefined ? STEPS_MAX : START_STEPS_MAX
   const survey = (checked: TableCheckResult) => beginSurvey(state, database, task, checked, stepsMax)
@@ -113,8 +115,9 @@ function answer(
       : continueSurvey(state, database, task, counts, stepsMax)
   }
   const isLatest = markOf(task) > (mark ?? 0) && markOf(task) <= issued
-  // Counts are missing because the client's queries did not see the mark (marker row) that it inserted. Wait if the
-  // mark is still current. If it is outdated, other clients may have deleted it, so send a new task.
+  // The client has returned too few row counts, because its queries did not see the mark (marker row) that it inserted
+  // into the table. Let it wait if the mark is still current. An outdated mark may have been deleted by other clients,
+  // so send a new task in that case.
   if (counts.length < task.spans.length) return isLatest ? waitForMark(task) : nextTask(state, database, task)
   const observer = {
     session: session.id,
@@ -141,9 +144,9 @@ function answer(
   }
   const objection = start && examineStart(state, database, start, task, report)
   if (objection !== undefined) return objection
-  // Decide whether the checked table is the real database, and not a copy. From feature level 8 on, a table can take
-  // over when no client reports from the previous one. A table on a server or in a catalog that the database has left
-  // must not, so it gets the rule of level 7.
+  // Decide whether the checked table is the real database, and not a copy. From feature level 8 on, a table can become
+  // the real database when no client reports from the previous table. That must not happen for an old table that
+  // remained after the database moved away, so the stricter rule of level 7 applies there.
   const isOwn =
     core.level < LONE_TABLE_LEVEL || isInFormerPlace(database, observer)
       ? isDatabaseAtLevel7(state, database, report, start !== undefined)

@@ -26,15 +26,16 @@ export function noteCommitted(state: State, session: Session, database: number, 
   if (core.loss === undefined) return
   const { namespace, client } = session
   const { wallMs: restoredMs } = core.loss
-  // A client that has used a copy of this cluster, started after the restore, reports the numbers of that copy. If such
-  // a copy is known, reports apply only to counters that are held (stopped until an administrator releases them).
+  // Detect whether clients have used a copy of this cluster that was started after the restore. The committed numbers
+  // that they report may then come from that copy. In that case, their reports apply only to counters that are held
+  // (stopped until an administrator releases them).
   const isCopyUsed = core.lineage?.service?.copies.some(({ startMs }) => startMs > restoredMs) === true
   const keys = committed.map(({ counter }) => counter)
   const named = (core.level < CAPACITY_LEVEL ? sequences.table.namespaces() : [namespace])
     .flatMap((one) => countersByTableKey(sequences, one, keys))
-    // Two spellings of a company branch can give two counters the same key in the ERP's table. The last one in this
-    // list then gets the number that the client reports. Below feature level 7, the list is sorted by `linkOrder` for
-    // that purpose.
+    // Two spellings of a company branch can give two counters the same key in the ERP's table. A committed number that
+    // a client reports for that key applies to the last of them in this list. Below feature level 7, the list is in the
+    // order in which the counters were loaded or created (`linkOrder`).
     .sort((a, b) => (core.level < CAPACITY_LEVEL ? a.linkOrder - b.linkOrder : 0))
   const counters = new Map(named.map((counter) => [counter.tableKey, counter]))
   for (const { counter: key, value } of committed) {

@@ -89,9 +89,10 @@ export function noteTimeline({ core, sequences }: State, database: Database, nam
 }
 
 /**
- * Records that a database's table has rows from a time that the cluster has lost, and holds (stops) the counters that
- * this database shares with another one. Other counters are safe: a table refuses each number that it already has, but
- * cannot refuse the numbers that another database has used.
+ * Records that a database's table has rows that the cluster has no record of, because the cluster has lost data. Then
+ * holds (stops) the counters that this database shares with another database, because a table cannot detect that the
+ * other database has used a number. Counters with only one database are safe, because its table refuses each number
+ * that it already has.
  */
 export function noteTableAheadOfCluster(state: State, database: Database): void {
   const { core, sequences } = state

@@ -66,7 +66,8 @@ export const databaseShape = rowOf({
   mark: optional(count),
   /**
    * The abandoned mark: the most recent marker row that a check expected in the ERP's table and did not find. If a
-   * table shows this row later, that table was the real database before.
+   * later check finds this row, the checked table is the one that counted as the real database before another table
+   * replaced it.
    */
   abandoned: optional(count),
   /**
@@ -90,8 +91,9 @@ export const databaseShape = rowOf({
   // The following fields exist from feature level 7 on.
 
   /**
-   * True if the last mark (marker row) is stored in the table under a name that includes the database id. At feature
-   * level 6 the name includes only the namespace, and `sharedMark` is the last mark of that kind.
+   * True if the last mark (marker row that a check inserts into the ERP's table) is stored under a name that includes
+   * the database id. At feature level 6, the name includes only the namespace; `sharedMark` is the last mark with that
+   * older name.
    */
   hasOwnMark: optional(flag),
   sharedMark: optional(count),

@@ -36,8 +36,9 @@ export function holdIfBehind({ core, sequences }: State, open: Reservation | Dou
     sequences.doubt(open, { binding, failures, document: DATABASE_BEHIND }, open.owner)
     return true
   }
-  // A number in doubt from a restored cluster state needs no protection: a rollback turns it into a gap, so it is not
-  // issued again anyway.
+  // Do not keep the number in doubt if it was reserved after the database last lost rows or changed its server
+  // (`heldUpTo`). Neither is that needed if its doubt dates from before a restore of the cluster: a rollback turns that
+  // number into a gap, so it is never issued again.
   if (open.id > heldUpTo || open.isRestored) return false
   open.document = DATABASE_BEHIND
   core.rows.mark(open)

@@ -54,8 +54,9 @@ export function checkAtLevel6(
   const reported = markOf(task)
   const isLatest = reported > (mark ?? 0) && reported <= issued
   if (counts.length < task.spans.length) {
-    // Counts are missing because the client's queries did not see the mark (marker row) that it inserted. Wait if the
-    // mark is still current. If it is outdated, other clients may have deleted it, so send a new task.
+    // The client has returned too few row counts, because its queries did not see the mark (marker row) that it
+    // inserted into the table. Let it wait if the mark is still current. An outdated mark may have been deleted by
+    // other clients, so send a new task in that case.
     return isLatest ? waitForMark(task) : nextTask(state, database, task)
   }
   const report = reportOf(database, task, counts)
@@ -87,8 +88,9 @@ function examineStart(
 ): TableCheckResult | undefined {
   const { mark } = database.value
   if (mark === undefined) return undefined
-  // A table with the abandoned mark (a marker row that a later check missed) was the real database before another table
-  // took its place. Admit the client, because a copy must not lock its original out.
+  // Let the starting client use its table if the table has the abandoned mark (a marker row that a later check did not
+  // find in another table). That mark shows that this table is the original, and a copy that was accepted later must
+  // not lock the original out.
   if (report.hasAbandoned && start === 'samePlace') return undefined
   if (mark > task.beganMs) return report.hasLast ? undefined : { verdict: 'copy' }
   if (report.hasLast && start === 'samePlace') return undefined
@@ -135,8 +137,9 @@ function countAgain(state: State, database: Database, report: Report): void {
   const { mark = 0, aheadMs = 0 } = database.value
   state.sequences.databases.change(database, {
     abandoned: mark,
-    // A table without old marks (marker rows) counts as emptied, unless it has marks from a time that the cluster has
-    // lost. In that case the newer marks have replaced the old ones.
+    // A table without old marks (marker rows from earlier checks) counts as emptied. The exception is a table with
+    // newer marks that the cluster has no record of, because the cluster has lost data (`aheadMs`). The checks that
+    // inserted these newer marks have deleted the old ones.
     isEmptied: !report.hasOlder && !report.hasAbandoned && aheadMs <= mark,
     ...(report.hasAbandoned && { twinMs: state.core.wallMs }),
   })

@@ -16,8 +16,9 @@ export function isInFormerPlace({ value }: Database, observer: Observer): boolea
 }
 
 /**
- * The new `formerPlaces` and `otherCatalog` of a database, after a client's check of the table that counts as that database.
- * Call it before `applyReport`, which overwrites the place of the previous check.
+ * Returns the updates to a database's former locations (`formerPlaces`) and to its record of a table in another catalog
+ * (`otherCatalog`), after a client has checked the real database's table. Call it before `applyReport`, which
+ * overwrites the location of the previous check.
  */
 export function changeOfPlace({ core, sessions }: State, database: Database, report: Report): DatabaseChange {
   const { checkedBy, formerPlaces = [], otherCatalog } = database.value
@@ -37,8 +38,9 @@ export function changeOfPlace({ core, sessions }: State, database: Database, rep
 }
 
 /**
- * The new `otherCatalog` of a database, after a client's check of a second table with the same id. If numbers were missing
- * before that check, nothing is recorded, so that they can still be declared as lost.
+ * Returns an update that records a second table with this database's id, if a client has found that table in another
+ * catalog (database name). If the database already lacked numbers before, nothing is recorded, so that these numbers
+ * can still be declared as lost.
  */
 export function changeOfOtherPlace({ core }: State, { value }: Database, observer: Observer): DatabaseChange {
   const { checkedBy, missingSinceMs } = value

@@ -28,8 +28,9 @@ export function renamingsOf({ core, sequences }: State, database: Database): Ren
   const { namespace, emptied, sinceMs, checkedBy } = database.value
   const isNew = core.wallMs - sinceMs < NEW_MS
   if (emptied?.marks === undefined && !isNew) return []
-  // Only an id that was checked on the same server and in the same catalog can be the former id. A copy of the table in
-  // another location also has the marks (marker rows) of its original.
+  // An emptied table gets a new database id. Another id can be this table's former id only if it was checked on the
+  // same server and in the same catalog. Marker rows alone are no proof, because a copy of the table in another
+  // location has them too.
   const isHere = ({ value }: Database): boolean =>
     checkedBy !== undefined &&
     value.checkedBy !== undefined &&

@@ -115,8 +115,9 @@ export function nextTask(
   return issueTask(state, database, { before, counter: ownMarkCounter(database), waitMs }, (next) => [
     ...markSpans(state, database, next),
     ...numberSpans(database, parts, TAG.numbers, NUMBER_SPANS_MAX),
-    // The client counts the sample of the oldest numbers last. If the table is emptied during the check, the sample is
-    // then missing too, and the deleted rows are not mistaken for lost commits.
+    // The client counts the rows of a sample of the table's oldest numbers last. If the table is emptied during the
+    // check, these rows are then missing too. That shows that the table was emptied, and has not just lost its latest
+    // commits.
     ...sampleSpans(state, database, next),
   ])
 }
@@ -138,8 +139,9 @@ export function reportOf(
   const numbers = countedOf(database, spans, counts, TAG.numbers).map(
     (one): Counted => (isUnclear(one) ? { ...one, found: 'unclear' } : one),
   )
-  // A test suite may empty a table again before any check has found a number in it. So the table counts as emptied
-  // again if it was emptied before and lacks newly confirmed numbers.
+  // Detect that a table was emptied once more: it was emptied before, and lacks newly confirmed numbers. The usual
+  // sign, missing old numbers, is not available if a test suite empties the table again before any check has found a
+  // number in it.
   const isEmptyAgain =
     database.value.emptied !== undefined && latest?.tag === TAG.newLatest && !numbers.every(isExpected)
   return {
@@ -202,8 +204,9 @@ function isExpected({ confirmed, found, ...range }: Counted): boolean {
 function markSpans(state: State, database: Database, next: number): TaskSpan[] {
   const { namespace, mark, sharedMark, abandoned, issued, other, emptied } = database.value
   const [own, last] = [ownMarkCounter(database), lastMarkCounter(database)]
-  // A restore of the cluster loses the record of the latest marks (marker rows). So all marks from before the restore
-  // count as old marks, not as unknown ones.
+  // After a restore, the cluster has no record of the latest marks (marker rows) that it asked clients to insert into
+  // their tables. So every mark from before the time of the restore counts as an ordinary old mark, and not as one that
+  // the cluster never issued.
   const knownSinceMs = Math.floor(state.core.loss?.wallMs ?? 0)
   const renamed = oneOf(renamingsOf(state, database), next)
   return [

@@ -63,9 +63,9 @@ export function isSurveyTask(task: Task): boolean {
 }
 
 /**
- * Continues a successful table check with a survey, which counts the rows of the held (stopped) counters. The survey's
- * tasks reuse the check's mark (marker row). Their field `beganMs` carries the mark before which the client deletes old
- * marks at the end.
+ * Continues a successful table check with a survey, which counts the rows of the counters that are stopped after a
+ * restore. The survey reuses the check's mark (marker row). The client deletes old marks only after the survey, so the
+ * survey's tasks carry the limit for that deletion in their field `beganMs`.
  */
 export function beginSurvey(
   state: State,
@@ -168,8 +168,8 @@ function counted(before: Surveyed, { from, to }: Range, count: number, countedMs
   if (todo.length === before.todo.length) return before
   if (count === 0) return { ...before, todo, countedMs }
   if (BigInt(count) < countBetween(from, to, 'decimal')) {
-    // Only `count` numbers of the range have rows. Split the range after its first `count` numbers, because those most
-    // likely have the rows.
+    // Only `count` numbers of the range have rows in the table, and it is unknown which ones. Most likely they are the
+    // first `count` numbers, so split the range there before its parts are counted again.
     const end = advance(from, BigInt(count - 1), 'decimal')!
     const halves = [
       { from, to: end },

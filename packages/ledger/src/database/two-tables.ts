@@ -65,27 +65,31 @@ export function isDatabase(state: State, database: Database, report: Report, sta
   const { observer, latest, lacksLast, hasLost } = report
   const { checkedBy, other, mark = 0, servers = [] } = database.value
   if (!isBehind(report) || checkedBy === undefined) return true
-  // The checked table is the real database if only it has the latest document, or if the program that stored that
-  // document no longer finds it.
+  // The checked table is the real database, and not a copy, if it has the latest confirmed number, and that number is
+  // new since the last check or the table also has a number that was recorded as lost. It is also the real database if
+  // the client itself committed the latest number and cannot find it any more.
   if (latest && (latest.isFound ? latest.isNew || hasLost : database.latest?.session === observer.session))
     return true
-  // A database server that no check has reported before has taken over, as in a failover. Its table is the real
-  // database.
+  // If the checked table is on a database server that no check has reported before, assume a failover to that server.
+  // Its table then counts as the real database.
   if (!servers.includes(observer.timeline)) return true
-  // The same session made the last check, and its mark (marker row) is now missing. So the real database has lost rows.
+  // If the same session made the last check and cannot find the mark (marker row) that it inserted then, its table is
+  // the real database, which has lost rows, and not a copy.
   if (lacksLast && checkedBy.session === observer.session) return true
-  // A starting client has waited the full time while all programs were asked to check, and none has reported from the
-  // previous table. So this client's table is the real database.
+  // A starting client's table counts as the real database if the client has waited the full time, and no other client
+  // has meanwhile checked the table that counted as the real database until now. All clients were asked to check during
+  // that wait.
   if (start !== undefined && start.step >= WAITS_MAX && mark <= start.beganMs) return true
   if (differ(checkedBy, observer, 'timeline')) return false
-  // A table can take over if the client of the last accepted check has ended, and the two tables were not in use at the
-  // same time. So a forgotten worker on the old table does not take over at night, when the other programs are stopped.
+  // A table at another location may become the real database if the client of the last accepted check has ended, and
+  // the two tables were never in use at the same time. The second condition keeps an old table with a forgotten worker
+  // from taking over at night, when the other programs are stopped.
   const isAlone =
     !state.sessions.table.has(checkedBy.session) && (other === undefined || other.sinceMs > checkedBy.seenMs)
   if (differ(checkedBy, observer, 'address', 'catalog')) return isAlone
   // The checked table lacks rows, and is in the same location as at the last check, so the real database seems to have
-  // lost them. But a client of release 0.3.0 does not report its catalog, and may see another table. Its report does
-  // not count while the client of the last accepted check still runs, unless it is starting.
+  // lost them. But a client of release 0.3.0 does not report its catalog (database name), and may see another table. So
+  // its report counts only if it is starting, or if the client of the last accepted check has ended (`isAlone`).
   return (
     start !== undefined || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))
   )
@@ -106,12 +110,14 @@ export function noteOtherTable(
   sequences.databases.change(database, {
     other: { checkedBy: observer, mark, sinceMs: known?.sinceMs ?? core.wallMs },
     ...changeOfOtherPlace(state, database, observer),
-    // A newly found second table may still turn out to be the real database. So keep the open numbers in doubt if their
-    // rows are missing, and ask all clients to check.
+    // A newly found second table with the same database id may still turn out to be the real database. So a missing row
+    // must not free the numbers that were reserved until now (`heldUpTo`), and all clients are asked to check their
+    // tables.
     ...(known === undefined && { heldUpTo: core.order, askedUntilMs: core.wallMs + ROUND_MS }),
   })
-  // Respond with `unread` while the client could settle open numbers from this second table. After `checked`, the
-  // client would roll back the numbers whose rows this table lacks.
+  // This client uses a second table, not the real database. Find the unsettled numbers that it could try to settle.
+  // While there are any, the response must be `unread`: after `checked`, the client would roll back the numbers whose
+  // rows its table lacks.
   const ids = sequences.databases.idsLike(id)
   const open = [
     ...sequences.doubts.bound.of(ids),
@@ -138,8 +144,9 @@ export function changeOfTables({ core }: State, { value }: Database, report: Rep
     twinMs: undefined,
     ...(isGone && { other: undefined }),
     ...(lacksLast && { abandoned: mark }),
-    // This table has the abandoned mark (a marker row that a later check missed), so it was the real database before.
-    // Record the table that was accepted in between as the second table.
+    // If the checked table has the abandoned mark (a marker row that a later check did not find in another table), it
+    // was the real database before and has become so again. Record the table that was accepted in between as the second
+    // table with this database id.
     ...(lacksLast &&
       report.hasAbandoned &&
       checkedBy && { other: { checkedBy, mark, sinceMs: core.wallMs } }),
@@ -172,13 +179,14 @@ export function examineStart(
 }
 
 /**
- * Returns true if a starting client's table is certainly not a copy of the database. The table `tranca_numbers` stores
- * the identity of its server, and this function applies only if that matches the actual server.
+ * Returns true if a starting client's table is certainly not a copy of the database. Call it only if the server
+ * identity that is stored in the table `tranca_numbers` matches the server on which the client has found the table.
  */
 function isNoCopy({ value: { checkedBy, servers, replicatedMs } }: Database, report: Report): boolean {
   const { observer, latest } = report
-  // The table is no copy if it has the last mark (marker row), or the abandoned mark from before another table took its
-  // place. A copy must not lock its original out.
+  // The table is not a copy if it has the mark (marker row) of the last accepted check. The same holds for the
+  // abandoned mark, which shows that the table was the real database before a copy replaced it. A copy must not lock
+  // its original out.
   if (!report.lacksLast || report.hasAbandoned) return true
   if (checkedBy === undefined) return false
   const isElsewhere = differ(serverOf(checkedBy), serverOf(observer), 'timeline', 'catalog')

@@ -11,7 +11,10 @@ const FAILURES = 5
  * suggests that a document has the number.
  */
 const FAILURES_OF_SUSPECT = 2
-/** While no number is confirmed, the counter tries larger numbers at least once in this many failures. */
+/**
+ * While every number of a counter fails, the counter periodically tries larger numbers, to get past those that
+ * documents already have. This is the maximum count of failures from the start of one search to the next.
+ */
 const SEARCH_CYCLE = 256
 
 export const failuresField = record({
@@ -146,9 +149,9 @@ export class Failures {
     // import of documents uses consecutive numbers.
     const needed = isSuspect || this.passedOver.follows(value) ? FAILURES_OF_SUSPECT : FAILURES
     // A number that keeps failing after an earlier holder was lost (`isAbandoned`) may have been committed by that
-    // holder. Do not assume so if the current holder was lost too and the number was first issued during the current
-    // series of failures. Without this exception, a document that crashes its program each time would advance the
-    // counter forever.
+    // holder, so it is to be skipped. The exception is a number that was first issued during the current series of
+    // failures, and whose current holder was lost too. The cause may then be a document that crashes its program each
+    // time, and skipping would advance the counter forever.
     const mayBeCommitted = isAbandoned && (failure !== 'lost' || value <= this.#lastBefore)
     if (mayBeCommitted || (failures >= needed && this.#isOvertaken(value))) {
       this.#passOver(value)
@@ -227,10 +230,10 @@ export class Failures {
   }
 
   /**
-   * Returns how many free numbers the next reservation skips. While every number fails, reservations search for the end
-   * of a block of imported documents: one number ahead after 2 failures, up to two after 4, and up to four after 8.
-   * Between searches they take the smallest number, so that a faulty document rarely pushes the next good document far
-   * ahead.
+   * Returns how many free numbers the next reservation skips. If every number fails, imported documents may already
+   * have a block of numbers, so some reservations search for the end of that block. They skip one number after 2
+   * failures, up to two after 4, and up to four after 8. The other reservations skip none, so that failures caused by a
+   * faulty document rarely give the next good document a number far ahead.
    */
   #skips(): number {
     const hasSuspect = this.passedOver.runs.length > 0 || this.#numbers.some(({ isSuspect }) => isSuspect)

@@ -55,10 +55,10 @@ export interface OpenNumbers {
 }
 
 /**
- * The free numbers of a counter that are skipped (passed over) because documents may already have them, and when each
- * run of them is offered again. The wait is counted in reservations and is pseudo-random, so a faulty document gets the
- * offered number only by chance, whatever its retry pattern is. The wait grows with the count of confirmations, so it
- * stays short while the number has had few chances to reach a good document.
+ * The free numbers of a counter that are skipped (passed over) because they keep failing, so documents may already have
+ * them. Each run of skipped numbers is offered again after a wait, which is counted in reservations. The wait is
+ * pseudo-random, so that a faulty document that is retried regularly does not get the number every time. The wait
+ * starts short, and grows as other numbers are confirmed.
  */
 export class PassedOver {
   readonly #counter: OpenNumbers
@@ -143,8 +143,9 @@ export class PassedOver {
 
   noteConfirmation(successes: number): void {
     for (const run of this.#runs) {
-      // A run of skipped numbers ages only if other numbers are succeeding and the run has a free number. While most
-      // documents fail, a failed retry of the run proves little, and a retry that is still reserved proves nothing.
+      // The `age` of a run of skipped numbers lengthens the wait before the run is retried. Increase it only if other
+      // numbers are succeeding and the run has a free number. While most documents fail, a failed retry says little
+      // about the run, and a retry that is still reserved has no result yet.
       if (successes > 1 && this.#counter.free.firstIn(run.from, run.to) !== undefined) run.age += 1
       run.wait %= this.#longestWait(run, successes) + 1
     }

@@ -26,8 +26,8 @@ export const NUMBERS_MAX = 32
  */
 export const FAILING_AFTER = TRIAL_AFTER + NUMBERS_MAX
 /**
- * While no number is confirmed, the search for a failing number (a trial) can begin again after every `CYCLE`
- * rollbacks.
+ * If a counter has many rollbacks and no confirmation, it stops testing whether one particular number is the cause. The
+ * test can begin again each time the count of consecutive rollbacks reaches a multiple of this value.
  */
 const CYCLE = 200
 
@@ -115,8 +115,8 @@ export class Rollbacks {
     if (trial === undefined) {
       if (rollbacks >= TRIAL_AFTER && before?.isOvertaken) this.#trial = { value, rounds: 0, waitsFor: 1 }
     } else if (trial.value !== value) {
-      // A number other than the one being tested has failed too, so the cause may be the document. Subtract one round
-      // from the trial.
+      // A trial tests whether one number keeps failing while others succeed. Another number has failed too, so the
+      // cause may be a faulty document. Subtract one from the rounds that the tested number has failed.
       if (trial.waitsFor > 0) this.#trial = { ...trial, rounds: Math.max(0, trial.rounds - 1) }
     } else if (trial.waitsFor === 0) {
       const rounds = trial.rounds + 1
@@ -127,8 +127,9 @@ export class Rollbacks {
           : undefined
         return true
       }
-      // The wait alternates between one and two confirmations, so that a faulty document that is retried at a fixed
-      // interval does not always get this number.
+      // Set how many other numbers must be confirmed before the failing number is issued again. The wait alternates
+      // between one and two, so that a faulty document that is retried at a fixed interval does not always get this
+      // number.
       this.#trial = { value, rounds, waitsFor: 1 + (rounds % 2) }
     }
     return false

@@ -20,8 +20,8 @@ export function isDatabaseAtLevel7(
   const { checkedBy, servers = [] } = database.value
   if (!isBehind(report) || checkedBy === undefined) return true
   // The table that the client has checked is the real database, and not a copy, if it has the number that was confirmed
-  // since the last check. The same is true if the session that committed the latest number cannot find that number in
-  // the table.
+  // since the last check. It is also the real database if the client itself committed the latest number and cannot find
+  // it any more: the database has then lost that row.
   if (latest && (latest.isFound ? latest.isNew : database.latest?.session === observer.session)) return true
   // The table is on a database server that no check has seen before. Assume that this server has taken over as the real
   // database.
@@ -30,9 +30,10 @@ export function isDatabaseAtLevel7(
   // the table is the real database, which has lost data, and not a copy.
   if (lacksLast && checkedBy.session === observer.session) return true
   if (differ(checkedBy, observer, 'timeline', 'address', 'catalog')) return false
-  // The table is at the same location as in the previous check, so the real database seems to have lost data. But a
-  // client of release 0.3.0 does not report its catalog (database name). In that case the session of the previous check
-  // decides, if that session is still open.
+  // The checked table lacks rows and is at the same location as in the previous check, so the real database seems to
+  // have lost data. But a client of release 0.3.0 does not report its catalog (database name), and may see another
+  // table. So its report counts only if the client is starting, or if the session of the previous check has ended and
+  // no second table is in use (`isAlone`).
   const isAlone =
     !state.sessions.table.has(checkedBy.session) && otherTable(state, database, observer.seenMs) === undefined
   return isStart || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))

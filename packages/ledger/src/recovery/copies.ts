@@ -49,9 +49,11 @@ export function isOfCopy(core: Core, mark: OtherHistory, nowMs: number): boolean
   const moments = [...other.map(({ startMs }) => startMs), mark.wallMs]
   if (wasCutOff(service, fork, moments, nowMs)) return false
   if (own.length > 0) return hasServedAt(moments, { own, fork, nowMs })
-  // Only the other cluster was interrupted. It is a copy if it has not run longer than this cluster since the two
-  // diverged, whatever its clock shows. A cluster that was set back with its memory and clock has no interruption
-  // either, but it has run for a shorter time than the lost history.
+  // Decide whether the other cluster, which a client has used, is a copy of this one, when only the other cluster was
+  // interrupted. It is a copy if it has not run longer than this cluster since the two diverged, so subtract its
+  // interruptions from its clock. The comparison is needed because a cluster that was reset to a snapshot of its memory
+  // and clock records no interruption either. That cluster has run for a shorter time than the history that it has
+  // lost.
   const pausedMs = other.reduce((sum, interruption) => sum + lengthOf(interruption), 0)
   return mark.wallMs - pausedMs <= nowMs
 }
@@ -109,8 +111,8 @@ function hasServedAt(
   moments: readonly number[],
   { own, fork, nowMs }: { own: readonly Interruption[]; fork: Interruption; nowMs: number },
 ): boolean {
-  // Check that this cluster's interruptions began no earlier than the stop at which the other cluster diverged from it.
-  // If this cluster stopped first, it is itself the copy, whatever its clock shows.
+  // Another cluster has diverged from this one at `fork.stopMs`. Check that none of this cluster's interruptions
+  // (`own`) began before that time. If this cluster stopped first, it is itself the copy, whatever its clock shows.
   const ownTimes = own.flatMap(({ stopMs, startMs }) => [stopMs, startMs])
   if (![ownTimes, moments].every((times) => isInOrder([fork.stopMs, ...times, nowMs]))) return false
   const markMs = moments.at(-1)!

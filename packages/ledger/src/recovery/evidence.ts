@@ -65,9 +65,10 @@ function newCountersOf(
     (one) => isOwn(one) && table.get(one.sequenceKey)?.counters.has(one.scopeKey) === false,
   )
   const floors = (loss?.floors ?? []).filter(isOwn)
-  // A floor is the last number on the documents of a counter that a restore has lost. If floors remain although a
-  // program has asked for a number, they did not fit the sequence's definition. They block that sequence until an
-  // administrator accepts the namespace again.
+  // Detect floors that do not fit their sequence's definition. A floor is the last used number that an administrator
+  // has stated for a counter that a restore has lost. A floor that fits is consumed when a program asks for a number,
+  // so one that remains afterwards does not fit. It blocks its sequence until an administrator accepts the namespace
+  // again.
   const hasMisfit = floors.some(
     ({ sequenceKey }) =>
       (table.get(sequenceKey)?.counters.size ?? 0) > 0 ||

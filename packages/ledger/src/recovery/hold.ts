@@ -20,8 +20,8 @@ import type { State } from '../state.ts'
 export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
   const { core, history, sequences } = state
   const { loss } = core
-  // Do nothing if the members from before the restore last served before the counters were last stopped. The
-  // administrator was already asked for all numbers issued up to that time.
+  // Members from before the restore have served clients until `servedMs`. Do nothing if the counters were stopped after
+  // that time, because the administrator was then already asked for all numbers that these members have issued.
   if (loss === undefined || servedMs <= loss.wallMs) return DONE
   if (loss.accepted.length > 0 || sequences.held < sequences.counters.size)
     history.write('sequences.held', {})

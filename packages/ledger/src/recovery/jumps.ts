@@ -3,8 +3,9 @@ import type { State } from '../state.ts'
 import { numberOf } from './incarnation.ts'
 
 /**
- * The amounts by which a restore raises terms, tokens and ids, so that no value is given out twice. Where a value can
- * be derived from the clock, this amount is only the fallback.
+ * The fixed amounts by which a restore raises Raft terms, fencing tokens and ids, so that no value is given out twice.
+ * The values listed in `RATES` are normally derived from the time of the restore instead, and jump by these amounts
+ * only if that would not raise them.
  */
 export const JUMPS = {
   term: 1_000_000,
@@ -98,8 +99,8 @@ export function isClockBehind(wallMs: number, stateMs: number): boolean {
 }
 
 /**
- * Returns the second (the time base for tokens and ids after a restore) that a stored state of the cluster may have
- * reached by now, if the cluster continued to serve.
+ * Estimates how far the tokens and ids of a stored state may have grown by now, if its cluster continued to serve. The
+ * result is in seconds since 2020, the unit from which a restore derives new tokens and ids.
  */
 function reachedBy({ incarnation, rows = [], wallMs: stateMs = 0 }: KnownState, wallMs: number): number {
   const core = rows.find(({ key }) => key === 'x')?.value as Record<TimedCounter, number> | undefined

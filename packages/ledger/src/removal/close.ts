@@ -19,8 +19,9 @@ export const sequenceClose: SessionCommand<'sequence.close'> = {
     const { namespace } = session
     const bad = checkSelection(request, core.wallMs)
     if (bad !== undefined) return bad
-    // Refuse to close sequences while `sequence.copy` is copying this namespace. The copy took the list of closed
-    // sequences when it began, so it would get neither this closure nor the removed counters.
+    // Refuse to close sequences while `sequence.copy` is copying this namespace into a test namespace. The list of
+    // closed sequences was copied at the start. So the test namespace would get neither the counters that are removed
+    // now, nor the record that they are closed.
     if (core.jobs.queue.some(({ work }) => work.kind === 'copy' && work.from === namespace))
       return refuse('namespaceBusy', { namespace })
     if (request.reuse) return checkReuse(state, session, request) ?? READY

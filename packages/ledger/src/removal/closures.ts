@@ -16,8 +16,8 @@ const PATTERNS_MAX = limitTable.patternsMax.max
 
 export const closureShape = rowOf({
   /**
-   * The value of the ledger's ever-growing order counter when these sequences or periods were last closed. A removal is
-   * refused if its records were exported at a smaller value, because they are out of date.
+   * The ledger's order number (a value that only grows) at the time when these sequences or periods were last closed. A
+   * removal is refused if its records were exported for the auditor before that time, because they are out of date.
    */
   order: count,
   /**
@@ -206,8 +206,9 @@ export class Closures {
   }
 
   /**
-   * Returns true if a key from the application's table `tranca_numbers` certainly belongs to a closed counter. An `_`
-   * in the key may replace another character, so the most likely characters are tried.
+   * Returns true if a key from the application's table `tranca_numbers` certainly belongs to a closed counter. In these
+   * keys, `_` stands for special characters of the original names, so the method tries the most likely characters to
+   * rebuild the names.
    */
   hasTableKey(namespace: string, tableKey: string): boolean {
     if (this.table.in(namespace).size === 0) return false

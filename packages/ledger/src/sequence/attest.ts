@@ -112,8 +112,9 @@ function reportOf(
     // The count of confirmed numbers also includes the numbers that were in use before the cluster took over the
     // counter.
     confirmed: Math.max(0, issued - gapCount - open),
-    // `missing` lists confirmed numbers that a database has lost; `confirmed` still counts them. The field is left out
-    // when empty, so reports below feature level 6, which detects no lost numbers, keep the same bytes.
+    // `missing` lists the confirmed numbers whose rows a database has lost. These numbers still count as confirmed in
+    // the audit report. An empty list is left out, so that reports below feature level 6, which detects no lost rows,
+    // keep the same bytes.
     ...(missing.length > 0 && { missing }),
     gaps,
     ...(used.length > 0 && {

@@ -15,8 +15,8 @@ export class Attested implements Row {
   /** The namespace in which the audit report was made. It is undefined for reports made below feature level 7. */
   readonly namespace: string | undefined
   /**
-   * True if an administrator has supplied this digest for the file with the records of removed counters. The ledger did
-   * not write that file itself.
+   * True if the digest is not that of an audit report, but of the file to which counters were exported before their
+   * removal. An administrator has supplied that digest, because the ledger did not write the file itself.
    */
   readonly isRemoval: boolean
   dirtyAt = -1

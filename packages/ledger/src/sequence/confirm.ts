@@ -58,9 +58,9 @@ export function endConfirmed(
 ): void {
   if (open instanceof Doubt) sequences.doubts.remove(open)
   else sequences.endReservation(open)
-  // A number is kept in doubt (`isHeld`) when its database may have lost rows. A person who confirms that number from
-  // another session knows that the database lacks its row, so later checks of the database must not expect the row. A
-  // confirmation by the session that reserved the number is treated as usual.
+  // Detect a manual confirmation of a number that was kept in doubt because its database may have lost rows (`isHeld`).
+  // A confirmation counts as manual if it does not come from the session that reserved the number. The person who
+  // confirms it knows that the row is missing, so later checks of the database must not expect the row.
   const isExplained = open instanceof Doubt && isHeld(open) && open.session !== session.id
   if (open.binding !== undefined && !isExplained)
     sequences.databases.noteConfirmed(session, open.counter, value, open.binding)

@@ -12,9 +12,10 @@ import { Counter, type Sequence } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { checkSameForm } from './spec.ts'
 
-// The operation `sequence.copy` prepares the session's namespace for a test copy of another namespace's database. The
-// original namespace has issued every number in that copy, so the test counters continue after the original's counters.
-// The operation only resets a namespace whose sequences an earlier `sequence.copy` has created.
+// The operation `sequence.copy` prepares the session's namespace for tests with a copy of another namespace's database.
+// The copied database contains the numbers that the original namespace has issued, so the test counters continue after
+// the original counters. To protect real counters, the session's namespace must have no sequences, or be a test
+// namespace already.
 
 interface Looked extends Found {
   readonly originals: readonly Sequence[]
@@ -60,8 +61,8 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
     const counters = sequences.counters.in(namespace).size
     const isLong = counters + sequences.counters.in(session.namespace).size > core.limits.stepMax
     if (isLong && core.level >= CAPACITY_LEVEL) {
-      // Only a sequence row stores that its namespace is for tests. So create one sequence at once, before the
-      // background job copies the rest.
+      // A namespace counts as a test namespace only if one of its sequences is marked as a test copy. So if the
+      // namespace has no sequence yet, create one at once, before the background job copies the rest.
       if (own.length === 0) defineLike(state, session.namespace, originals[0]!, database)
       const after = nameKey(session.namespace, '')
       core.jobs.add({ kind: 'copy', namespace: session.namespace, after, from: namespace, database })

@@ -70,8 +70,9 @@ export const sequenceDeclareLost: SessionCommand<'sequence.declareLost', Looked>
 }
 
 /**
- * Turns the parts of gap records within `range` into declared gaps, if their use was unknown (kind `lost`) or only
- * assumed (filing state `used`). The new records keep the date of the old ones. Returns how many numbers were changed.
+ * Declares the numbers of `range` as unused if they are in a gap record that left their use open (kind `lost`, not
+ * filed) or marked them as used (filing state `used`). They get new gap records of the kind `declared`, with the date
+ * of the old ones. Returns how many numbers were changed.
  */
 function redeclare(
   state: State,

@@ -74,8 +74,8 @@ function removeFromOpenGaps(state: State, { client }: Session, counter: Counter,
     const [part] = new Ranges(digits, [record.from, record.to]).take(range)
     if (part === undefined) continue
     cutOut(state, counter, gap, part)
-    // Disable `sequence.undo` for the counter's last jump. An undo deletes one gap record, and after this split one
-    // record may not cover the whole jump.
+    // Disable `sequence.undo` for the counter's last jump. An undo deletes the single gap record that covers the jump,
+    // and numbers may just have been cut out of that record.
     counter.jumpedFrom = undefined
     core.rows.mark(counter)
     taken.push(part)

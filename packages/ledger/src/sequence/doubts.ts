@@ -43,9 +43,9 @@ export class Doubt implements Row {
    */
   readonly isSetAside: boolean
   /**
-   * How many later holders failed to use this number after an earlier holder was lost. It is set only for such a
-   * suspect number while it waits for its database's answer, so that the number is still suspect if it becomes free
-   * again.
+   * How many later holders failed to use this number after an earlier holder was lost; undefined if that does not
+   * apply. The count is kept while the number is in doubt and waits for its database's answer, so that counting
+   * continues if the number becomes free again.
    */
   readonly failures: number | undefined
   dirtyAt = -1

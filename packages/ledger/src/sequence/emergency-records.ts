@@ -51,8 +51,8 @@ export function recordRun(state: State, session: Session, counter: Counter, run:
     session,
     EMERGENCY,
   )
-  // Disable `sequence.undo` for the counter's last jump. An undo deletes one gap record, and one record may not cover
-  // the whole jump any more.
+  // Disable `sequence.undo` for the counter's last jump. An undo deletes the single gap record that covers the jump,
+  // and recording numbers from emergency mode may have split that record.
   counter.jumpedFrom = undefined
   core.rows.mark(counter)
   if (verdict === 'unused') return

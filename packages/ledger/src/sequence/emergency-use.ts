@@ -133,9 +133,10 @@ function advanceToLargest(state: State, session: Session, place: CounterLookup, 
 }
 
 /**
- * Returns the free, reserved and in-doubt numbers at the end of the counter, up to `largest`. In emergency mode, a
- * program continues after the last stored document, so a machine that has not reported yet may have issued these
- * numbers. The result is a list of ranges, in which each reserved or in-doubt number is a separate range.
+ * Returns the free, reserved and in-doubt numbers at the end of the counter, up to `largest`. In emergency mode
+ * (without the cluster), a program continues after the last stored document, so it may have issued these numbers
+ * without having reported them yet. The result is a list of ranges, in which each reserved or in-doubt number is a
+ * separate range.
  */
 function trailingOpenRanges(
   { sequences }: State,
@@ -196,9 +197,9 @@ function judgeUsed(report: Report, value: string, gap: Gap | undefined): Emergen
     return 'used'
   }
   const open = openOf(state, counter, value)
-  // The number that was reported from emergency mode is already confirmed in the cluster. If the database's table of
-  // numbers recorded it (`isRecorded`), that is no conflict, because a program confirms each number that it finds in
-  // the table. Without the table, the number was issued twice.
+  // A program has issued this number in emergency mode (without the cluster), and the cluster already has it as
+  // confirmed. If the program recorded it in the database's table of numbers (`isRecorded`), both are the same use,
+  // because programs confirm the numbers that they find in that table. Without the table, the number was issued twice.
   if (open === undefined) return isRecorded ? undefined : 'twice'
   endReservationOrDoubt(state, open)
   // A number that was used in emergency mode was also reserved in the cluster. Record that reservation as confirmed
@@ -227,8 +228,8 @@ function recordAll(
     (state.core.level < LEFT_OUT_LEVEL || !near.some(({ record }) => to < record.from && record.from < value))
   for (const value of values) {
     const gap = near.find(({ record }) => record.from <= value && value <= record.to)
-    // A sequence that counts with letters skips some values. Ignore such a value inside a gap record, because the
-    // cluster has never issued it.
+    // Ignore a value that sorts within a gap record but that counting never reaches, because the cluster has never
+    // issued it. That can happen in a sequence that counts with letters, which skips some values.
     if (gap !== undefined && !reaches(gap.record.from, value, digits)) continue
     const verdict = judge(value, gap)
     if (verdict === undefined) continue

@@ -9,12 +9,12 @@ import { jump, lookAtJump } from './jump.ts'
 import { hasSeed, isOfEarlierPeriod, noteSeed } from './seeds.ts'
 import { type CounterLookup, nextNew, type Sequences, toSafeCount } from './sequences.ts'
 
-// The operation `sequence.ensureAtLeast` reports that `value` is already in use, so new numbers must come after it. The
+// The operation `sequence.ensureAtLeast` reports that `value` is already in use, so the counter jumps past it. The
 // skipped numbers become one gap record. `markSmallerNumbersInUse` decides what happens to smaller free numbers.
 // A counter that does not exist yet simply begins after the value, and no gap is recorded. The size of a jump is
 // limited, so that a client with a wrong value cannot use up the sequence.
-// A value that belongs to an earlier period creates no counter. It is not refused either, because a program may report
-// its largest number at each start.
+// If the request names no period, a value from an earlier period creates no counter. The request still succeeds,
+// because a program may report its largest number at each start.
 
 interface Looked extends CounterLookup {
   readonly isOutdated?: true
@@ -32,9 +32,9 @@ export const sequenceEnsureAtLeast: SessionCommand<'sequence.ensureAtLeast', Loo
     if (counter !== undefined && tooFar === undefined) return place
     if (!isOfEarlierPeriod(sequences, place, request.value)) return tooFar ?? place
     if (!request.scope.period) return { ...place, isOutdated: true }
-    // Do not refuse the jump as too large if the program has already sent the same value as a seed (its last used
-    // number), and the seed was ignored. The program then insists on the value, as the Python client does for its
-    // option `after`.
+    // Allow a jump beyond the size limit if the program has already sent the same value as a seed (its last used
+    // number), and the seed was ignored as belonging to an earlier period. By sending the value again, the program
+    // insists on it, as the Python client does for its option `after`.
     return counter !== undefined && hasSeed(counter, request.value) ? place : (tooFar ?? place)
   },
 

@@ -35,9 +35,9 @@ export function countFailure(
   cause: RollbackCause,
 ): void {
   const { counter, value } = reservation
-  // Clients of earlier releases cannot check whether a stored document has the number. They rely on the cluster to skip
-  // a number that violates a unique key or whose holder was lost. So the older rule that skips numbers still applies,
-  // unless the client gives a definite cause.
+  // The cause of a rollback is known if the client has stated whether a stored document has the number. Clients of
+  // earlier releases cannot check that. For them, the cluster still guesses: it may skip a number that violates a
+  // unique key or whose holder was lost.
   const isKnown = cause === 'numberStored' || cause === 'other'
   const isHinted = !isKnown && (failure === 'duplicateKey' || (sinceLoss ?? 0) >= FAILURES_MAX)
   if (isHinted || counter.failures?.passedOver.has(value))

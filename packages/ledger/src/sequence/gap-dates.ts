@@ -27,8 +27,9 @@ export function noteMove(counter: Counter, wallMs: number): void {
 }
 
 /**
- * Preserves the date of holes (free numbers below the counter's last number) that arose at a lower feature level, by
- * storing that date in `monthEnds`. Call it once for each counter, when the feature level has risen.
+ * Migrates a counter after the feature level has risen. If it has holes (free numbers below its last number), the time
+ * at which its free numbers last changed is stored in `monthEnds` as their date, so that later changes cannot move that
+ * date. Call it once for each counter.
  */
 export function dateHole(core: Core, counter: Counter): void {
   const { free, last, freeChangedMs: wallMs, monthEnds, sequence } = counter

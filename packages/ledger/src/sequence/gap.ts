@@ -51,8 +51,8 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     else {
       counter.first = from
       counter.isStartSuspect = false
-      // Disable `sequence.undo` for the jump that created this counter. An undo would remove the counter, and leave the
-      // new gap record without it.
+      // Disable `sequence.undo`. Undoing the jump that created this counter would remove the counter, and the gap that
+      // is being declared would then belong to no counter.
       counter.jumpedFrom = undefined
       state.core.rows.mark(counter)
     }
@@ -71,9 +71,9 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
 }
 
 /**
- * Returns true if the range consists of numbers that a seed (a client's initial value for the counter) has skipped, and
- * has no gap record yet. The range must end just before the counter's first number, because every number after a gap
- * counts as issued.
+ * Returns true if the range lies before the counter's first number, may have been skipped by a wrong seed (a client's
+ * initial value for the counter), and has no gap record yet. The range must end just before the first number, because
+ * any numbers between the two would count as issued once the range is a gap.
  */
 function isLeftOutBySeed(counter: Counter, from: string, to: string): boolean {
   const late = lateStartOf(counter)

@@ -65,9 +65,9 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
 }
 
 /**
- * Returns the newest numbers in doubt whose holders reported a COMMIT that they could not prove. These numbers are
- * bound to no database, so that a missing row cannot free them. But a reservation id is unique, so a row with that id
- * proves the COMMIT in any database.
+ * Returns the newest numbers in doubt whose holders reported a COMMIT that they could not prove, so that a client can
+ * look for their rows. A missing row must not free these numbers, so they are bound to no database. But a row in any
+ * database proves the COMMIT, because it contains the unique reservation id.
  */
 function unprovenOf(sequences: Sequences, namespace: string, prefix: string, size: number) {
   return sequences.doubts

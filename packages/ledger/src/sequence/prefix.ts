@@ -80,8 +80,9 @@ export function sharedPrefixOf(sequence: Sequence, spec: SequenceSpec): string |
   if (spec.reset === 'never' || spec.prefix === before.prefix || sequence.counters.size === 0)
     return undefined
   if (spec.hasPeriodPrefix !== true) return spec.prefix
-  // If the previous prefix was fixed text, the ledger has no record of which periods used it. So find the period for
-  // which the new prefix produces that same text, and assume that every other period has used it.
+  // If the previous prefix was fixed text such as `2026/`, find the period for which the new prefix (such as `{year}/`)
+  // produces that same text. The ledger has no record of which periods used the fixed text, so any other period may
+  // share it.
   const own = before.hasPeriodPrefix === true ? undefined : periodOfPrefixText(spec, before.prefix)
   return own !== undefined && periodsOf(sequence).some((period) => period !== own) ? before.prefix : undefined
 }

@@ -12,8 +12,9 @@ import { nextFree, nextNew, type Sequences, scopeOf, toSafeCount } from './seque
 import { holesOf, strandedOf } from './stranded.ts'
 
 /**
- * A free number that is skipped because it keeps failing is reported after this many confirmations of other numbers. If
- * the failures came from a faulty document and not from the number, the number is rarely skipped for so long.
+ * A free number that is skipped because it keeps failing is reported after this many confirmations of other numbers.
+ * The delay avoids false alarms: a good number that failed only because of a faulty document is rarely skipped for so
+ * long.
  */
 const REPORTED_AGE = 20
 
@@ -139,8 +140,8 @@ function capacityOf({ last, sequence: { spec } }: Counter) {
 }
 
 function isNearlyUsedUp(counter: Counter, wallMs: number): boolean {
-  // The last tenth of a counter's numbers begins with `9` or a letter, for both kinds of digits. This check saves the
-  // arithmetic for most counters.
+  // A counter is nearly used up only in the last tenth of its numbers, and all of those begin with `9` or a letter. So
+  // this quick test saves the exact calculation for most counters.
   if (counter.last < '9') return false
   // Do not warn that the counter of a past period is nearly used up, because no action could clear that warning.
   if (endOfPeriodMs(scopeOf(counter).period, counter.sequence.spec.utcOffsetMinutes) < wallMs) return false
@@ -196,9 +197,9 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
 }
 
 /**
- * Returns the time to list as `wallMs` for a gap record. The `reconcile` command of release 0.3.0 frees a number in
- * doubt that is newer than the `wallMs` of the last record of lost documents. So while a doubt from before such a
- * record is open, the record is listed with a time no earlier than that doubt.
+ * Returns the time to show as `wallMs` when a gap record is listed. A record of lost documents is shown as no older
+ * than the numbers that were already in doubt when it was written. That protects these numbers from the `reconcile`
+ * command of release 0.3.0, which frees a number whose doubt is newer than the last record of lost documents.
  */
 function listedMs({ counters, doubts }: Sequences, { record, counterKey }: Gap): number {
   let { wallMs } = record

@@ -9,8 +9,8 @@ import { type CounterLookup, placeOf, type Sequences, scopeOf } from './sequence
 
 // A seed is a program's last used number, after which a new counter begins. Programs send their seed with every
 // request, and each period has a new counter. So a seed that is known from an earlier period of the same company and
-// branch is ignored. Any other seed may be on a document of the new period, so it is applied, and the administrator is
-// warned.
+// branch is ignored, unless the request names the period. Any other seed may be on a document of the new period, so it
+// is applied, and the administrator is warned.
 
 const SEEDS_MAX = 16
 
@@ -48,8 +48,8 @@ export function isOfEarlierPeriod(sequences: Sequences, place: CounterLookup, va
     return /^0*$/.test(value) || seeds.some((seed) => !isValue(seed, digits, width))
   const next = successor(value, digits)
   if (next !== undefined && earlier.some(({ first }) => first === next)) return true
-  // A restore may have lost the counter of this period. The value from the program's own table is then the only trace
-  // of that counter, so do not treat it as a value of an earlier period.
+  // If the counter of this period is missing and a restore may have lost it, do not treat the program's value as a
+  // number of an earlier period. That value, read from the program's own table, is the only trace of the lost counter.
   if (
     place.counter === undefined &&
     loss !== undefined &&

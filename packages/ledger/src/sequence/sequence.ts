@@ -156,8 +156,8 @@ export class Counter implements Row {
    */
   jumpedFrom: string | undefined
   /**
-   * The id from which gap records belong to the counter's last jump, if that jump turned free numbers into gaps. It is
-   * meaningful only while `jumpedFrom` is set.
+   * If the counter's last jump turned free numbers into gaps, their gap records have this id or a larger one.
+   * `sequence.undo` finds the records by it. It is meaningful only while `jumpedFrom` is set.
    */
   jumpGapsFrom: number | undefined
   failing: Failing | undefined

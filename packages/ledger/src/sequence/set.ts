@@ -24,8 +24,8 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
       return refuse('backwards', { name, last: committed, value, committed })
     const last = place.counter?.last
     const isFree = sequences.core.level >= TRIAL_LEVEL && place.counter?.free.has(value) === true
-    // Accept a value that is currently reserved, because a job queue that retries a failing number keeps that number
-    // reserved most of the time.
+    // An administrator may set the counter to a number that is currently reserved, in order to get past a number that
+    // keeps failing. A job queue that retries the failing number keeps it reserved most of the time.
     const isReserved = sequences.core.level >= STORED_NUMBER_LEVEL && place.counter?.reserved.has(value)
     return last !== undefined && value < last && !isFree && !isReserved
       ? refuse('backwards', { name, last, value })

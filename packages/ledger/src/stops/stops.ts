@@ -142,8 +142,9 @@ function failingStops(state: State, wallMs: number): Stop[] {
     .filter((counter) => isStuck(counter, wallMs) && isWorthReporting(state, counter, wallMs))
     .map((counter) => {
       const { value, sinceMs } = counter.failing!
-      // When a block of numbers is rolled back, only the failures of its last number are counted. So report the
-      // counter's next free number if that is smaller.
+      // Report the counter's next free number if it is smaller than the number whose failures were counted. When a
+      // block of numbers is rolled back, only the failures of its last number are counted, although the block begins
+      // earlier.
       const next = nextFree(counter) ?? value
       const counters = [{ ...counterNameOf(counter), value: next < value ? next : value }]
       return {
@@ -204,7 +205,8 @@ function refusalStops(state: State, refused: RefusedRequest, wallMs: number): St
   const ofCounter = { ...stop, service: 'numbers', count: 1, counters }
   if (cause !== 'sequenceHeld' && cause !== 'unknownSequence') return [ofCounter]
   if (counter === undefined) return [{ ...ofCounter, cause: 'counterMissing' }]
-  // Use a count of 0 if `heldStops` already counts this held counter, so that it is not counted twice.
+  // The report of this refused request adds 0 to the count of stopped counters if `heldStops` already counts its
+  // counter, so that the counter is not counted twice.
   return [
     { ...ofCounter, count: isWorthReporting(state, counter, wallMs) ? 0 : 1, of: sequences.counters.size },
   ]
