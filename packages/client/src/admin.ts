@@ -103,8 +103,9 @@ export class Admin {
   readonly #watchNumbers = new Map<number, Watch>()
   readonly #host: WatchHost
   /**
-   * The latest marks (signed records of the cluster's progress) that a gateway has received from its callers. They are
-   * sent again to each new leader, because the pending requests are sent again too.
+   * The latest marks (signed records of the cluster's progress) that a gateway has received from its callers. A leader
+   * must get these marks before the callers' requests. So the marks are sent again to each new leader, ahead of the
+   * pending requests.
    */
   #marks: readonly Uint8Array[] = []
   #lastId = 0
@@ -443,8 +444,8 @@ export class Admin {
           )
           return
         }
-        // The refused request was not executed, or it is a read. Mark it as unsent, so that it is sent again to the
-        // next leader.
+        // The node is no longer the leader, and the request is safe to repeat: it was not executed, or it is a read.
+        // Mark the request as unsent, so that it is sent to the next leader.
         pending.sentMs = -1
         this.#maybeLeaveDeposedLeader()
         return

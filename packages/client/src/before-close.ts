@@ -12,8 +12,8 @@ interface Task {
 }
 
 /**
- * The unfinished background tasks of each session or connector. The key is its abort signal, because a `Caller` and all
- * wrappers around that `Caller` share the same signal.
+ * The unfinished background tasks of each session or connector. The map's key is the abort signal of the session or
+ * connector, because wrapper objects around it have the same signal and must find the same tasks.
  */
 const tasks = new WeakMap<AbortSignal, Set<Task>>()
 

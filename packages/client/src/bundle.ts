@@ -69,9 +69,9 @@ export class Bundle<P extends readonly BundlePart[] = readonly BundlePart[]> {
 }
 
 /**
- * Acquires all parts of a bundle atomically. A bundle never waits, so it is refused if another task of the same owner
- * holds one of its locks as non-reentrant. A bundle that is requested inside that task's `withLock` callback is not
- * refused.
+ * Acquires a bundle (several resources in one atomic request). A bundle never waits. So it is refused if it includes a
+ * lock that the same owner already holds as non-reentrant, unless the call is made inside that lock's `withLock`
+ * callback.
  */
 export async function takeBundle<P extends readonly BundlePart[]>(
   session: Caller,
@@ -83,7 +83,8 @@ export async function takeBundle<P extends readonly BundlePart[]>(
   // Any part of the bundle may ask for a shared lock. Record this, so that later release requests say whether they
   // release a shared or an exclusive lock.
   holdings.hasShared = true
-  // Read now which locks the calling task holds, because the response is handled in a different async context.
+  // Get the names of the locks that the calling async task holds. Do so before sending the request, because the
+  // response is handled in a different async context.
   const own = namesWithin(owner)
   const refusal = (): RefusedError | undefined => {
     for (const [at, part] of (Array.isArray(parts) ? (parts as P) : []).entries()) {

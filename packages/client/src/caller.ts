@@ -73,8 +73,9 @@ export interface Caller {
 }
 
 /**
- * Runs `work` with one specific session, for a result that belongs to that session, such as a lock. A connector first
- * waits for an open session, so `work` gets the options with the remaining deadline.
+ * Runs `work` with the caller's current session, for a result that belongs to one session, such as a lock. If the
+ * caller is a connector (which replaces lost sessions), it first waits for an open session, and subtracts that wait
+ * from the deadline that `work` gets.
  */
 export function inSession<T>(caller: Caller, what: string, options: CallOptions, work: Work<T>): Promise<T> {
   return caller.withSession === undefined ? work(caller, options) : caller.withSession(what, options, work)

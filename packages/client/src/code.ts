@@ -61,8 +61,8 @@ export class Code extends Held {
     const { owner, code } = this
     const released = this.#ending.once(async () => {
       const holdings = holdingsOf(this.#caller)
-      // First wait for this owner's pending reservations of the same code. The cluster keeps no count for a code, so
-      // this release would also end a reservation that is still in flight.
+      // Before releasing the record code, wait for this owner's pending requests that reserve the same code. The
+      // cluster does not count repeated reservations of a code, so the release would end those reservations too.
       const calls = () => pendingReservations.get(holdings)?.get(keyOf(owner, code))
       for (let open = calls(); open !== undefined; open = calls()) await Promise.allSettled(open)
       const { error } = this.#holding

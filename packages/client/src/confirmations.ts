@@ -10,8 +10,9 @@ import { type AnyRequest, operationNamed, type RequestOf, type ResultOf } from '
  */
 const WAIT_MS = 100
 /**
- * The time for which the client stops attaching confirmations to reservation requests, after a cluster below feature
- * level 5 did not support them.
+ * The time for which the client sends confirmations of numbers separately, instead of attaching them to reservation
+ * requests. It applies after a cluster has shown that it does not support attached confirmations (below feature level
+ * 5).
  */
 const PAUSE_MS = 60_000
 

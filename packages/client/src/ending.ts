@@ -2,9 +2,9 @@ import type { Cause } from '@tranca/protocol'
 import { TrancaError } from './errors.ts'
 
 /**
- * The error codes which mean that a request changed nothing and a retry may succeed. The reasons are: too many requests
- * are pending, a field is invalid, a number in doubt needs evidence, or a number of a chained sequence needs the hash
- * of its document.
+ * The error codes which mean that a request changed nothing, so that the caller may try again. They say that too many
+ * requests are pending, a field is invalid, a rollback lacks evidence that the number is unused, or a confirmation
+ * lacks the required hash of the document.
  */
 const retryableCodes: ReadonlySet<string> = new Set<Cause>([
   'outstandingExceeded',

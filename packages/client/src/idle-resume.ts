@@ -37,16 +37,17 @@ export class IdleResume {
   }
 
   /**
-   * The time of this idle session's turn to resume, or undefined if it waits for no turn. Until that time, the session
-   * does not search for the next leader, and only listens on its standby connections.
+   * The time at which this idle session may resume after a failover, or undefined if it has no such delay. The idle
+   * sessions of a process get different times, to spread the load. Until its time, a session only listens on its open
+   * connections to followers, and does not search for the leader.
    */
   get turnAtMs(): number | undefined {
     return this.#turnAtMs
   }
 
   /**
-   * Reserves a turn to resume for an idle session that has just lost its leader. Reserves none if the session is too
-   * close to its deadline to wait.
+   * Reserves a time slot in which an idle session will resume, after it has lost its leader. The slots keep the idle
+   * sessions of a process from all resuming at once. Reserves no slot if the session could expire while it waits.
    */
   takeTurn(remainingMs: number): void {
     const { clock, limits, riskMs } = this.#settings
@@ -66,10 +67,10 @@ export class IdleResume {
   }
 
   /**
-   * Resumes an idle session on the connection to a new leader. The resume is delayed if that connection was a standby
-   * connection and the session has enough time left.
+   * Resumes an idle session on the connection to a new leader. If that connection was already open before the failover,
+   * the resume is delayed so that busy sessions go first, unless the session is close to expiring.
    *
-   * @param remainingMs how long the session is still guaranteed
+   * @param remainingMs how long the session is still guaranteed to live
    */
   begin(link: Link, remainingMs: number): void {
     const { clock, limits, random, riskMs } = this.#settings

@@ -14,8 +14,8 @@ import { Standbys } from './standbys.ts'
 import { compareTerms, isReplaced } from './terms.ts'
 
 /**
- * The limit on failed attempts up to which a node that is newly reported as leader is dialed without backoff. The
- * failures are counted since the client last had a working leader.
+ * When a node is newly reported as the leader, the client dials it without backoff, unless this many attempts to
+ * connect to it have already failed. The failures are counted since the client last had a working leader.
  */
 const hintedFailuresMax = 3
 
@@ -53,8 +53,8 @@ export interface SearchOwner {
    */
   isIdle?(): boolean
   /**
-   * Returns the time until which the leader search only listens on its standby connections, and sends no pings and
-   * opens no connections. Calling the search's `start` makes it read this time again.
+   * Returns the time until which the search for a leader stays passive: it listens on its open connections to
+   * followers, but sends no pings and opens no connections. If the time changes, call the search's `start`.
    */
   passiveUntilMs?(): number | undefined
 }
@@ -262,9 +262,9 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Handles bytes received on a connection. Any bytes from a leader that was suspected of having failed end the search
-   * for another leader. Connection attempts that have started are kept for a while, because a leader on a busy machine
-   * is soon silent again. If each silence caused new TLS handshakes, these would keep all nodes busy permanently.
+   * Handles bytes received on a connection. If they come from a leader that was suspected of having failed, the search
+   * for another leader ends. The connections that the search has opened stay open for a while, because a busy leader
+   * will soon be silent again, and repeated TLS handshakes would overload all nodes.
    */
   onHeard(link: Link): void {
     if (this.#status !== 'suspecting' || link !== this.#leader) return
@@ -295,13 +295,13 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Postpones new connection attempts after the loss of the leader, if a connection to the announced next leader is
-   * open or being opened. Dialing the other nodes would only add load: all clients would do so at once, and TLS
-   * handshakes are a node's most expensive work.
+   * Postpones new connection attempts after the loss of the leader, if an existing connection will reveal the next
+   * leader. That is a connection to the successor announced in a hand-over, or an idle (standby) connection to a
+   * follower. New attempts would only add load: all clients would dial at once, and TLS handshakes are a node's most
+   * expensive work.
    *
-   * The attempts are also postponed if a standby connection is open, because its node will report the next leader. In
-   * that case the lost leader is dialed again sooner than the other nodes, because perhaps only the connection broke.
-   * Without TLS a connection is cheap, so the lost leader is dialed immediately.
+   * If no successor was announced, the lost leader is dialed again sooner than the other nodes, because perhaps only
+   * the connection broke. Without TLS a connection is cheap, so the lost leader gets no extra delay.
    */
   #waitForNext(lost: string, isRefused: boolean): void {
     const next =
@@ -455,8 +455,8 @@ export class LeaderSearch implements LinkOwner {
     this.#standbys.postpone(endpoint, this.#clock.now())
     this.#dialer.postpone(endpoint)
     const now = this.#clock.now()
-    // With standby connections, the other nodes report the next leader immediately. So delay the next attempt at the
-    // failed address, because fast retries would only take CPU time from those nodes.
+    // If an idle (standby) connection to another node is open, that node will report the next leader. So delay the next
+    // attempt at the address that has just failed: fast retries would only take CPU time from the nodes.
     if (this.#hasStandby()) endpoint.dueMs = Math.max(endpoint.dueMs, now + this.#limits.handOverMs)
     // If the node has refused `hello`, wait longer before the next attempt, because an immediate retry would most
     // likely be refused too.

@@ -102,8 +102,8 @@ export function checkoutOf(
 
 export type GrantStatus = ResultOf<'license.checkout'>['status']
 /**
- * The state of a license unit after its release: free, still shared by other grants, kept for reuse, or kept for its
- * consumer.
+ * The state of a license unit after its release: free (`released`), still used by other grants (`shared`), in a queue
+ * for reuse by any consumer (`resting`), or still reserved for the same consumer (`lingering`).
  */
 export type Returned = ResultOf<'license.checkin'>['status']
 
@@ -201,7 +201,10 @@ export class Grant extends HeldUnits {
    * consumer already has. `query`: the request only asked, and took no unit.
    */
   readonly status: GrantStatus
-  /** The number of the license unit (1 for L1, 2 for L2, ...). A reused or shared unit keeps its number. */
+  /**
+   * The serial number of the license unit, which is displayed as L1, L2 and so on. A reused or shared unit keeps its
+   * number.
+   */
   readonly unit: number
 
   constructor(caller: Caller, owner: string, result: ResultOf<'license.checkout'>) {
@@ -229,8 +232,8 @@ export interface LeaseUse {
 }
 
 /**
- * A lease on several license units of one product. The owner of the lease hands the units out itself, as a DBAccess
- * master server does.
+ * A lease on several license units of one product. The owner of the lease hands the units out itself. An example is the
+ * master server of DBAccess, the ERP's database gateway.
  */
 export class Lease extends HeldUnits {
   readonly #caller: Caller

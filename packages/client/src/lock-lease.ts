@@ -8,16 +8,18 @@ import { isTrancaError } from './known-errors.ts'
 import { type AnyRequest, checkEncodable, detachedCall, type RequestOf, type ResultOf } from './operations.ts'
 import type { Random } from './random.ts'
 
-// A lock lease is implemented as a detached session (a session without a connection) that holds the lock. All clients
-// derive the same session from the same key and lock names: see docs/scheduled-jobs.md. Until `lock.lease` sets the
-// duration, this session expires two seconds after its last request. So a call that fails or crashes halfway needs no
-// cleanup.
+// The owner name under which every lock lease (a lock held for a fixed time) is acquired.
+//
+// Each lease has its own session, which has no connection. All clients derive the same session from the same key and
+// lock names: see docs/scheduled-jobs.md. Until `lock.lease` sets the duration, this session expires two seconds after
+// its last request. So a call that fails or crashes halfway needs no cleanup.
 
 const HOLDER = 'lease'
 const HEARTBEAT_MS = 500
 /**
- * The number of attempts to acquire a lock lease, for a call that has no waiting time left. Retries are needed because
- * the lease's session may expire between two steps, for example during a change of leader.
+ * The limit on attempts to acquire a lock lease. It applies only once the call's `waitMs` is used up. Retries are
+ * needed because the session that holds the lease may expire between two requests, for example during a change of
+ * leader.
  */
 const TRIES_MAX = 3
 

@@ -16,7 +16,7 @@ export class Lock extends Held {
   readonly owner: string
   readonly names: readonly string[]
   /**
-   * The fencing token of the lock. Each grant has a larger token. Pass the token to the resource that the lock
+   * The fencing token of the lock. Each new holder gets a larger token. Pass the token to the resource that the lock
    * protects, and let the resource refuse smaller tokens. This is the only protection against a holder that was paused
    * until after its session expired.
    */
@@ -72,8 +72,8 @@ export class Lock extends Held {
    */
   downgrade(options: CallOptions = {}): Promise<void> {
     const { owner, token } = this
-    // Refuse to downgrade a lock that was already released. The cluster would apply the request to another re-entrant
-    // grant of this owner, which has the same token.
+    // Refuse to downgrade a lock that was already released. If the owner has acquired the same lock more than once
+    // (re-entrantly), all these grants have one token, so the cluster would downgrade another of them.
     if (this.#ending.isSent)
       return Promise.reject(
         new RefusedError('lock.downgrade', 'notHolder', { name: this.names[0], holders: [] }),

@@ -18,9 +18,10 @@ interface Attempt {
 }
 
 /**
- * Closes a session that the client already treats as lost, in case the cluster still has it. A new leader gives that
- * session a full TTL again, so its locks and licenses would block other clients and this client's next session. The
- * session is closed only after `beginsMs`. Within that time, the application must stop using the session's resources.
+ * Closes a session that the client already treats as lost, in case the cluster still has it. Without the close, a new
+ * leader would give the session a full TTL again, and its locks and licenses would block other clients and this
+ * client's next session. The close is delayed by `beginsMs`, so that the application has time to stop using the
+ * session's resources.
  */
 export class LostSessionCloser {
   /** True once the cluster has closed the lost session, or has reported that the session does not exist. */
@@ -127,8 +128,8 @@ export class LostSessionCloser {
 }
 
 /**
- * Closes a program's lost session at the cluster, using that program's credentials. Returns false if no leader answered
- * in time.
+ * Asks the cluster to close a session that a program has abandoned. The gateway calls this on behalf of that program,
+ * with the program's credentials in `options`. Returns false if no leader answered in time.
  */
 export async function endLostSession(
   options: ConnectOptions,

@@ -61,9 +61,9 @@ export class Owner {
     } as const
     return inSession(this.#caller, request.op, options, (session, rest) => {
       if (form === 'reentrant') return takeLock(session, request, rest, form)
-      // For deadlock detection, the request's `within` lists the locks that the calling task holds. A non-reentrant
-      // lock taken with `lock()` cannot be traced to a task. If the owner has no such lock, an empty list can be sent
-      // to state that the task holds nothing.
+      // For deadlock detection, the request's field `within` lists the locks that the calling async task holds. An
+      // empty list states that the task holds none. It must not be sent if the owner has a non-reentrant lock from
+      // `lock()`, because the client cannot tell which task holds such a lock.
       const mayHoldMore = holdingsOf(session).holdsPlainLock(this.name)
       return takeLock(session, mayHoldMore ? request : { within: [], ...request }, rest, form)
     })

@@ -154,8 +154,9 @@ export class RequestTable {
   }
 
   /**
-   * Rejects a request whose caller has aborted it or whose deadline has passed, unless it was sent and cannot be
-   * undone. A command that was already sent stays in the table, so that a grant that is in flight can be released.
+   * Rejects a request that the caller has aborted, or whose deadline has passed. Does nothing if the request was
+   * already sent and cannot be undone. Any other sent command stays in the table of pending requests, so that the
+   * client can release whatever the response grants.
    */
   readonly giveUp = (pending: Pending, error: Error): void => {
     if (pending.abandoned || (pending.sentMs >= 0 && isIrreversible(pending.request))) return

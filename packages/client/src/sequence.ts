@@ -23,8 +23,8 @@ export interface SequenceOptions {
   readonly spec?: SequenceSpec
   /**
    * The largest number that is already in use, without its prefix. A new counter starts after this value, and an
-   * existing counter ignores it. If `period` is not given, a new counter also ignores a value that is known from an
-   * earlier period.
+   * existing counter ignores it. If `period` is not given, the counter of a new period (such as a new year) also
+   * ignores a value that belongs to an earlier period, so that the numbering restarts.
    */
   readonly seedIfAbsent?: string
 }
@@ -36,8 +36,8 @@ export interface SequenceOptions {
 export interface SequenceTerms extends Omit<SequenceOptions, 'spec'> {
   readonly spec?: Partial<SequenceSpec>
   /**
-   * A function that checks whether a stored document already has the given number. `Numbers` calls it when the number's
-   * transaction has failed. If it returns true, the number is set aside instead of being issued again.
+   * A function that checks whether a stored document already has the given number. The client calls it after the
+   * database transaction that used the number has failed. If it returns true, the number is not issued again.
    */
   readonly hasDocument?: (number: SequenceNumber) => boolean | PromiseLike<boolean>
 }
@@ -90,8 +90,8 @@ export class Reservation extends Held implements SequenceNumber {
    */
   readonly row: ResultOf<'sequence.reserve'>['row']
   /**
-   * @internal True if the cluster kept this number in doubt (neither used nor free) after its rollback, because the
-   *   application's database was reset to older data.
+   * @internal True if the rollback did not free this number, because the application's database was reset to older
+   *   data. The cluster then keeps the number in doubt: neither used nor free.
    */
   staysInDoubt = false
   /**
@@ -366,8 +366,8 @@ export class Sequence {
         const { name, scope } = number
         if (name !== this.name || !isSame(scope.company, company) || !isSame(scope.branch, branch)) continue
         if (period !== undefined && period !== '' && scope.period !== period) continue
-        // Use the scope that the cluster reports for the number, not the scope of this object. An earlier version
-        // stored counters whose company and branch still had surrounding spaces.
+        // Use the company and branch exactly as the cluster reports them for the number. They may differ from those of
+        // this `Sequence` object, because an earlier version stored them with surrounding spaces.
         found.push(
           new NumberInDoubt(this.#caller, new Sequence(this.#caller, this.owner, name, scope), number),
         )

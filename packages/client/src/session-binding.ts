@@ -179,9 +179,10 @@ export class SessionBinding {
   }
 
   /**
-   * Asks the cluster whether it still has the session, after a long time without requests. This uses a read instead of
-   * a ping, because a deposed leader that has not noticed its replacement still answers pings, but no reads. A later
-   * leader counts the session's TTL from the moment when it took over.
+   * Asks the cluster whether it still has the session, after a long time without requests. The response extends the
+   * session's deadline. This uses a read instead of a ping, because a deposed leader that has not noticed its
+   * replacement still answers pings, but no reads. A read is enough even if the leader fails afterwards, because a new
+   * leader restarts the session's TTL.
    */
   #askForProof(): void {
     if (this.requests.link === undefined || this.#isProofAsked) return
@@ -331,8 +332,9 @@ export class SessionBinding {
       cause,
       reason === 'deadline' ? this.search.reports() : undefined,
     )
-    // After a loss by deadline, create the job that closes the session at the cluster. Do so before `finish`, because a
-    // connector may open its next session at that point, and that session needs the job.
+    // If the client's own deadline for the session has passed, the cluster may still have the session, so create a job
+    // that closes it there. Do so before calling `finish`, which may start the next session: that session must wait for
+    // the job.
     if (reason === 'deadline') {
       const session = { id: this.session, key: this.#key }
       // Delay the close of the lost session by the safety margin plus the lock-delay (the time for which a dead

@@ -6,8 +6,8 @@ import type { AnyRequest, RequestOf, ResultOf } from './operations.ts'
 import { NO_ID, Pending } from './requests.ts'
 
 /**
- * The time for which number reservations are sent one by one instead of batched, after a cluster below feature level 7
- * has served only the first reservation of a batch.
+ * The time for which number reservations are sent one by one instead of in batches. It applies after a cluster has
+ * shown that it does not support batches (below feature level 7), by serving only the first reservation of one.
  */
 const PAUSE_MS = 60_000
 /**
@@ -33,8 +33,8 @@ interface Ports {
  */
 export class SharedDraws {
   /**
-   * The count of draws (reservations of document numbers) that wait for the end of the event-loop turn, or for the
-   * response to a batched request.
+   * The count of number reservations that the session's table of pending requests does not include: those not yet sent,
+   * and all but the first of each batch in flight.
    */
   size = 0
   readonly #ports: Ports

@@ -93,8 +93,9 @@ export class Standbys {
         }
       } else if (!this.#isOfMember(endpoint)) this.#drop(endpoint)
       else if (nodes.has(link.node) || nodes.size > standbysMax) {
-        // This connection is surplus, usually because its node is already connected under another address. Keep it for
-        // a short time: if the leader was only slow, the connection is useful when the leader is silent again.
+        // This connection is not needed as a standby for a failover, usually because its node is already connected
+        // under another address. Close it only after a delay: a slow leader may soon stop responding again, and the
+        // search for a new leader can then reuse the connection.
         if (nowMs < scoutsUntilMs) dueMs = Math.min(dueMs, scoutsUntilMs)
         else this.#drop(endpoint)
       } else {

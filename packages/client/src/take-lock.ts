@@ -9,15 +9,16 @@ import { checkEncodable, type RequestOf } from './operations.ts'
 type Request = RequestOf<'lock.acquire'>
 
 /**
- * The limit on attempts to get a non-reentrant lock when the cluster reports that the same owner already holds it, but
- * the client has no record of that earlier grant. The earlier grant may belong to a canceled call and be released soon,
- * so a retry can succeed. If the grant persists, the program took the lock with a raw `request`. The call then fails,
- * because the client would never be notified of that lock's release.
+ * The limit on attempts to get a non-reentrant lock that the same owner already holds according to the cluster, but not
+ * according to the client. The unknown grant may belong to a canceled call and be released soon, so a retry can
+ * succeed. If the grant persists, the program took it directly with `Session.request`. The client cannot detect the
+ * release of such a grant, so the call fails instead of waiting.
  */
 const unknownHolderMax = 3
 /**
- * The wait after which a lock call is suspected of being in a deadlock with its own task. The client cannot determine
- * which task holds a non-reentrant lock taken with `lock()`, so it uses this timeout, as the cluster does.
+ * The wait after which a lock call in the client's local queue is suspected of being in a deadlock. The client needs
+ * this timeout because it cannot tell which async task holds a non-reentrant lock taken with `lock()`. The cluster uses
+ * a timeout in the same way.
  */
 const overdueMs = 10_000
 
@@ -42,9 +43,9 @@ export function takeLock(
 }
 
 /**
- * Sends a lock request and returns the lock. If the grant would let two tasks of one owner hold a lock that must
- * exclude them from each other, the grant is released. The function then calls `onShared` with the lock name, and
- * returns that result.
+ * Sends a lock request and returns the lock. The cluster grants a lock again to the owner that holds it, even if the
+ * holder is another async task that must be excluded. In that case, this function releases the new grant, and returns
+ * the result of `onShared` for the lock name.
  */
 function send<T>(
   caller: Caller,

@@ -114,8 +114,8 @@ export function wireOf(
   // dead peer, and cause an error.
   socket.allowHalfOpen = true
   socket.on('end', () => {
-    // Destroy the socket immediately in two cases: a failed handshake must still report its error through the `close`
-    // event, and unsent bytes must not be sent later.
+    // The peer has closed the connection. If the handshake is unfinished, destroy the socket now, so that the `close`
+    // event reports the error. Do the same if the socket has unsent bytes, so that they are not sent later.
     if (!isOpen || socket.writableLength > 0) return void socket.destroy()
     endedSockets.add(socket.unref())
     onClose()

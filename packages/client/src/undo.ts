@@ -3,9 +3,9 @@ import { exclusiveOf, modeField } from './holding/lock-mode.ts'
 import type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
 
 /**
- * Returns the requests that release the resources which an aborted request was granted. They are needed if the caller
- * aborts while the grant is already in flight. Nothing is released for `code.reserve` and `license.leaseTake`: they
- * keep no count, so the caller may also hold the resource through an earlier request. Nothing is released for
+ * Returns the requests that release whatever an aborted request was granted. They are needed if the caller aborts while
+ * the grant is already in flight. Nothing is released for `code.reserve` and `license.leaseTake`: the cluster does not
+ * count repeats of these, so a release could also end an earlier grant of the same resource. Nothing is released for
  * `sequence.next`, whose numbers are never returned.
  */
 export function undoOf(request: AnyRequest, result: unknown): readonly AnyRequest[] {

@@ -25,8 +25,8 @@ import { settleNumbers } from './settle.ts'
  */
 const COLLISIONS_MAX = 1_000
 /**
- * The refusal codes of `sequence.bind` that mean that the sequence cannot be bound to the application's database,
- * because the table there would not have all numbers of the sequence.
+ * The refusal codes with which the cluster declines to bind a sequence to the application's database for emergency
+ * mode. They mean that the table `tranca_numbers` of that database would not get all numbers of the sequence.
  */
 const unbindable: ReadonlySet<string> = new Set(['invalid', 'wrongKind', 'databaseOnly'])
 
@@ -164,8 +164,8 @@ export async function prepareSequence(
       ...after,
     })
     for (const { scope, last = '', heldFrom, ...other } of page.sequences) {
-      // The list is by prefix, and sequences with longer names come after all counters of the wanted sequence. So stop
-      // paging at the first other name.
+      // The cluster lists all sequences whose name starts with `name`, and the counters of the exact name come first.
+      // So stop paging at the first entry with a different name.
       if (other.name !== name) page = { sequences: [] }
       else if (heldFrom !== undefined) return false
       else {

@@ -5,13 +5,15 @@ import type { SequenceSpec } from '../sequence.ts'
 import type { Origin } from './database-tables.ts'
 import { periodAt } from './number-form.ts'
 
-// This file decides whether a seed is outdated, for numbers that are drawn without the cluster. A seed is the largest
-// number in use, which the application sends so that a new counter starts after it. As in the cluster, a seed that is
-// known from an earlier period is ignored. Each seed that the cluster knows is stored as a row of `tranca_floors`. That
-// row has a key that no counter has, and its number column holds the first period of the seed.
+// This file decides whether a seed is outdated, for numbers that are issued without the cluster. A seed is the largest
+// number in use, which the application sends so that a new counter starts after it. A seed from an earlier period (such
+// as last year) is ignored, as the cluster would ignore it. To recognize such seeds, the table `tranca_floors` has an
+// extra row for each seed that the cluster has seen. The row's column `serial_no` holds the first period with that
+// seed.
 
 /**
- * The limit on periods without a document that are skipped in the backward search for a sequence's previous counter.
+ * The limit on consecutive periods without any number (such as days) that are skipped in the search for the last number
+ * of an earlier period.
  */
 const IDLE_PERIODS_MAX = 31
 

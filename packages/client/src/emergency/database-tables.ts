@@ -119,8 +119,8 @@ export async function readClosures(
 
 /**
  * Stores the closures of a sequence (its closed periods and removed counters) in the application's database. A stored
- * closure that is not in `closures` is deleted only if `revision` is newer than its own. That happens, for example,
- * after a removed name was allowed again.
+ * closure that is missing from `closures` is deleted, but only if it was stored at a revision older than `revision`. A
+ * closure disappears, for example, when a removed sequence name is allowed again.
  */
 export async function writeClosures(
   query: Connection,
@@ -247,8 +247,8 @@ export async function takeLock(transaction: OpenTransaction, namespace: string, 
   const { connection, table, handle = transaction } = transaction
   const key = { value: createHash('sha256').update(`${namespace}\0${name}`).digest('hex') }
   const held = locksOf.get(handle) ?? new Set()
-  // On MySQL and MariaDB, the transactions that wait for a lock first enter a queue. A transaction that already holds
-  // the lock skips the queue, because it would wait behind the transactions that wait for it.
+  // On MySQL and MariaDB, a transaction enters a queue before it takes a lock. Skip the queue if this transaction
+  // already holds the lock, because waiting behind the other transactions would be a deadlock.
   const queue = held.has(key.value) ? undefined : sessionSqlOf(table.dialect)?.queue
   if (queue !== undefined && (await selectNumber(connection, queue.enter, key)) !== 1) {
     throw new TrancaError(

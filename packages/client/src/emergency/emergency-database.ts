@@ -116,8 +116,9 @@ export class EmergencyDatabase {
   }
 
   /**
-   * Binds the sequence to the database after the transaction has ended, unless this process has already done so. The
-   * draw in this transaction may have just created the sequence, so an earlier binding may have been impossible.
+   * Binds a sequence to the application's database for emergency mode, once the given transaction has ended. Does
+   * nothing if this process has already bound it. A sequence can be bound only when it exists, and this transaction may
+   * have just created it by drawing its first number.
    */
   afterDraw(session: Session, transaction: Transaction, name: string): void {
     const { table } = transaction
@@ -126,8 +127,8 @@ export class EmergencyDatabase {
 
   async #bind(session: Session, table: NumberTable, connection: Connection, name: string): Promise<void> {
     if (!this.#dueMs.has(name) || this.#dueMs.get(name) !== undefined) return
-    // True while the binding may use the caller's connection. The caller gets that connection back after a limited
-    // wait, so later statements must use the pool instead.
+    // True while the statements that prepare the sequence for emergency mode may use the application's connection. The
+    // application gets its connection back after a limited wait, so later statements must use the pool instead.
     let isLent = true
     const lent: Connection = {
       run: (sql, values) => (isLent ? connection : this.source.statements).run(sql, values),

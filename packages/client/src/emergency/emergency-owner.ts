@@ -89,8 +89,8 @@ function callerOf(emergencyAware: EmergencyAwareGrant, connector: Caller): Calle
   onEnd()
   const answer = async ({ op }: AnyRequest, options: CallOptions = {}) => {
     const { live, signal, lossReason } = emergencyAware
-    // True if this is the release of a license that the cluster refused to check out again after an emergency. The
-    // release must not throw that old refusal, which belongs to another request.
+    // True if the program is releasing a license that it has lost because the cluster refused to grant it again after
+    // an outage. The release then fails with `unknownGrant`, and not with the error of that earlier check-out.
     const wasRefused =
       op === 'license.checkin' && signal.reason instanceof RefusedError && lossReason !== 'expired'
     if (lossReason !== undefined && !isRevocation(signal.reason) && !wasRefused) throw signal.reason

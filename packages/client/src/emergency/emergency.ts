@@ -102,7 +102,9 @@ export interface EmergencyEvents {
   backgroundError: [error: unknown]
 }
 
-/** The hooks that differ between the two public classes with emergency mode, `Connector` and `SteadySession`. */
+/**
+ * The hooks that differ between the two public classes with emergency mode, `Connector` and `EmergencyAwareSession`.
+ */
 interface EmergencyHooks {
   readonly events: Pick<EventEmitter<Omit<EmergencyEvents, 'notRegranted'>>, 'emit'>
   onNotRegranted(grant: EmergencyAwareGrant, error: Error): void
@@ -179,13 +181,15 @@ export class Emergency {
     this.mode = new EmergencyMode(
       { clock, wallMs, memory, file, vendorPublicKey, installationId, afterMs, lookMs, hasFallback },
       {
-        // The second argument says whether to call `end` on the application's fallback. A fallback with `begin` can be
-        // started again, so ending it does no harm, and every start of a process ends it.
+        // The second argument of `#takeOver` says whether to stop the fallback (the application's own source of
+        // numbers). It must be stopped after a possible emergency. A fallback that has `begin` can be restarted, so it
+        // is always stopped, even when a process first connects.
         takeOver: (wasAway) => this.#takeOver(this.#session, wasAway || fallback?.begin !== undefined),
         maintain: () => this.#maintain(this.#session),
         onBegan: (until) => {
-          // Start the application's fallback at once, and not at its first use. By then the cluster may be back, and a
-          // late start would undo the `end` that another process has called.
+          // Start the fallback (the application's own source of numbers) as soon as the emergency begins, and not at
+          // its first use. A late start could re-enable the fallback after another process has reached the cluster
+          // again and stopped it.
           if (hasFallback) numbers.open('emergency', this.mode.moved).catch(onError)
           front.onBegan?.()
           this.#hooks.events.emit('emergencyBegan', until)
@@ -286,7 +290,8 @@ export class Emergency {
 
   /**
    * Runs `works.cluster` while the cluster is available, or `works.emergency` in an emergency, and waits while neither
-   * is possible. If the phase changes or the session is lost and the work fails, it is tried again in the next phase.
+   * is possible. If the work fails after the session was lost or an emergency began or ended, it is retried with the
+   * function that applies then.
    */
   async run<T>(what: string, { deadlineMs, signal }: CallOptions, works: WorkByPhase<T>): Promise<T> {
     const sinceMs = this.#clock.now()

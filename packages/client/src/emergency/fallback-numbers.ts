@@ -35,8 +35,8 @@ export interface FallbackParts {
 }
 
 /**
- * The refusal codes that mean that the cluster does not have a sequence. They are ignored, because the cluster still
- * accepts a report of emergency numbers for such a sequence.
+ * The refusal codes that mean that the cluster does not have a sequence. They are ignored when the client reads the
+ * sequence's definition before it reports emergency numbers, because the cluster accepts that report anyway.
  */
 const absentSequenceCodes: ReadonlySet<string> = new Set(['unknownSequence', 'sequenceRemoved'])
 
@@ -181,8 +181,9 @@ export class FallbackNumbers {
    * @param mentions all number records from the journal files, followed by the last numbers that {@link end} returned
    */
   async settle(session: Session, mentions: readonly NumberRecord[]): Promise<void> {
-    // Keep the fallback's last numbers from reports that were refused earlier, to send them again. The other records of
-    // those reports are read again from the journal files, but the last numbers are in no file.
+    // Collect the records of kind `last` (a counter's last emergency number) from reports that the cluster refused
+    // earlier, to send them again. These records exist only in memory, while the other kinds are read again from the
+    // journal files.
     const earlier = [...this.#refused.values()].flat().filter(({ what }) => what === 'last')
     const groups = new Map<string, NumberRecord[]>()
     for (const mention of [...mentions, ...earlier]) {

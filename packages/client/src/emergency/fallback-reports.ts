@@ -52,8 +52,8 @@ export function reportsOf(
       misfit = given
       continue
     }
-    // True if this record is a counter's last number from `fallback.end`, and a journal file has the same number. If
-    // the record names no period, it is skipped, because the journal's record already gives the right period.
+    // True if this record is a counter's last emergency number, and a journal file has already listed that number. Such
+    // a record is skipped if it names no period, because a period computed from the current time could be wrong.
     const isListed = what === 'last' && [...periods.values()].some(({ uses }) => uses.has(value))
     if (isListed && !number.period) continue
     const period = number.period || periodAt(form.spec, atMs)

@@ -28,9 +28,10 @@ export interface ModeSettings {
   /** The interval between two checks for the emergency key file, and between two attempts of failed background work. */
   readonly lookMs: number
   /**
-   * True if emergency numbers come from the application's fallback, which cannot see the numbers that the cluster
-   * issues. Two stricter rules then apply. An outage so long that another process may have begun an emergency is
-   * treated like a lost session. And an unchanged emergency key file is valid for only one outage.
+   * True if emergency numbers come from a fallback (the application's own source of numbers), which cannot see the
+   * numbers that the cluster issues. Two stricter rules then apply:
+   * - A long outage is treated like a lost session, because another process may have begun an emergency.
+   * - An emergency key file is valid for only one outage, until the file is written again.
    */
   readonly hasFallback: boolean
 }
@@ -38,10 +39,10 @@ export interface ModeSettings {
 /** The callbacks of `EmergencyMode`. The client library and the HTTP gateway implement them differently. */
 export interface ModeHandlers {
   /**
-   * Reports to the cluster what was granted without it. Calls never overlap, and a failed call is retried until it
-   * succeeds.
+   * Reports to the cluster the numbers and licenses that were granted while it was unreachable. Calls never overlap,
+   * and a failed call is retried until it succeeds.
    *
-   * @param wasAway true if this process or another one may have had an emergency
+   * @param wasAway true if this process or another one may have been in emergency mode
    */
   takeOver(wasAway: boolean): Promise<void>
   /** Does background work that no request waits for. It is called every `lookMs` while the cluster is available. */
@@ -53,8 +54,9 @@ export interface ModeHandlers {
 }
 
 /**
- * The length of an outage from which a client with a fallback (the application's own source of numbers) assumes that
- * another process may have begun an emergency. It is half of the default wait before emergency mode begins.
+ * After an outage of this length, a client assumes that another process may have entered emergency mode. This applies
+ * only if the application has a fallback (its own source of numbers). The value is half of the default wait before
+ * emergency mode begins.
  */
 const AWAY_MS = 30_000
 const PAUSE_MIN_MS = 10
@@ -211,8 +213,9 @@ export class EmergencyMode {
     const { moved } = this
     let isDone = false
     try {
-      // The argument of `takeOver` says whether an emergency may have happened. A starting process that finds today's
-      // emergency key passes true too, because other processes may just be ending an emergency.
+      // The argument of `takeOver` says whether any process may have been in emergency mode. It is also true if this
+      // process connects for the first time and finds a valid emergency key, because other processes may have just used
+      // that key.
       await this.#handlers.takeOver(this.#wasAway || (!this.#hasArrived && this.#findKey().ok))
       isDone = true
     } catch (error) {

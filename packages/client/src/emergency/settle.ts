@@ -80,9 +80,9 @@ async function settleByJumps(
 }
 
 /**
- * Makes sure that the cluster does not reissue an emergency number that its counter had already passed. The number may
- * be free after a rollback, and then becomes a gap. Or it may be reserved by a process that the outage has ended, and
- * then is confirmed.
+ * Makes sure that the cluster does not issue a number that was used in an emergency, in the case that the cluster's
+ * counter had already passed that number. If the number is free after a rollback, it is declared a gap. If it is still
+ * reserved, for example by a process that ended in the outage, it is confirmed.
  *
  * @returns false if the cluster has issued the number too, so that two documents may have it
  */

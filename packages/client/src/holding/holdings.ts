@@ -19,8 +19,8 @@ export interface HoldingsOptions {
 }
 
 /**
- * The time at which a request was first sent, and the value of the counter of possible losses (`Holdings.epoch`) at
- * that time.
+ * The time at which a request was first sent, and the value of `Holdings.epoch` at that time. That counter increases
+ * whenever the session may have lost a lock or another grant.
  */
 export interface FirstSent {
   readonly atMs: number
@@ -60,8 +60,8 @@ export class Holdings {
    */
   readonly #licenses = new Map<number, Set<Holding>>()
   /**
-   * The owners that held something at the time of the last `owner.keep` request, which lists the owners that are still
-   * alive. The next `owner.keep` releases each of these owners that it does not list.
+   * The owners that held resources at the time of the previous `owner.keep` request. With that request, a program lists
+   * its owners that are still alive. An owner in this set loses its resources if the next request does not list it.
    */
   #atLastKeep: ReadonlySet<OfOwner> = new Set()
   #epoch = 0
@@ -139,8 +139,8 @@ export class Holdings {
   }
 
   /**
-   * Updates the tracked grants after the cluster has executed a request. Also stores when the request was first sent,
-   * because the grants that are added next come from its response.
+   * Updates the client's record of held locks and other grants after the cluster has executed a request. Also stores
+   * when the request was first sent, for {@link add} to use with the grants in the response.
    */
   done(request: AnyRequest, sent?: FirstSent): void {
     if (request.op === 'owner.keep') this.#applyOwnerKeep(request.owners)
@@ -150,9 +150,9 @@ export class Holdings {
   }
 
   /**
-   * Marks the grants that a request releases as no longer held. This is called when the response arrives. For requests
-   * that affect other tasks, it is also called when the request is sent; the second call then covers what was granted
-   * in between.
+   * Marks the locks and other grants that a request releases as no longer held. This is called when the response
+   * arrives. If the request releases grants of other async tasks (as `owner.release` does), this is also called
+   * earlier, when the request is sent. The second call then covers the grants that arrived in between.
    */
   givesUp(request: AnyRequest): void {
     switch (request.op) {
@@ -295,9 +295,9 @@ export class Holdings {
   }
 
   /**
-   * Marks the owner's earlier grants for a key as lost, after the cluster has reported a new grant as the first for
-   * that key. For a lock, only a grant with a smaller fencing token is lost: after a reconnection, the response for a
-   * later grant can arrive before the response for the first.
+   * Marks the owner's earlier grants of a resource as lost. It is called when a new grant shows that, according to the
+   * cluster, the owner did not hold the resource before. For a lock, only grants with a smaller fencing token count as
+   * earlier, because responses can arrive out of order after a reconnection.
    */
   #loseOlder({ owner, kind, lockToken = Number.POSITIVE_INFINITY }: Granted, key: string | number): void {
     const some = this.#of(owner, kind, key)

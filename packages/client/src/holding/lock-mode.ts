@@ -1,5 +1,6 @@
-// Several lock grants of one owner may share a token. So a release request includes the mode of its grant, which lets
-// the cluster determine whether the lock name stays exclusive.
+// The mode of a lock grant. A release request includes the mode, because an owner's grants of one lock may have the
+// same token but different modes. The cluster needs to know which was released, to decide whether the lock stays
+// exclusive.
 
 type Mode = 'exclusive' | 'shared'
 

@@ -43,8 +43,8 @@ export class LockQueue {
   readonly #queues = new Map<string, Set<LockQueueEntry>>()
   readonly #places = new Set<LockQueueEntry>()
   /**
-   * The number of queued lock calls that ask for several names. Only such a call can be first in the queue of a free
-   * name and still wait.
+   * The number of queued lock calls that ask for several names. Only such a call can block the queue of a free name,
+   * while it waits for another name. So if this number is 0, no call needs to overtake another.
    */
   #multiNameCallCount = 0
   readonly #changedOwners = new Set<string>()
@@ -97,8 +97,8 @@ export class LockQueue {
 
   /**
    * Returns true if a re-entrant lock call must wait, because a non-reentrant call of the same owner holds the name or
-   * is ahead in the queue. If the current holder is re-entrant, the call overtakes the waiting calls, because it may
-   * come from that holder's own task.
+   * is ahead in the queue. If the owner holds the name re-entrantly, the call never waits: it may come from the task
+   * that holds the lock, and would then wait for itself.
    */
   barsReentry(owner: string, name: string, place?: LockQueueEntry): boolean {
     const grant = this.#grantOf(owner, name)
@@ -122,8 +122,9 @@ export class LockQueue {
   }
 
   /**
-   * Marks a queued lock call as having waited so long that a deadlock is suspected. The call's task is then assumed to
-   * be a possible holder of the owner's non-reentrant locks from `lock()`, whose task the client cannot determine.
+   * Marks a queued lock call as having waited so long that a deadlock is suspected. The client cannot tell which async
+   * task holds a non-reentrant lock from `lock()`. It now assumes that this call's task may hold such a lock, which can
+   * let the call overtake others in the queue.
    */
   markOverdue(place: LockQueueEntry): void {
     place.isOverdue = true

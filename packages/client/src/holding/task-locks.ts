@@ -13,8 +13,8 @@ interface TaskLock {
 }
 
 /**
- * The locks inside whose callbacks the current async task runs, with the innermost last. The storage is created on
- * first use, because the playground runs in a browser, which has no `AsyncLocalStorage`.
+ * The locks that the current async task holds through nested `withLock` callbacks, with the innermost last. The storage
+ * is created on first use, because this code also runs in a browser (the playground), which has no `AsyncLocalStorage`.
  */
 let enclosingLocks: AsyncLocalStorage<readonly TaskLock[]> | undefined
 
