@@ -16,12 +16,13 @@ import { sequenceReserve } from './sequence/reserve.ts'
 import { checkSameForm } from './sequence/spec.ts'
 import type { State } from './state.ts'
 
-// The operation `bundle` takes a license, locks and a number in one step, all or none, under one fencing token. First
-// `look` checks every part of the bundle, and any part may refuse. Then `take` executes all parts.
+// The operation `bundle` executes several operations (its parts) in one step, all or none, under one fencing token. For
+// example, it takes a license, locks and a number. First `look` checks every part, and any part may refuse. Then `take`
+// executes all parts.
 //
-// The separate checks are only valid together if the parts do not compete, so a bundle may name a semaphore or the
-// counter of a sequence only once. Two license check-outs can use the same product without naming it. So check-outs are
-// executed first, and are undone if a later one finds no unit left.
+// Each part is checked alone, so two parts must not compete for the same thing. A bundle may therefore name a semaphore
+// or the counter of a sequence only once. That rule cannot cover license check-outs, because two of them can use the
+// same product without naming it. So check-outs are executed first, and are undone if a later one finds no unit left.
 
 /** The operations that can be a part of a bundle (several operations that are executed as one). */
 const operations: { readonly [N in BundlePart['op']]: SessionCommand<N> } = {

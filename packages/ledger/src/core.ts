@@ -44,9 +44,9 @@ export type Loss = {
    */
   readonly accepted: readonly string[]
   /**
-   * Present if no restore was run, and the cluster itself detected that it had started from old data. `proof` is `less`
-   * if members have less data than before, or `ahead` if a client or member has seen a later state. `witness` names
-   * these members or that client.
+   * Present if the loss of log entries was not caused by a restore: the cluster itself detected that it had started
+   * from old data. `proof` says how: `less` if members have less data than they once had, or `ahead` if a client or
+   * member has seen a later state. `witness` names the members or the client that gave the proof.
    */
   readonly setBack?: { readonly proof: string; readonly witness: string }
   /**
@@ -55,8 +55,8 @@ export type Loss = {
    */
   readonly isAccepted?: boolean
   /**
-   * The counters that did not exist when a program asked for a number after the restore, so that the request was
-   * refused.
+   * The counters for which a request for a number was refused after a restore, because the restored data does not
+   * contain them.
    */
   readonly refused?: readonly NewCounter[]
   readonly floors?: readonly Floor[]
@@ -65,8 +65,8 @@ export type Loss = {
 export type NewCounter = { readonly sequenceKey: string; readonly scopeKey: string }
 
 /**
- * The last number that was found on the ERP's documents for a counter that a restore has lost, together with its
- * sequence's definition. The counter will begin after this number.
+ * The starting point for a counter that is missing after a restore. `value` is the last number that was found on the
+ * ERP's documents, and the counter will begin after it. The record includes the definition of the counter's sequence.
  */
 export type Floor = NewCounter & { readonly value: string }
 

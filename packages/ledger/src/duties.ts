@@ -49,8 +49,8 @@ import { sessionExpire } from './session/expire.ts'
 /** Applies the command with which a leader begins its Raft term. The ledger stores the term of that log entry. */
 const leaderStart: Duty<'leader.start'> = (state, { nonce, isRestart }) => {
   const { core } = state
-  // A nonce shows that the new leader is of a later version, because leaders of the first release wrote none. The first
-  // such leader converts the state of the first release.
+  // Convert the state of the product's first release (format 1) when the first leader of a later version starts. Such a
+  // leader is recognized by its nonce, because leaders of the first release wrote none.
   if (nonce !== '' && isLedByFormat1(core)) leaveFormat1(state)
   core.term = core.stampTerm
   noteTerm(core, nonce)

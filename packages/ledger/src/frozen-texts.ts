@@ -82,12 +82,16 @@ export const expectedTexts = {
 } as const
 
 /**
- * The code of the one "expected value" message that a refusal stores only as English text at feature level 5. For all
- * other such messages, that level stores both the text and the code.
+ * The one message code that is left out of stored refusals at feature level 5. At that level, the refusal of an invalid
+ * field normally stores the expected value twice: as a code and as English text. For this code, it stores only the
+ * text.
  */
 export const CODE_WITHOUT_EXPECTATION = 'countedValue'
 
-/** The text that refuses a request with `callerGroup`. It is stored only below feature level 3. */
+/**
+ * The text of the refusal for a request that has the field `callerGroup`, which older members do not support. It is
+ * stored only below feature level 3.
+ */
 export const NO_CALLER_GROUP = 'no callerGroup until all members run this version'
 
 /**

@@ -85,8 +85,9 @@ export class Session implements Row {
   /** The leases of the session's owners, by owner name. */
   readonly leases = new Map<string, OwnerLease>()
   /**
-   * The ledger's last issued ordinal (`Core.order`) when the session last listed its active owners with `owner.keep`. A
-   * holding or waiting request with a larger `order` began after that call.
+   * The value of the ledger's ordering counter (`Core.order`) at the session's last `owner.keep` call, which lists its
+   * active owners. Anything with a larger `order` was taken or requested after that call, so its owner may be too new
+   * to be in the list.
    */
   keptOrder = 0
   /**
@@ -133,9 +134,9 @@ export class Session implements Row {
   }
 
   /**
-   * Adds the estimated memory of stored answers to the session's namespace. The estimate decides whether requests are
-   * refused, so its formula is frozen. For a session without a connection, memory reports show the size of each answer
-   * instead, so the estimate is subtracted from these reports.
+   * Adds a fixed estimate for the memory of stored answers to the session's namespace. That estimate decides whether
+   * requests are refused, so its formula must never change. For a session without a connection, memory reports already
+   * count the size of each answer. So the estimate is subtracted from the reports, to avoid counting twice.
    */
   #chargeAnswers(bytes: number): void {
     this.account?.charge('requests', bytes)
@@ -453,8 +454,8 @@ export abstract class ResourceHold extends Holding {
   }
 
   /**
-   * Returns whether this hold cannot be released while the given request waits, because the same owner or task has
-   * both. The deadlock search uses it.
+   * Returns whether the lock or permits stay held for as long as the given request waits. That is so if the holder (an
+   * owner, or one of its tasks) is the one that waits. The deadlock search uses this method.
    */
   isKeptBy(waiter: Waiter): boolean {
     if (waiter.owner !== this.owner) return false
@@ -534,13 +535,14 @@ export abstract class Waiter implements Row, Timed {
   readonly waitMs: number
   readonly priority: number
   /**
-   * The cluster time at which the wait times out, or Infinity if it has no timer. For a wait without a time limit, it
-   * is the time at which the wait becomes overdue, which widens the deadlock search.
+   * The cluster time at which the wait times out, or Infinity if it has no timer. A wait without a time limit may also
+   * have a deadline. It does not end then, but is searched for deadlocks again with a stricter rule (see
+   * `wait/overdue.ts`).
    */
   deadlineMs: number
   /**
-   * True if this lock request without a time limit has waited for so long that the deadlock search assumes that it
-   * keeps the older locks of its owner. See `wait/overdue.ts`.
+   * True if this lock request has no time limit and has waited for long. The deadlock search then assumes that the
+   * owner cannot release its older locks until this request ends, even if other tasks took them. See `wait/overdue.ts`.
    */
   isOverdue = false
   /**
@@ -607,8 +609,9 @@ export abstract class Waiter implements Row, Timed {
   }
 
   /**
-   * The number of steps that the deadlock search counts for each edge of this request. A request for many locks costs
-   * no more in total than one for 64 names. Otherwise a few such requests would use up the step limit of every search.
+   * The cost of following one edge of this request, counted against the step limit of the deadlock search. It is 1, or
+   * less for a request with more than 64 locks, so that the request costs no more than one with 64. Otherwise a few
+   * large requests would use up the limit of every search.
    */
   get stepWeight(): number {
     return this.claims.length > FEW_LOCKS_MAX ? FEW_LOCKS_MAX / this.claims.length : 1
@@ -628,8 +631,8 @@ export abstract class Waiter implements Row, Timed {
   }
 
   /**
-   * Returns the blocked owners that hold the license units this request needs, provided that all other owners together
-   * could not release enough units. The list is empty if they could, or if the request waits only for locks or permits.
+   * For the deadlock search: returns the stuck owners whose license units this waiting request needs. The list is empty
+   * if the owners that are not stuck could release enough units, or if the request waits only for locks or permits.
    */
   lackBecauseOf(_isStuck: (owner: Owner) => boolean): readonly Lack[] {
     return NO_LACK

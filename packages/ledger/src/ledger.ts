@@ -194,8 +194,8 @@ export class Ledger {
   }
 
   /**
-   * Returns whether this ledger's log has reached the given position (`reached`), lacks it (`lost`), or cannot check it
-   * because it is too old (`past`).
+   * Compares a log position that a client has seen with this ledger's log. Returns `reached` if the log includes the
+   * position, `lost` if it does not, or `past` if the position is too old to check.
    */
   verdictOn(position: Position): PositionVerdict {
     return verdictOnPosition(this.#core, position)
@@ -223,9 +223,9 @@ export class Ledger {
   }
 
   /**
-   * Describes a detected start of the cluster from old data, while counters still wait for an administrator to release
-   * them. If the cluster has no counter, an administrator must accept the loss instead. Undefined if nothing is
-   * pending.
+   * The report that the cluster has started from old data and lost log entries, for as long as an administrator must
+   * still act. The administrator must unblock all counters, or accept the loss if there is no counter. Undefined if no
+   * action is needed.
    */
   get unresolvedSetBack(): ResultOf<'status'>['status']['setBack'] {
     const { loss } = this.#core
@@ -316,8 +316,8 @@ export class Ledger {
     if (session === undefined) return refuse('sessionUnknown', { session: command.session })
     if (!session.detached) return refuse('badKey')
     const { body, operation } = command
-    // An owner's lease takes memory too. If the namespace is at its memory limit, a new owner cannot get the lease that
-    // it asks for, and then its command must be refused.
+    // Check whether the command asks for a lease that cannot be granted: its owner is new, and the namespace has
+    // reached its memory limit. A lease takes memory, so such a command is refused.
     const lacksLease =
       leaseMs > 0 &&
       'owner' in operation &&
@@ -570,8 +570,8 @@ export class Ledger {
   }
 
   /**
-   * The count of numbers that were set aside as in doubt (possibly on a document), because they would otherwise keep
-   * failing and block their counters.
+   * The count of sequence numbers that are no longer offered, because they may already be on a document. If they were
+   * offered, each attempt to use them would fail and block their counters.
    */
   get numbersSetAside(): number {
     return this.#state.sequences.doubts.setAside
@@ -671,9 +671,9 @@ export class Ledger {
   }
 
   /**
-   * Returns the license key in force: its serial number, canonical JSON and signature, and the current time of the
-   * license calendar. It is called on every timer tick. `hardlockFile` is present if the list of hardlocks (USB or TPM
-   * keys) of a newer license key applies instead.
+   * Returns the license key in force (its serial number, canonical JSON and signature), and the time by which its
+   * validity is judged. It is called on every timer tick. `hardlockFile` is a newer license key, present if the
+   * hardlocks (USB or TPM keys) that it lists apply instead of those of the key in force.
    */
   licenseKey(): { serial: number; body: string; signature: string; nowMs: number; hardlockFile?: KeyFile } {
     const { validity } = this.#state.licenses

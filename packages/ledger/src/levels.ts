@@ -55,8 +55,9 @@ export const PATTERN_LEVEL = 4
 export const FEATURE_LEVEL = 4
 
 /**
- * From this feature level on, a counter stores its first number and when its free numbers last changed. Also, the
- * record of a confirmed or rolled-back reservation stores which reservations were made after it.
+ * From this feature level on, a counter stores its first number, and the time at which its list of free numbers last
+ * changed. Also, the record of a confirmed or rolled-back reservation stores the id from which reservations are newer
+ * than that outcome.
  */
 export const RECONCILE_LEVEL = 5
 
@@ -73,8 +74,9 @@ export const EXPECTATION_LEVEL = 5
 export const TASK_LEVEL = 6
 
 /**
- * From this feature level on, when a lock request without a time limit has waited for long, the deadlock search assumes
- * that the locks of its owner's other tasks stay held too. See `wait/overdue.ts`.
+ * From this feature level on, the deadlock search uses a stricter rule for a lock request that has no time limit and
+ * has waited for long. It assumes that the owner cannot release its older locks until the request ends, even if other
+ * tasks took them. See `wait/overdue.ts`.
  */
 export const OVERDUE_LEVEL = 7
 
@@ -85,8 +87,8 @@ export const OVERDUE_LEVEL = 7
 export const SCOPED_LEVEL = 8
 
 /**
- * From this feature level on, when an owner takes the same lock several times, each grant keeps its own token and mode,
- * even if the owner takes or downgrades other grants.
+ * From this feature level on, when an owner takes the same lock several times, each grant keeps its own fencing token
+ * and mode (shared or exclusive). Taking the lock again, or downgrading one grant, does not affect the other grants.
  */
 export const OVERLAP_LEVEL = 8
 
@@ -132,15 +134,15 @@ export const JOB_WAIT_LEVEL = 8
 export const REVOKED_GRANT_LEVEL = 8
 
 /**
- * From this feature level on, a borrowed license shares one unit with a sign-in of the same user and has a business
- * group, and the rule `borrowMax` counts units instead of loans.
+ * From this feature level on, a license that a user borrows for offline use shares one unit with that user's sign-in,
+ * and belongs to a business group. Also, the rule `borrowMax` counts units instead of loans.
  */
 export const SHARED_LOAN_LEVEL = 6
 
 /**
- * From this feature level on, a license grant does not count as idle while its owner uses locks or numbers, or while
- * units of its lease are taken and returned. Also, an `idle` rule for all products does not apply to licenses for
- * processor cores.
+ * From this feature level on, a license grant does not reach its idle timeout while its owner uses locks or numbers, or
+ * takes and returns units of a leased block. Also, the administrator's `idle` rule applies to licenses for processor
+ * cores only if the rule names that product.
  */
 export const ACTIVITY_LEVEL = 6
 
@@ -208,8 +210,9 @@ export const WHOLE_REFUSAL_LEVEL = 5
 export const TABLE_CHECK_LEVEL = 6
 
 /**
- * From this feature level on, each ERP database has its own marks (rows that show how recent its table of numbers is).
- * Only the table that receives the documents, and not a copy of it, can prove a data loss.
+ * From this feature level on, the cluster distinguishes an ERP database from its copies when clients check the table of
+ * issued numbers in it. Marker rows show how recent each table is. Missing rows prove a data loss only in the real
+ * database, which receives the documents.
  */
 export const PROOF_LEVEL = 7
 
@@ -238,9 +241,9 @@ export const EVIDENCE_LEVEL = 7
 export const DISMISSAL_LEVEL = 7
 
 /**
- * From this feature level on, a seed (a program's last used number) from an earlier period does not set the start of a
- * new period's counter. Also, the ledger reports a counter that starts suspiciously high, and a program whose `spec`
- * differs from the sequence's.
+ * From this feature level on, the counter of a new period ignores a seed (the last used number, as a program reports
+ * it) that belongs to an earlier period. Also, the ledger reports a counter that starts suspiciously high, and a
+ * program that sends a different definition (`spec`) for an existing sequence.
  */
 export const SEED_LEVEL = 7
 
@@ -296,15 +299,16 @@ export const PERIOD_PREFIX_LEVEL = 6
 export const EMERGENCY_CLOSURE_LEVEL = 8
 
 /**
- * From this feature level on, a recorded range of numbers that clients issued in emergency mode is split if another
- * record has a value inside it that normal counting skips. For example, 10 follows 09, but `09..10` is not stored as
- * one range if `0A` has its own record.
+ * From this feature level on, numbers that clients issued in emergency mode (without the cluster) are not merged into a
+ * range that would enclose another gap record. For example, 10 follows 09, but `0A` sorts between them. So `09..10` is
+ * not stored as one range if `0A` has its own record.
  */
 export const LEFT_OUT_LEVEL = 8
 
 /**
- * From this feature level on, the ledger assumes two copies of an ERP's table of numbers only while clients report from
- * both. Below it, a different server address is enough: see `frozen/table-rule.ts`.
+ * From this feature level on, the ledger concludes that an ERP database exists twice (the real one and a copy) only
+ * while clients report from both. Below this level, a report from a different server address is enough: see
+ * `frozen/table-rule.ts`.
  */
 export const LONE_TABLE_LEVEL = 8
 
@@ -372,8 +376,8 @@ export const SOLE_INSTALLATION_LEVEL = 4
 export const QUANTITIES_LEVEL = 4
 
 /**
- * From this feature level on, `member.set` ignores a member that was removed. Below it, members of the previous version
- * may be in the cluster, and their ledgers would differ.
+ * From this feature level on, the command `member.set` ignores a member that was removed. Below it, the command adds
+ * that member again, because members of the previous version do that, and all ledgers must be equal.
  */
 export const KNOWS_REMOVED_LEVEL = 3
 

@@ -178,13 +178,13 @@ export const RULE_VERSIONS_MAX: Wire['ruleVersionsMax'] = 50
 export const PARTS_PER_BUNDLE_MAX: Wire['bundlePartsMax'] = 16
 
 /**
- * The maximum number of namespaces that are stored for a named-user license unit. In further namespaces, its user is
- * listed only while signed in.
+ * The maximum number of namespaces that a named-user license unit records as used by its user. In any namespace beyond
+ * this limit, lists show that user only while the user is signed in there.
  */
 export const SEAT_NAMESPACES_MAX = 2_000
 /**
- * A counter sets a rolled-back number aside as in doubt if a stored document already has that number, but only while it
- * has fewer numbers in doubt than this limit. After a large import of documents, the counter must jump past their
- * numbers instead.
+ * The maximum count of numbers in doubt up to which a counter sets further numbers aside. A rolled-back number is set
+ * aside (marked as in doubt, and not offered again) if a stored document already has it. If more numbers collide, as
+ * after a large import of documents, the counter must jump past them instead.
  */
 export const SET_ASIDE_MAX = 1_000

@@ -37,8 +37,8 @@ export type Work =
       readonly namespace: string
       readonly after: string
       /**
-       * The job's progress within the next counter: that counter's numbers in doubt (possibly on a document) up to this
-       * value have been flagged as dating from before the restore.
+       * The position at which the job continues within a partly processed counter. The job flags each number in doubt
+       * (possibly on a document) as older than the restore, and has done so up to this number.
        */
       readonly marked: string
       readonly index: number
@@ -46,8 +46,8 @@ export type Work =
     }
   | { readonly kind: 'accept'; readonly prefix: string; readonly after: string; readonly index: number }
   /**
-   * A job that copies the counters of the namespace `from` into the test namespace `namespace`. `after` is first a key
-   * of `namespace`, while its own counters are reset, and then a key of `from`.
+   * A job that first resets the counters of the test namespace `namespace`, and then copies the counters of the
+   * namespace `from` into it. `after` is the key of the last counter that was reset or copied.
    */
   | {
       readonly kind: 'copy'
@@ -162,10 +162,10 @@ export class Jobs {
   }
 
   /**
-   * Records that a job has run a step, and when the next step is due.
+   * Records that a job has run a step, and when the next step of any job is due. A finished job is removed, so the due
+   * time is then stored in the first job of the queue.
    *
-   * @param rest the remaining work, or undefined if the job is finished. The first job in the queue then stores
-   *   `dueMs`.
+   * @param rest the remaining work, or undefined if the job is finished
    */
   noteStep(job: Job, rest: Work | undefined, dueMs: number): void {
     if (rest === undefined) {

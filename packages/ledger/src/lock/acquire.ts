@@ -20,8 +20,8 @@ import { Passing } from './passing.ts'
 // `lock.acquire` takes all requested locks or none. Each lock has a strict first come, first served queue.
 //
 // - A lock that the owner already holds in a sufficient mode is granted again (re-entrance).
-// - Any other lock is free if no holder, lock-delay or waiting request blocks it. `passing.ts` has the exception for
-//   waiting requests.
+// - Any other lock is free if no holder, waiting request or lock-delay (the pause after a holder's session expires)
+//   blocks it. To avoid a deadlock, a request may overtake waiting requests: see `passing.ts`.
 // - A shared holder that asks for exclusive mode is upgraded if it is the only holder. It goes ahead of the queue,
 //   which waits for it anyway. An upgrade never waits, because two upgrades would wait for each other.
 // - If all requested locks are re-entered, the answer has the largest of their tokens. Otherwise all get one new token.

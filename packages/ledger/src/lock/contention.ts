@@ -24,8 +24,8 @@ export interface LockContention {
   readonly owner: string
   readonly heldSinceMs: number
   /**
-   * The time until which the lock was meant to stay held without a sign of life from its holder, as with a lease. For a
-   * session with a connection, it is the start of the hold.
+   * The time until which the holder has asked to keep the lock, through a lease or its session's lifetime. Only a
+   * session without a connection can ask for that. For any other session, this is the time at which it took the lock.
    */
   readonly leasedUntilMs: number
   /**
@@ -158,9 +158,9 @@ function isBlockedByHold(claim: Claim, hold: LockHold): boolean {
 }
 
 /**
- * Returns whether a waiting owner only exists to keep the holder's lock for a minimum time. `lock run --at-least`
- * queues a session without a connection behind itself, with the same client and owner names. No work waits in that
- * session, so it is not contention.
+ * Returns whether a waiting owner is only a placeholder of the command `lock run --at-least`. To keep a lock for a
+ * minimum time, that command queues a second request for its own lock. The request has the same client and owner names,
+ * in a session without a connection. No real work waits for it, so it does not count as contention.
  */
 function isMinimumTimeKeeper({ name, session }: Owner, holder: Owner): boolean {
   return (

@@ -33,7 +33,8 @@ export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
 function sharedCountAfter(hold: LockHold, { token, mode }: RequestOf<'lock.downgrade'>): number {
   if (token === undefined && mode === undefined) return hold.count
   const wasShared = mode === 'shared' || (token !== undefined && token < hold.upgradeToken)
-  // Downgrading an exclusive grant adds one to the count of the lock's shared grants. If the grant was already shared,
-  // only ensure a count of at least 1, because an earlier release without a mode may have lowered the count wrongly.
+  // Return the owner's new count of shared grants of the lock: one more if the downgraded grant was exclusive. If it
+  // was already shared, keep the count, but make it at least 1. The count may be too low, because a release that names
+  // no mode is assumed to release a shared grant.
   return wasShared ? Math.max(1, hold.sharedCount) : hold.sharedCount + 1
 }

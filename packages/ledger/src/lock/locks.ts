@@ -88,8 +88,8 @@ export class Locks {
     core.rows.mark(lock)
     core.emitToken('lock.downgraded', session.namespace, nameOf(lock.key), session.id, owner.name, token)
     this.waiters.touch(lock)
-    // Schedule a deadlock search for the owner. Another of its threads may be waiting for exclusive access, and then
-    // also waits for the owners that get the shared lock.
+    // Schedule a deadlock search for the owner, because its lock has become shared and other owners can get it too. If
+    // another thread of the owner waits for exclusive access, it must then also wait for these owners.
     if (lock.firstClaim !== undefined) this.waiters.suspect(owner)
   }
 

@@ -40,9 +40,9 @@ export function ownHolds(locks: Locks, session: Session, request: Request): OwnH
 }
 
 /**
- * Returns whether a fencing token can belong to the owner's current hold on a lock. A new hold gets a new token, so a
- * token below the hold's first one is from an earlier hold. Newer tokens are accepted, because a `bundle` operation
- * that only re-enters the lock answers with a newer token than the lock has.
+ * Returns whether a fencing token can belong to the owner's current hold on a lock. A token below the hold's first
+ * token is from an earlier hold, and is rejected. Any later token that was issued is accepted. The reason is that a
+ * `bundle` operation always returns a new token, which is not stored in a lock that the owner already held.
  */
 function isOfHold({ core }: Locks, hold: LockHold, token: number): boolean {
   return core.level >= OVERLAP_LEVEL && token >= hold.firstToken && token <= core.token

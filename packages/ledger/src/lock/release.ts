@@ -4,9 +4,10 @@ import type { LockHold } from './lock.ts'
 import type { Locks } from './locks.ts'
 import { type OwnHolds, ownHolds } from './own-holds.ts'
 
-// `lock.release` subtracts one from the re-entrance count of each named lock, and frees the lock at zero. When its last
-// exclusive grant is released, a lock that is still held becomes shared. Grants can have the same token, so a request
-// without `mode` is assumed to release a shared grant.
+// `lock.release` subtracts one from the re-entrance count of each named lock, and frees the lock at zero. If the owner
+// releases its last exclusive grant and still has shared ones, the lock becomes shared. The token cannot identify the
+// released grant, because several grants can have the same token. So a request without `mode` is assumed to release a
+// shared grant, if there is one.
 
 /**
  * The answer of nearly every lock release: one lock, with no grant left. All such releases share this object, so it
@@ -40,8 +41,9 @@ function releaseOne(locks: Locks, hold: LockHold, mode: LockMode | undefined): n
     return hold.count
   }
   locks.drop(hold, 0)
-  // Schedule a deadlock search for the owner. Another of its threads may be waiting for the released lock, and must
-  // queue behind other owners from this point on.
+  // Schedule a deadlock search for the owner that released the lock. Another of its threads may be waiting for the same
+  // lock. That thread could skip the queue while its owner was a holder, but must wait behind other owners from here
+  // on.
   if (hold.resource.firstClaim !== undefined) locks.waiters.suspect(hold.owner)
   return 0
 }

@@ -5,9 +5,9 @@ import type { Duty } from '../operation.ts'
 import { DONE, invalid } from '../result.ts'
 
 /**
- * Adds a member to the ledger's list, or updates the addresses of one that has moved. A removed member stays removed,
- * although a leader may have seen its new address before the removal was applied. Otherwise it would be in the list but
- * in no Raft configuration, and could never be removed again.
+ * Adds a member to the ledger's list, or updates the addresses of one that has moved. The command is ignored for a
+ * removed member, because a leader may propose an address change before the removal is applied. If the member were
+ * added again, it would be in the list but not in the Raft configuration, and could never be removed.
  */
 export const memberSet: Duty<'member.set'> = ({ core, members }, request) => {
   const { id, name, by = '' } = request
@@ -49,8 +49,8 @@ export const leaderPlanned: Duty<'leader.planned'> = ({ members }, { id, atMs, b
 }
 
 /**
- * Ends the drain of a member when its time is over. The command is ignored if the member was undrained, or drained
- * again with another end, after the leader proposed it.
+ * Ends a member's drain (the period in which it avoids leadership) when the time is over. The command is ignored if the
+ * drain was ended, or got another end time, after the leader proposed the command.
  */
 export const memberDrainEnded: Duty<'member.drainEnded'> = ({ members }, { id, endsMs }) => {
   const member = members.table.get(id)

@@ -19,8 +19,8 @@ export class Member implements Row {
   /** The number of times that this member has started, as far as it has reported. It never decreases. */
   starts = 0
   /**
-   * The id of the member's latest process run (one start). Two different ids with the same count of starts reveal an
-   * old copy of its data directory.
+   * The id of the member's latest process run (one start). If two runs report the same count of starts under different
+   * ids, the member was started from an old copy of its data directory.
    */
   run = ''
   /**

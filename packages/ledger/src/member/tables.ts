@@ -12,8 +12,8 @@ const shape = numbered(
     drainedMs: ms,
     drainForMs: count,
     /**
-     * The cluster time at which the member's drain ends. 0 if the member is not drained, or the drain has no time
-     * limit.
+     * The cluster time at which the member's drain (the period in which it avoids leadership) ends. 0 if the member is
+     * not drained, or the drain has no time limit.
      */
     drainEndsMs: ms,
     starts: count,

@@ -30,9 +30,9 @@ export class StoredAnswer implements Row {
   /** The estimated memory that this answer takes beyond an ordinary one, because it lists many numbers or locks. */
   readonly extraBytes: number
   /**
-   * The estimated total memory of this answer after a restart, when it shares no strings with other rows. It is 0 for a
-   * successful request of a session with a connection. The next request acknowledges such an answer, and a fixed
-   * estimate for each answer covers clients that do not acknowledge.
+   * The estimated total memory of this answer, assuming that it shares no strings with other rows, as after a restart.
+   * It is 0 for a successful answer in a session with a connection, because the client's next request normally
+   * acknowledges and deletes it. If the client does not, a separate fixed estimate per answer counts the memory.
    */
   readonly bytes: number
   /**

@@ -12,8 +12,8 @@ export const sessionClose: SessionCommand<'session.close'> = {
   look: () => READY,
 
   take(state, session) {
-    // A client uses this largest request id to close a session that it already had to treat as lost. Record such a
-    // close as a lost session.
+    // Record the session as lost if the close request has the largest possible id. A client uses that id as a signal
+    // that it had already given up the session before it could close it.
     if (session.lastId === Number.MAX_SAFE_INTEGER) recordLoss(state, session)
     closeSession(state, session)
     return DONE

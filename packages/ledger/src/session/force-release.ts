@@ -30,8 +30,9 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
       const { owner } = holding
       const { id, namespace, client } = owner.session
       releaseHolding(state, holding, 0, 'forced')
-      // Schedule a deadlock search for the owner. Another of its threads may be waiting for the released lock, and must
-      // queue behind other owners from this point on.
+      // Schedule a deadlock search for the owner that lost the lock. Another of its threads may be waiting for the same
+      // lock. That thread could skip the queue while its owner was a holder, but must wait behind other owners from
+      // here on.
       if (holding.isWaitedFor) state.waiters.suspect(owner)
       state.core.emitReason('holding.taken', namespace, name, id, owner.name, kind, reason)
       const user = state.core.level >= INCIDENT_LEVEL && owner.name !== '' ? ` [${owner.name}]` : ''

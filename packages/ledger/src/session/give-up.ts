@@ -115,8 +115,8 @@ export const endSessionsStep: Step<'endSessions'> = (state, job) => {
 }
 
 /**
- * A cache of the holdings that each ending session had when this member began to release them in steps, the oldest
- * last. It only saves sorting them again in each step.
+ * A cache of the holdings (locks, numbers and so on) that a background job must still release for each ending session.
+ * The oldest holding is last. The cache only avoids sorting the holdings again in each step of the job.
  */
 const remainingHoldings = new WeakMap<Session, Holding[]>()
 

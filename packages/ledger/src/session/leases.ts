@@ -29,8 +29,8 @@ export function renewLease(
   if (leaseMs === 0) return
   const againMs = core.timeMs + REPEAT_WAIT_WITHIN_MS
   let silentMs = asked.waitMs < 0 ? againMs : core.timeMs + asked.waitMs
-  // Count the lease from the end of the owner's longest wait, because another of its requests may wait longer than the
-  // current one.
+  // Start the owner's lease when the last of its waiting requests times out, so that the lease cannot expire during a
+  // wait.
   for (const { waitMs, deadlineMs } of waitersOf(session.owners.get(owner))) {
     silentMs = Math.max(silentMs, waitMs < 0 ? againMs : deadlineMs)
   }

@@ -48,8 +48,9 @@ export function checkOutstanding(
     // memory.
     if (call !== undefined && (grantingOperations.has(op) || op === 'license.checkout')) return full
   }
-  // Choose which of the session's items count against the memory limit. Its waiting requests count only if the new
-  // command may wait too. A command such as a release ends waits, so only many stored answers can cause its refusal.
+  // The namespace's memory for requests is full, so the command is refused if the session has many stored answers and
+  // waiting requests. Count the waiting requests only if the new command may wait too. They must not block a command
+  // such as a release, which ends waits.
   const counted = 'waitMs' in operation ? outstanding : session.answers.size
   return counted < BLOCK_SIZE ? undefined : full
 }

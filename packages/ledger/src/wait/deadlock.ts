@@ -5,13 +5,14 @@ import { KnotSearch } from './knot.ts'
 
 /**
  * Searches for a deadlock: a cycle of waiting requests. A request waits for the owners whose holds block it, and so for
- * everything that these owners wait for. In each queue where its position counts, it also waits for the requests ahead
- * of it. A cycle closes at a hold of the starting owner, or at a request that is queued behind the starting request.
- * The search is breadth first, so it finds a shortest cycle. It follows edges in the order of claims, holders, and the
- * waiting requests of each holder.
+ * everything that these owners wait for. It also waits for the requests ahead of it in each queue that it may not skip.
+ * A cycle is found when the search returns to a hold of the starting owner, or to the starting request. The search is
+ * breadth first, so it finds a shortest cycle. It follows edges in a fixed order: by requested resource, then by
+ * holder, then by that holder's waiting requests.
  *
- * A hold of the whole owner depends on all waiting requests of that owner. A lock of one task depends only on the
- * requests of that task (`isKeptBy`), so tasks that take one lock each are in no cycle. `overdue.ts` has the exception.
+ * Normally, an owner is assumed to release nothing while any of its requests waits. But if a lock belongs to one task
+ * (a concurrent flow of work) of the owner, only the requests of that task delay its release (`isKeptBy`). So tasks
+ * that take one lock each are in no cycle. `overdue.ts` has a stricter rule for long waits.
  *
  * A holder of semaphore permits blocks a request only if the request cannot be met without these permits. So every
  * cycle that is found is real, but a cycle through permits that any of several holders could release ends only by
@@ -24,7 +25,10 @@ export class DeadlockSearch {
   readonly #knots: KnotSearch
   #searchId = 0
   #steps = 0
-  /** The number of search steps that each edge costs, for the waiting request whose edges are being followed. */
+  /**
+   * The cost of following one edge of the waiting request that the deadlock search is visiting. It is counted against
+   * the search's step limit.
+   */
   #weight = 1
 
   constructor(stepsMax: number) {
@@ -63,8 +67,9 @@ export class DeadlockSearch {
     const { cycle, hasChoice } = this.#round(owner, starts)
     if (cycle !== undefined) return cycle
     if (starts.length > 1) {
-      // Repeat the search from single requests of the owner. A search from several requests at once cannot detect a
-      // cycle that ends at the queue position or the task's lock of one particular request.
+      // Repeat the deadlock search from each of the owner's waiting requests separately. The search from all of them
+      // together misses two kinds of cycle: one that returns to a request's place in a queue, and one that returns to a
+      // lock held by that request's task.
       for (const start of starts) {
         const mayClose = hasWaiterBehind(start) || start.within.length > 0 || start.isOverdue
         const late = mayClose ? this.#round(owner, [start]).cycle : undefined

@@ -19,7 +19,10 @@ import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 export class KnotSearch {
   readonly #stepsMax: number
   #steps = 0
-  /** The number of search steps that each edge costs, for the waiting request whose blockers are being collected. */
+  /**
+   * The cost of checking one blocker of the waiting request that the deadlock search is visiting. It is counted against
+   * the search's step limit.
+   */
   #weight = 1
 
   constructor(stepsMax: number) {
@@ -73,8 +76,9 @@ export class KnotSearch {
   }
 
   /**
-   * Returns the holds, license units and earlier requests that block a waiting request. A blocker counts only if it
-   * depends on a request in `stuck`, or on any waiting request if `stuck` is undefined.
+   * Returns the holds, license units and earlier requests that block a waiting request. A blocker is included only if
+   * it cannot go away until one of the requests in `stuck` ends. If `stuck` is undefined, every waiting request counts
+   * as stuck.
    */
   #obstacles(waiter: Waiter, stuck: ReadonlySet<Waiter> | undefined): readonly Obstacle[] {
     const found: Obstacle[] = []

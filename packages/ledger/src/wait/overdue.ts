@@ -1,9 +1,11 @@
 import { type Owner, ResourceHold } from '../graph.ts'
 
-// The time after which a lock request without a time limit becomes overdue. A client cannot always detect which task
-// holds a lock, so a request's list of held locks (`within`) may be incomplete, and a deadlock would last forever. So
-// the deadlock search assumes that an overdue request keeps every lock that its owner held before the request began,
-// except locks whose task the client tracks.
+// The time after which the deadlock search uses a stricter rule for a lock request that has no time limit.
+//
+// Each request lists the locks that its task holds (`within`). A client cannot always detect which task holds a lock,
+// so the list may be incomplete, and a deadlock could remain undetected forever. So after this time, the search assumes
+// that the request's task holds every lock that the owner took before the request. Locks whose task the client tracks
+// exactly are excepted.
 
 export const OVERDUE_MS = 10_000
 

@@ -1,8 +1,8 @@
 import type { Resource, Waiter } from '../graph.ts'
 
-// The order of a lock queue never causes a deadlock. If a cycle leads through a queue position, the request that keeps
-// the others waiting "passes": from then on it waits only for the lock's holders. Older requests that can be granted
-// still go first, and later requests stay behind it.
+// A request may overtake a lock's queue if the order of that queue would cause a deadlock. This applies to a request in
+// a cycle that blocks others, and itself waits only because of its place in the queue. From then on, it waits only for
+// the lock's holders. Older requests that can be granted still go first, and later requests stay behind it.
 
 /** An index, by lock, of the waiting requests that may overtake the lock's queue to avoid a deadlock. */
 export class Passers {
@@ -28,9 +28,9 @@ export class Passers {
 }
 
 /**
- * Returns a waiting request together with the earlier requests of its owner in the same queues. They must overtake
- * these queues together. Otherwise an earlier request would be answered first, but with re-entrance count 2, and
- * clients interpret this order as a lost lock.
+ * Returns a request that will overtake lock queues, together with its owner's earlier requests in the same queues. They
+ * must overtake together, so that the earlier request is granted first. Otherwise the client would get re-entrance
+ * count 2 before count 1, and would conclude that it has lost the lock.
  */
 export function withEarlierOwnWaiters(waiter: Waiter): Waiter[] {
   const found: Waiter[] = []

@@ -236,8 +236,8 @@ export class Waiters {
     owners.set(owner.name, owner)
     this.#complete(waiter, waiter.take())
     if (owner.firstWaiter === undefined) return
-    // The owner may re-enter a lock that it has just got, ahead of the queue. So if that lock has a queue, the owner's
-    // other waiting requests must be checked.
+    // Find out whether other requests wait for a lock that was just granted. Some may be from the same owner. These can
+    // then re-enter the lock without waiting for their turn, so they must be checked for a grant.
     const isWanted = waiter.claims.some(({ resource }) => resource.firstClaim !== undefined)
     if (isFirstHold && isWanted) this.#nominateAllOf(owner)
     this.suspect(owner)
@@ -254,8 +254,8 @@ export class Waiters {
       const { resource } = claim
       const wasFirst = resource.firstClaim === claim
       resource.removeClaim(claim)
-      // If the removed request was first in the queue, check the next one for a grant. No other request can benefit,
-      // because queue positions do not matter to owners that already hold the lock.
+      // If the removed request was first in the queue, check the new first request for a grant. The others need no
+      // check: they either still wait behind it, or may skip the queue and so were not blocked by the removed request.
       if (wasFirst && resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
     }
   }

@@ -34,8 +34,8 @@ export class Metrics {
 
   /**
    * Returns the metrics that a client with restricted rights may see. A value with the label `namespace` is included
-   * only if the client may use that namespace and has no restriction by name, because the other labels may contain any
-   * name in the namespace.
+   * only if the client may use that whole namespace. A client that is limited to certain names in it does not get the
+   * value, because its other labels could reveal other names.
    */
   async #visibleTo({ mayUse, hasNames }: Restriction): Promise<Registry> {
     const registry = new Registry()

@@ -110,8 +110,8 @@ export interface Part {
   /** Called when a member, possibly the local one, was removed from the cluster. Its id is never used again. */
   memberRemoved?(id: number): void
   /**
-   * Called on the leader after each round of health checks, with the findings (detected problems). The round may have
-   * failed, so `mayRemain` tells whether a finding that the round lacks can still exist.
+   * Called on the leader after each round of health checks, with the problems that it found. Some checks may have
+   * failed to run, so a problem that is not listed may still exist. Use `mayRemain` to find out.
    */
   evaluated?(round: FindingRound): void
   /** Called when all responses of the current event loop turn have been produced. */

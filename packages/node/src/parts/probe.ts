@@ -10,7 +10,10 @@ export interface Probe extends ReplicaProbe {
   /** Called when the member has started Raft and takes part in its cluster. */
   started(replica: Replica): void
   leadership(now: Leadership): void
-  /** Called when the member rejoins without a vote, because other members remember more of its data than it has. */
+  /**
+   * Called when the member rejoins without a vote because it has lost data: its disk has less than the other members
+   * have recorded for it.
+   */
   lostVote(): void
   /** Called when a member that had rejoined without a vote is promoted to voter, and the promotion is on its disk. */
   votesAgain(): void

@@ -8,15 +8,16 @@ const PREFIX = 'tranca_'
  */
 const SAMPLE_MS = 100
 /**
- * A very long interval for prom-client's own sampling of the event loop delay. That sampling cannot be disabled, and
- * its values are not used because they include the interval.
+ * A very long interval for prom-client's own sampling of the event loop delay, because that sampling cannot be
+ * disabled. Its results are not used, because they count the sampling interval as part of the delay.
  */
 const UNUSED_SAMPLE_MS = 600_000
 
 /** Registers the metrics of the process itself: memory, processor and event loop. */
 export function measureProcess(register: Registry): void {
   collectDefaultMetrics({ register, prefix: PREFIX, eventLoopMonitoringPrecision: UNUSED_SAMPLE_MS })
-  // Remove the gauges whose `_total` suffix wrongly suggests a counter. Other metrics give the same numbers by type.
+  // Remove three of prom-client's default gauges, because their `_total` suffix wrongly suggests a counter. Its other
+  // gauges give the same numbers, split by type.
   for (const what of ['handles', 'requests', 'resources']) {
     register.removeSingleMetric(`${PREFIX}nodejs_active_${what}_total`)
   }

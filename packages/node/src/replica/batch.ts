@@ -2,9 +2,9 @@ import { format1Mark } from '@tranca/storage'
 import { NodeError } from '../errors.ts'
 
 /**
- * The version of the binary format of a Raft log entry. An entry carries all commands of one event loop turn, each with
- * the bytes that its client sent (docs/internals/requests.md, "How a request flows"). The numbers in parentheses are
- * sizes in bytes. A duty is a command that the leader itself proposes.
+ * The version of the binary format of a Raft log entry. An entry carries a batch of commands, each with the bytes that
+ * its client sent (docs/internals/requests.md, "How a request flows"). The numbers in parentheses are sizes in bytes. A
+ * duty is a command that the leader itself proposes.
  *
  *     entry    = version(1) timeMs(8) wallMs(8) item*
  *     item     = 0x01 session(6) generation(4) length(4) request-bytes

@@ -24,8 +24,8 @@ export function addChange(
 }
 
 /**
- * Builds the membership change that promotes a learner to voter. `mark` names the member and the number of its process
- * start. The member votes again only after it sees a promotion with that start number.
+ * Builds the membership change that promotes a learner to voter. `mark` has the member's id and its count of process
+ * starts. The member begins to vote only when it sees a promotion with the count that it expects.
  */
 export function promoteChange(mark: RequestOf<'member.promoted'>['mark'], by?: string): ConfChange {
   return change('addNode', mark.id, { op: 'member.promoted', mark, ...(by !== undefined && { by }) })

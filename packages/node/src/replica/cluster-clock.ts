@@ -35,9 +35,9 @@ export class ClusterClock {
   }
 
   /**
-   * Records a timer tick, and lets the cluster time advance only up to `nextTickMs`. After a pause, the process first
-   * reads the requests that waited in its sockets. The time in their Raft entry must not include the pause, because the
-   * ledger's time can never be set back.
+   * Records a timer tick, and lets the cluster time advance only up to the next one, at `nextTickMs`. This limit keeps
+   * a pause of the process out of the cluster time. After a pause, requests may be read and proposed before a tick
+   * detects the pause, and a time that is in the log cannot be taken back.
    */
   ticked(nextTickMs: number): void {
     this.#nextTickMs = nextTickMs

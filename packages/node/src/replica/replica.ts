@@ -124,8 +124,8 @@ export interface ReplicaPorts {
 
 /**
  * The main loop of a member, which connects Raft, the log and the ledger (docs/internals/requests.md, "How a request
- * flows"). All commands that arrive in one event loop turn become one Raft entry. At the end of the turn, the loop
- * writes, sends and applies everything that Raft has ready.
+ * flows"). Commands are queued, and are proposed together as one Raft entry if they fit. At the end of an event loop
+ * turn, the loop writes, sends and applies everything that Raft has ready.
  */
 export class Replica {
   readonly raft: RawNode
@@ -170,7 +170,8 @@ export class Replica {
   #startIndex = 0
   /**
    * The log index of the entry that removes this leader from the cluster, or 0. The leader proposes nothing after that
-   * entry. The remaining members may still need its vote, and it would not vote for a member with a shorter log.
+   * entry, so that its log does not grow beyond those of the others. They may still need its vote, and Raft denies a
+   * vote to a candidate with a shorter log.
    */
   #leaveIndex = 0
   #scheduled = false
@@ -520,9 +521,9 @@ export class Replica {
   }
 
   /**
-   * Applies the committed entries that were postponed in the previous event loop turn. A quorum waits for a follower's
-   * disk write, but not for the follower to apply entries, so applying starts only after the write has started. If the
-   * write runs in the main thread, applying starts after the write is finished and acknowledged to the leader.
+   * Applies the committed entries that were postponed in the previous event loop turn. A follower postpones them so
+   * that its disk write starts first: the next commit waits for that write, but not for the follower to apply entries.
+   * If the write blocks the main thread, it is finished and acknowledged to the leader before this method runs.
    */
   #applyPostponed(): void {
     const requests = this.#postponedApplies

@@ -57,7 +57,7 @@ export class Storing {
     this.#storage.log.mayBlock = role === 'follower'
   }
 
-  /** The commit index that belongs to the current contents of the local Raft log. It may not be on disk yet. */
+  /** The highest index of the local Raft log that is known to be committed. The value may not be on disk yet. */
   get commit(): number {
     return this.#hardState.commit
   }
@@ -92,9 +92,9 @@ export class Storing {
   }
 
   /**
-   * Appends a write request to the log as soon as the snapshot that is being installed is in place. Such requests keep
-   * their order, but do not wait for the previous write to finish. The reason is that the ledger applies entries that
-   * are not durable yet, and a checkpoint needs those entries in the log.
+   * Appends a write request to the log after the current snapshot installation has finished. Delayed requests are
+   * appended in order, without waiting for the previous one to become durable. They must reach the log quickly, because
+   * the ledger may already apply their entries, and a checkpoint needs the applied entries in the log.
    */
   async #appendBehind(request: StorageAppend, before: Promise<void>): Promise<void> {
     this.#deferred++
@@ -123,8 +123,9 @@ export class Storing {
    * no new term or vote, writes nothing and returns `before`.
    */
   #append({ hardState, entries }: StorageAppend, before: Promise<void>): Promise<void> {
-    // A new commit index alone does not justify a disk write, because the leader will send it again. It is stored with
-    // the next write, because an audit of the data directory can check only the entries that are recorded as committed.
+    // Skip the disk write if only the commit index has changed, because the leader sends that index again after a
+    // crash. The index is still included in the next write, because an audit of the data directory can check only the
+    // entries that are recorded as committed.
     const { term, vote } = this.#hardState
     const isVoteChanged = hardState && (hardState.term !== term || hardState.vote !== vote)
     if (hardState) this.#hardState = hardState
@@ -153,8 +154,8 @@ export class Storing {
     }
     const hardState = request.hardState ?? this.#hardState
     const { meta } = await received.incoming.finish({ hardState })
-    // Update the commit index only after the snapshot is installed. Until then, the log contains entries that the
-    // snapshot replaces, and other members would consider them committed.
+    // Adopt the new commit index only after the snapshot is installed. Before that, the log still has old entries that
+    // the snapshot replaces, and the new index would wrongly present them to other members as committed.
     this.#hardState = hardState
     this.#received = undefined
     this.#isInstalling = false

@@ -13,8 +13,9 @@ export interface Ticks {
 }
 
 /**
- * Converts the timing settings to Raft ticks. A heartbeat interval has several ticks, so that a hung leader is replaced
- * within one tick of the election timeout, and the next candidate starts only a few ticks later.
+ * Converts the timing settings to Raft ticks. A tick is a fraction of the heartbeat interval, because Raft notices a
+ * timeout only at a tick. With short ticks, an election starts almost exactly at the timeout, and the next candidate
+ * follows soon after.
  */
 export function ticksOf({ heartbeatMs, electionMs }: Config['timing']): Ticks {
   const fitting = Math.floor(heartbeatMs / limits.tickMsMin)
