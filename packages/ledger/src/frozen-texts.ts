@@ -89,8 +89,8 @@ export const expectedTexts = {
 export const CODE_WITHOUT_EXPECTATION = 'countedValue'
 
 /**
- * The text of the refusal for a request that has the field `callerGroup`, which older members do not support. It is
- * stored only below feature level 3.
+ * The text of the refusal for a license key that counts consumers by `callerGroup`, which older members do not support.
+ * It is stored only below feature level 3.
  */
 export const NO_CALLER_GROUP = 'no callerGroup until all members run this version'
 
