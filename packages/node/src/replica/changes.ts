@@ -25,7 +25,7 @@ export function addChange(
 
 /**
  * Builds the membership change that promotes a learner to voter. `mark` has the member's id and its count of process
- * starts. The member begins to vote only when it sees a promotion with the count that it expects.
+ * starts. With that count, the member checks that the promotion is for its current data directory before it votes.
  */
 export function promoteChange(mark: RequestOf<'member.promoted'>['mark'], by?: string): ConfChange {
   return change('addNode', mark.id, { op: 'member.promoted', mark, ...(by !== undefined && { by }) })
