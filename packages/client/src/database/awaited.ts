@@ -16,8 +16,8 @@ const refusal: PropertyDescriptor = {
   configurable: true,
   get(this: Promise<unknown>): never {
     readWithoutAwait.add(this)
-    // Prevent an unhandled rejection. The draw of the number continues, and fails together with its transaction. The
-    // error thrown below already reports the cause, a missing `await`.
+    // Prevent an unhandled rejection of the draw's promise, which the program has not awaited. The draw continues, and
+    // fails together with its transaction. The error thrown below already reports the missing `await`.
     this.catch(() => undefined)
     throw notAwaited()
   },
@@ -40,8 +40,9 @@ export function requireAwaitMany<T>(promise: Promise<T>): Promise<T> {
 }
 
 /**
- * Throws if the program has read the promise of a draw without `await`. That read has thrown, so the application has
- * rolled back, and its connection may already serve another transaction. The draw must not insert its row there.
+ * Throws if the program has forgotten `await` and read a property of the draw's promise. That mistake has thrown an
+ * error, so the application has rolled back, and its connection may already serve another transaction. The draw must
+ * not insert the number's row in that other transaction.
  */
 export function throwIfReadWithoutAwait(promise: Promise<unknown>): void {
   if (readWithoutAwait.has(promise)) throw notAwaited()

@@ -9,8 +9,8 @@ import type { NumberTable } from './table.ts'
 // correct for rows that one statement has inserted, because no savepoint or failover can undo only some of them.
 
 /**
- * The minimum count of rolled-back numbers that are grouped and settled as one block. Fewer numbers are settled one by
- * one, so that a number that makes every small transaction fail is still detected.
+ * The minimum count of rolled-back numbers that are returned to the cluster as one group. Fewer numbers are returned
+ * one by one, because only then can the client detect that one particular number makes every transaction fail.
  */
 const BLOCK_MIN = 10
 
@@ -52,8 +52,8 @@ export async function gatherAborted(
       }
     }
   } catch {
-    // Ignore the database error. The remaining numbers are then settled one by one, and the error is handled when it
-    // occurs again there.
+    // Ignore a database error while grouping the numbers. Each ungrouped number is later confirmed or returned with its
+    // own queries, and that code handles the error if it occurs again.
   }
   return gathered
 }

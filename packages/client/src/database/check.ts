@@ -163,8 +163,8 @@ const cases: readonly Case[] = [
       const lost = bench.transaction((transaction) =>
         transaction.use(row).then(() => transaction.connection.run('ROLLBACK')),
       )
-      // Accept any error, and not only `transactionLost`, because SQL Server itself refuses a ROLLBACK in a statement
-      // with parameters.
+      // The test transaction sends a ROLLBACK in the middle, and so must fail. Accept any error, and not only
+      // `transactionLost`, because SQL Server itself refuses a ROLLBACK in a statement with parameters.
       if ((await codeOf(lost)) === 'no error') expect('no error', 'transactionLost')
     },
   },

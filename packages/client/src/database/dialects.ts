@@ -27,8 +27,8 @@ export interface Dialect {
   readonly isUnsafe: string
   /**
    * A query for the rows that identify the database: `#database` (its id), `#server`, `#catalog` and `#schema`. It
-   * returns the columns `counter`, `serial_no` and `reservation`. The id is never read uncommitted: when two processes
-   * race to insert an id, the loser's row is in the table for a moment.
+   * returns the columns `counter`, `serial_no` and `reservation`. It reads only a committed id, because when two
+   * processes race to insert an id, the loser's uncommitted row is in the table for a moment.
    */
   readonly readIdentity: string
   readonly insertId: string
@@ -173,14 +173,15 @@ export interface Dialect {
    */
   readonly server: string
   /**
-   * A query that returns 1 if the server currently receives the table's changes by replication, and has no replica
-   * itself.
+   * A query that returns 1 if the server is a replica: it currently receives the table's changes by replication, and
+   * has no replica itself.
    */
   readonly isReplica: string
   /**
-   * The INSERT that records the current server in the table, inside the transaction of a document. If that transaction
-   * commits, the server is accepted as the real database, even if `isReplica` returns 1. The row's key includes
-   * `:reservation`, so concurrent transactions do not wait for each other.
+   * The INSERT that adds the current server to the allowed servers in `tranca_numbers`, as after a failover. It runs
+   * inside the transaction of a document. If that transaction commits, the server is accepted as the real database,
+   * even if it looks like a replica. The row's key includes `:reservation`, so concurrent transactions do not wait for
+   * each other.
    */
   readonly adoptServer: string
   /**
@@ -190,10 +191,15 @@ export interface Dialect {
   readonly keyValues: string
   readonly keySeparator: string
   /**
-   * A query for the unique keys that a key violation with `{count}` values may refer to, among the keys named in
-   * `{names}`. A value may contain the separator, so a key may have fewer than `{count}` columns. Each result row has a
-   * SELECT for that key, to which the client appends `IN (rows of values)`, and the key's number of columns. In that
-   * SELECT, `{key}` is the placeholder for the error's values, with their separators.
+   * A query that finds the unique keys that a key violation error may refer to. `{names}` is the list of possible key
+   * names, and `{count}` is the number of values in the error. A key may have fewer than `{count}` columns, because a
+   * value that contains the separator is counted as several.
+   *
+   * Each result row describes one key, with two columns:
+   *
+   * 1. A SELECT for the conflicting row, to which the client appends `IN (rows of values)`. In it, `{key}` is the
+   * placeholder for the error's values, with their separators.
+   * 2. The key's number of columns.
    */
   readonly uniqueKeys: string
   /** An SQL expression for the largest `serial_no` in byte order, regardless of the column's collation. */
@@ -307,8 +313,9 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     deleteRows: `DELETE FROM tranca_numbers WHERE ${NUMBERS} AND reservation IN ({reservations})`,
     hasRow: HAS_ROW,
     keepsRow: HAS_ROW,
-    // Only the InnoDB dialects set `locking`. They add FOR UPDATE to this query, so that a proxy that splits reads from
-    // writes sends it to the server that takes the writes.
+    // Build the query for the epoch (a string that shows a restart or failover of the database server). On MySQL and
+    // MariaDB, the only engines that set `locking`, it ends in FOR UPDATE, so that a proxy that splits reads from
+    // writes sends it to the primary.
     epoch: epoch
       ? `SELECT ${state}, ${epoch.select} AS server_epoch${locking && ' FROM DUAL FOR UPDATE'}`
       : '',
@@ -471,9 +478,9 @@ const statusOf = (name: string): string =>
   `(SELECT variable_value FROM information_schema.global_status WHERE variable_name = '${name}')`
 
 /**
- * The MariaDB status counters whose sum changes when a transaction may have been replaced by another. With autocommit
- * on, only the statements counted here can begin a transaction. With autocommit off, every rollback in the storage
- * engine is counted too, because it may have undone a whole transaction.
+ * The MariaDB status counters whose sum shows that the connection's transaction may have ended, and a new one begun.
+ * With autocommit on, a new transaction needs one of the counted statements, such as BEGIN. With autocommit off, it
+ * begins implicitly, so every rollback in the storage engine is counted too: it may have undone a whole transaction.
  */
 const MARIADB_ENDS =
   "'COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK')"
@@ -481,8 +488,9 @@ const MARIADB_ENDS =
 const sumOf = (names: string): string => `SUM(IF(variable_name IN (${names}), variable_value, 0))`
 
 /**
- * The SQL expression for the epoch string (see {@link Dialect.epoch}) on MariaDB. It reports that no savepoint is open
- * if the connection has released as many savepoints as it has set.
+ * The SQL expression for the epoch on MariaDB: a string that shows a restart of the server or a rollback (see
+ * {@link Dialect.epoch}). Its last word is 1 if no savepoint is open, that is, if the connection has released as many
+ * savepoints as it has set.
  */
 const MARIADB_EPOCH = innodbEpoch(
   `SELECT CONCAT(${sumOf(MARIADB_ENDS)}, ' ', ${sumOf("'COM_SAVEPOINT'")} = ${sumOf("'COM_RELEASE_SAVEPOINT'")}) ` +
@@ -657,8 +665,8 @@ export function isSqlite({ name }: Dialect): boolean {
 }
 
 /**
- * Additional SQL statements that only some of the client libraries need. The Python and Java clients get the statements
- * in `quick`.
+ * Additional SQL statements for one database engine that only some of the client libraries need. The Python and Java
+ * clients get those in the field `quick`.
  */
 export interface SessionSql {
   /** A query that sleeps for `:value` seconds, and then returns the server's id for the connection. */
@@ -674,10 +682,10 @@ export interface SessionSql {
      */
     readonly use: string
     /**
-     * The INSERT that records a number as used, and returns one string in the format `id/writer table`, because drivers
-     * are slow with several columns. `id` is the transaction id. `writer` is the low 32 bits of the id that wrote the
-     * row, which differs from the transaction's id inside a savepoint. The statement works only on a table that passes
-     * {@link Dialect.isPlain}.
+     * The INSERT that records a number as used. It returns a single string, `id/writer table`, because drivers are slow
+     * with several columns. `id` is the transaction id. `writer` is the 32-bit id of the (sub)transaction that wrote
+     * the row, so it shows whether a savepoint was open. `table` identifies the table. The statement works only on a
+     * table that passes {@link Dialect.isPlain} (one that is not partitioned).
      */
     readonly useWithWriter: string
     /**
@@ -698,8 +706,9 @@ export interface SessionSql {
     readonly commit: string
   }
   /**
-   * The statements that take and release a named lock, so that only one transaction at a time waits for the key
-   * `:value`. Two transactions that wait for the same InnoDB key would end in a deadlock.
+   * The statements that take and release a MySQL named lock (`GET_LOCK`) for the key `:value`. A transaction takes that
+   * lock before it waits for a row lock, so that only one transaction waits for the row at a time. Two transactions
+   * that wait for the same InnoDB key would end in a deadlock.
    */
   readonly queue?: { readonly enter: string; readonly leave: string }
 }
@@ -716,9 +725,9 @@ export function sessionSqlOf({ name, use }: Dialect): SessionSql | undefined {
         useWithWriter: `${use} RETURNING CONCAT(txid_current(), '/', xmin, ' ', current_database(), ' ', tableoid) AS found`,
         useWithServer: `${returning}, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started`,
         transactionId: `SELECT ${POSTGRESQL_TRANSACTION} AS id`,
-        // With autocommit, the statement's and the transaction's timestamps are equal, so a difference indicates a
-        // BEGIN. They also differ if the driver has prepared the statement. That case shows as an unnamed cursor, and
-        // is excluded.
+        // Detect an open transaction in PostgreSQL. With autocommit, the statement's and the transaction's timestamps
+        // are equal, so a difference indicates a BEGIN. They also differ if the driver has prepared the statement. That
+        // case shows as an unnamed cursor, and gives `unknown`.
         isInside:
           "CASE WHEN statement_timestamp() <> transaction_timestamp() AND NOT EXISTS (SELECT 1 FROM pg_cursors WHERE name = '') " +
           "THEN 'open' ELSE 'unknown' END AS is_inside",

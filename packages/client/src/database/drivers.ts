@@ -54,7 +54,8 @@ export interface Driver {
   connectionOf(handle: unknown): Connection
   /**
    * Starts to observe the connection on which the application draws a number in its own transaction. Returns the
-   * optional `Connection` methods that this driver supports. They work until after the transaction has ended.
+   * optional `Connection` methods that this driver supports, such as `isFree`. They can still be called after the
+   * transaction has ended.
    */
   watch?(handle: Foreign): Partial<Connection>
   /**
@@ -199,9 +200,9 @@ function pg(pool: Foreign): Driver {
         run: run(client),
         runOften: (sql, values) => runPrepared(client, sql, values),
         controlCommands: countControlCommands(client),
-        // Allow the combined SQL script that verifies the transaction and commits it only while the pg client is idle.
-        // If a statement of the application is still running, the application may send another after it, and the script
-        // would commit before the library detects that.
+        // The library can verify a transaction and commit it with one SQL script. Allow that script only while the pg
+        // client is idle. If a statement of the application is still running, the application may send another after
+        // it, and the script would commit before the library detects that late statement.
         takesScripts: () => !hasFailed && client.readyForQuery !== false,
         handle: client,
         pooled: client,
@@ -230,8 +231,9 @@ function watchPg(pool: Foreign, client: Foreign): Partial<Connection> {
     controlCommands,
     takesScripts: isIdle,
     isInside: () => transactionStatusOf(client) === 'T',
-    // An idle pg client outside a transaction can take the library's read, even if another caller has borrowed the
-    // client by now. The read is queued before any statement of that caller.
+    // The library may run a query on a pg client that is idle and outside a transaction, even if another caller has
+    // borrowed the client from the pool by now. That is safe because the query is queued before any statement of that
+    // caller.
     isFree: () => isIdle() && transactionStatusOf(client) === 'I',
     keepUntil: (read) => delayRelease(pool, client, read),
   }
@@ -318,8 +320,8 @@ function knex(instance: Foreign): Driver {
 
 function sequelize(instance: Foreign): Driver {
   /**
-   * Returns a function that runs statements in the given Sequelize transaction. Passing `null` stops Sequelize from
-   * using a transaction from the caller's async context.
+   * Returns a function that runs statements in the given Sequelize transaction. With `null`, they run outside any
+   * transaction, even if the caller's async context has one.
    */
   const run: (transaction: Foreign) => Connection['run'] = (transaction) => async (sql, values) => {
     const [text, list] = bind(sql, values, (position) => `$${position}`)

@@ -99,7 +99,8 @@ const drizzle: Framework = {
         try {
           return await withGuard(work, () => !hasEnded)(transaction)
         } catch (error) {
-          // The next statement that Drizzle sends is its ROLLBACK. Close the connection if that statement fails.
+          // The transaction's callback has failed, so the next statement that Drizzle sends is its ROLLBACK. Wrap
+          // `execute` to close the connection if that ROLLBACK fails.
           transaction.execute = (sql: unknown) =>
             execute.call(transaction, sql).catch(() => closeConnection(session.client))
           throw error

@@ -114,8 +114,8 @@ export interface NumbersPorts {
  */
 export class Numbers<Handle = unknown> {
   /**
-   * @internal Resolves when the first background round, which confirms or returns the numbers of lost holders, has
-   *   finished, or after two seconds.
+   * @internal Resolves when the background work has finished its first round, or after two seconds. That round confirms
+   *   or returns the numbers that crashed or disconnected clients have left unresolved.
    */
   readonly firstRound: Promise<void>
   readonly #caller: Caller
@@ -189,10 +189,10 @@ export class Numbers<Handle = unknown> {
   transaction<T>(query: Query, work: (draw: Draws) => Promise<T>): Promise<T>
   /**
    * Takes a connection from the pool, runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws, and then settles
-   * the numbers that `work` drew. The call does not wait for the cluster to confirm the numbers, but later requests of
-   * the session are processed after that confirmation.
+   * (confirms or returns) the numbers that `work` drew. The call does not wait for the cluster to confirm the numbers,
+   * but later requests of the session are processed after that confirmation.
    *
-   * @param options the framework's options for the transaction, for Knex and Sequelize
+   * @param options the options for the transaction, if a framework such as Knex, Sequelize or Prisma begins it
    * @throws TrancaError `transactionLost`, `nestedTransaction`, `wrongDatabase`
    */
   transaction<T>(work: (connection: Handle, draw: Draws) => Promise<T>, options?: object): Promise<T>
@@ -399,8 +399,9 @@ export class Numbers<Handle = unknown> {
   }
 
   /**
-   * Returns a number to the cluster after the database has refused to write its row, and then throws. The table cannot
-   * be consulted, and does not need to be: the number has no row, and the application never received it.
+   * Returns a number to the cluster after the database has refused to write its row, and then throws. The usual lookup
+   * in `tranca_numbers` is skipped, because it needs a write too. That is safe: the number has no row, and the
+   * application never received it.
    */
   readonly #failRefused = async (number: Reservation, cause: unknown): Promise<never> => {
     await this.#queue.report(number, 'writeRefused')
@@ -476,8 +477,9 @@ export class Numbers<Handle = unknown> {
     const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))
     if (isCommitted && committed.has(number.id)) return confirm()
     this.#queue.noteError(number, error)
-    // After a successful COMMIT, confirm the number if its row is there, or if the table cannot be read. The server
-    // that takes over after a failure may have lost the row, and the number must not be issued again.
+    // After a successful COMMIT, confirm the number if its row is in the table. Confirm it too if the table cannot be
+    // read: the database server may have failed, and a later read on its replacement might miss the row, so that a
+    // committed number would be issued again.
     if (isCommitted && (connection === undefined || (await table.hasRow(connection, row).catch(() => true))))
       return confirm()
     if (connection === undefined) return leave()
@@ -489,8 +491,9 @@ export class Numbers<Handle = unknown> {
       // may have switched to another server since the COMMIT. So let the cluster check the table for lost rows first.
       if (outcome === 'aborted' && isCommitted) await this.#check.run(table, connection)
       const result = outcome === 'aborted' && !isCommitted ? 'notCommitted' : outcome
-      // `transaction(query, work)` keeps its connection until the report to the cluster has finished. That may be the
-      // pool's last connection, so let the report use it for its own queries.
+      // The overload `transaction(query, work)` keeps its database connection until the number's outcome has been
+      // reported to the cluster. That may be the pool's last connection, so lend it to the report, which may query the
+      // cause of a rollback.
       if (waitsForCluster) await this.#queue.report(number, result, this.#onError, connection)
       else later(this.#queue.report(number, result))
       // Delete the tombstone (the "not committed" row) that was just written for the reservation. Its only purpose is

@@ -50,8 +50,8 @@ const reads = new WeakMap<object, Promise<unknown>>()
 
 /**
  * Calls {@link NumberTable.verify} to check a drawn number before the COMMIT, and converts a database error into the
- * `transactionLost` error for the application. InnoDB's error for a table that is newer than the snapshot counts as a
- * success.
+ * `transactionLost` error for the application. One InnoDB error, "the table is newer than the snapshot", counts as a
+ * success, because it proves that the transaction is still open.
  */
 export function verifyRow(
   table: NumberTable,
@@ -74,7 +74,10 @@ export class OwnTransaction {
   readonly #verified = new Map<Reservation, 'kept' | 'undone'>()
   /** The reservations whose COMMIT the caller has reported, and whose rows must still be read from `tranca_numbers`. */
   readonly #commits = new Map<Reservation, ReportedCommit>()
-  /** The result for each reservation that was verified outside any savepoint, and so is confirmed without a read of its row. */
+  /**
+   * The results of the reservations that are confirmed after the COMMIT without a read of their rows. No read is needed
+   * if the row was verified before the COMMIT, and no savepoint could undo it.
+   */
   readonly #confirmed = new Map<Reservation, Promise<Settlement>>()
   #isLost = false
 
@@ -115,8 +118,8 @@ export class OwnTransaction {
     if (open.length === 0) return result
     queue.lookNow()
     const isCredible = () => open.every(({ number }) => this.#commits.get(number)?.isCredible)
-    // Do not wait for the background queue if a row was found missing and the pool has only one connection. The queue
-    // needs that connection to decide about the row, and the caller still holds it.
+    // Report `pending` instead of waiting for the background queue if a number's row was found missing and the database
+    // pool has only one connection. The queue needs that connection to check the row, and the caller still holds it.
     const otherwise = hasRead && hasOneConnection ? 'pending' : undefined
     return queue.briefly(result, () => (isCredible() ? 'confirmed' : otherwise))
   }

@@ -23,9 +23,9 @@ interface Parts {
 }
 
 /**
- * Settles a number for which the application has reported a successful COMMIT. If the number's row is missing, either a
- * savepoint has undone the row or the database has lost it. The savepoint is proven only if the epoch is unchanged,
- * which means that the database server has not restarted, crashed or failed over since the draw.
+ * Confirms or returns a number for which the application has reported a successful COMMIT. If the number's row is
+ * missing, either a rollback to a savepoint has undone the row, or the database has lost it. The number is issued again
+ * only if a loss is ruled out: the database server has not restarted, crashed or failed over since the draw.
  */
 export class ReportedCommit {
   /** The outcome of settling the number: `confirmed`, `returned` or `pending`. The promise never rejects. */
@@ -81,9 +81,10 @@ export class ReportedCommit {
   }
 
   /**
-   * Settles a number whose reported COMMIT the table could not prove: confirms it if the holder's own observations are
-   * enough, and otherwise flags it in the cluster as in doubt. The number must not be left to other clients, which have
-   * no record of the COMMIT and would let it be issued again.
+   * Handles a number whose COMMIT the application has reported, but whose row could not be found or read. Confirms the
+   * number if the checks inside its transaction have shown that the row would commit. Otherwise asks the cluster to
+   * keep the number in doubt, because other clients have no record of the COMMIT, and would let the number be issued
+   * again.
    */
   reportUnproven(): void {
     if (this.#seen.isVerified || this.isCredible) this.report('used')

@@ -23,8 +23,9 @@ export type RollbackCause = 'numberStored' | 'numberKey' | 'keyViolated' | 'othe
  */
 const KEYS_MAX = 200
 /**
- * The limit on values in a violated key that the client investigates. With more values, there are too many ways to
- * divide them among fewer columns.
+ * The most values that a key violation error may name for the client to search for the conflicting row. A value may
+ * contain the separator, so the client tries each way to group the values into columns, and more values give too many
+ * ways.
  */
 const VALUES_MAX = 10
 const MESSAGE_MAX = 2_000
@@ -34,7 +35,10 @@ const MESSAGE_MAX = 2_000
  * three dots because the error has truncated it.
  */
 const PLAIN_VALUE = /^(?!null$|.*\.{3}$)[\p{L}\p{N}_ ./#-]*$/u
-/** The largest distance below the failing number at which another number still counts as recently issued. */
+/**
+ * The largest distance below a drawn number at which another number counts as recently issued. It is used to recognize
+ * a recent document in the row that has caused a unique key violation.
+ */
 const RECENT_MAX = 100
 
 type Drawn = Pick<Reservation, 'value' | 'text'>
@@ -127,15 +131,16 @@ function isInKey({ value }: Drawn, key: string): boolean {
 }
 
 /**
- * Returns true if a column holds a number that the counter has issued shortly before the failing number. The column's
- * row is then probably the document of that earlier number, and the violated key is about something else, such as the
- * document's order number.
+ * Returns true if a column of the row that caused a unique key violation holds a number slightly below the drawn
+ * number. That row is then probably the document of the earlier number. So the drawn number is not the duplicate, and
+ * the conflict is in another field, such as an order number.
  */
 function isRecentNumber(column: string, { text, value }: Drawn): boolean {
   const [start, ending] = [column.slice(0, -value.length), column.slice(-value.length)]
   const isPrefix = start + value === text || !/[\d.]$/.test(start)
   const isEarlier = ending.length === value.length && /^\d[\dA-Z]*$/.test(ending) && ending < value
-  // For numbers that contain letters, the distance is NaN, so every earlier number counts as recent.
+  // The column's number (`ending`) is recent if it is at most `RECENT_MAX` below the drawn number. For numbers that
+  // contain letters, the distance is NaN, so every earlier number counts as recent.
   return isPrefix && isEarlier && !(Number(value) - Number(ending) > RECENT_MAX)
 }
 

@@ -23,8 +23,8 @@ import type { TableCheck } from './table-check.ts'
  */
 const BATCH_MS = 200
 /**
- * The time at the start of each background batch in which the unresolved numbers of lost holders are processed first.
- * Without this priority, this process's own numbers would leave no time for them when the application is busy.
+ * The time at the start of each background batch that is reserved for numbers that crashed or disconnected clients have
+ * left unresolved. Without this priority, a busy application's own numbers would use up every batch.
  */
 const DOUBTS_MS = 50
 const DOUBTS_MAX = 64
@@ -49,8 +49,8 @@ const RETURN_MS = 500
  */
 const SUSPICIOUS_MAX = 3
 /**
- * The time for which the commits that the application reports are collected, so that one query can read the rows of
- * many numbers.
+ * The delay before the client reads the row of a number whose COMMIT the application has reported. The reports of this
+ * time are collected, so that one query can read the rows of many numbers.
  */
 const GATHER_MS = 100
 /**
@@ -174,9 +174,9 @@ export class SettleQueue {
     const { caller, table, onError } = this.#parts
     const error = this.#errors.get(number)
     const mayBeStored = [number, ...number.companions].some((one) => isSuspect(error, one, table.dialect))
-    // If a stored document may have the number, check now, on the application's connection, that the number's row is
-    // gone. Only this process has the error that explains the failure, and it must be able to report that even after
-    // the program has closed its pool.
+    // A stored document may already have this number, so check at once, on the application's connection, that the
+    // rollback has removed the number's row. With that result, this process can report the duplicate to the cluster
+    // even after the program has closed its database pool. No other client has the error that shows the duplicate.
     const isGone = mayBeStored ? isRowGone() : undefined
     let lastResort: Promise<Settlement> | undefined
     const reportIfPending = async (settlement: Settlement): Promise<Settlement> => {
@@ -197,8 +197,9 @@ export class SettleQueue {
     isRowGone: () => Promise<boolean> | undefined,
   ): Promise<Settlement> {
     const { source, clock } = this.#parts
-    // Do not use the application's own connection if the library must search for a stored document with this number.
-    // That search needs a connection from the pool anyway.
+    // True if the library must search for a stored document with this rolled-back number. That search needs a
+    // connection from the pool, so checking the number's row on the application's own connection would not avoid the
+    // wait for the pool.
     const needsPool = mayBeStored || number.sequence.hasDocument !== undefined
     const asked = source.isFull && !needsPool ? isRowGone() : undefined
     const result =
@@ -210,8 +211,8 @@ export class SettleQueue {
 
   /**
    * Counts a rollback of the number, and returns true if the number has failed so often that a stored document may
-   * already have it. Draws must then take other numbers instead of waiting for this one, or no document of that counter
-   * could be stored.
+   * already have it. Draws then stop waiting to reuse this number. Otherwise every draw from the counter would get the
+   * same number, and fail.
    */
   #keepsFailing(number: Reservation): boolean {
     if (this.#errors.has(number) && violationOf(this.#errors.get(number)) === undefined) return false
@@ -271,14 +272,15 @@ export class SettleQueue {
       forget()
     })
     const job = { number, commit, isUncommitted: false, isDue: () => !commit.isReported, onError }
-    // Prepare the delayed job that reads the row of a number whose COMMIT the application has reported. The job's
-    // promise resolves only if the table gives no result. In that case, `abandon` decides about the number without the
-    // table.
+    // Add a delayed job that reads the row of a number whose COMMIT the application has reported. The promise of
+    // `#push` resolves only if that read gives no result. In that case, `abandon` confirms the number or puts it in
+    // doubt, without the table.
     this.#delayedCommitReads.push(
       () => void (job.isDue() && this.#push(this.#fromCallers, job).then(abandon)),
     )
-    // Delay the read of the number's row only if the reported COMMIT alone is enough to confirm the number. Any other
-    // number is read at once, because it would stay in doubt if the program closed its pool first.
+    // Delay the read of the number's row, to combine it with other reads, only if the application's report of the
+    // COMMIT would be enough to confirm the number. Otherwise read at once, because the number would stay in doubt if
+    // the program closed its database pool first.
     if (commit.isCredible) this.#gatherTimer ??= clock.setTimer(() => this.lookNow(), GATHER_MS)
     else this.lookNow()
     return commit
@@ -328,11 +330,11 @@ export class SettleQueue {
   }
 
   /**
-   * Waits for the result of settling a number, but only until `endMs`, and only while the background queue makes
-   * progress. After that, returns the value of `fallback`, or `pending`.
+   * Waits for the result of settling (confirming or returning) a number, but only until `endMs`, and only while the
+   * background queue makes progress. After that, returns the value of `fallback`, or `pending`.
    *
-   * @param fallback returns a result that is better than waiting for the database pool, whose last connection the
-   *   caller may hold; or undefined if there is no such result
+   * @param fallback returns a substitute result, or undefined if there is none. With a substitute, the call hardly
+   *   waits for the queue to get a database connection, because the caller may hold the pool's last one.
    */
   briefly(
     result: Promise<Settlement>,
@@ -452,9 +454,9 @@ export class SettleQueue {
     // first statement runs.
     this.#hasLease = !lease.isPool
     await this.#confirmPresent(lease)
-    // Limit this batch to the application's numbers that are already queued. The batch checks only once, in
-    // `table.guard`, that its connection is in no transaction. A number that is queued later may belong to a
-    // transaction that has begun on this connection after that check.
+    // The count of the application's numbers that this batch may process: only those that are already queued. The batch
+    // checks just once, in `table.guard`, that its connection is in no transaction. A number that is queued later may
+    // belong to a transaction that has begun on this connection after that check.
     let guarded = this.#fromCallers.length
     if (!mustGuard && guarded + this.#doubts.length === 0) return
     await this.#step(lease, () => table.guard(lease))
@@ -514,8 +516,8 @@ export class SettleQueue {
     }
     for (const commits of counters.values()) {
       const read = this.#step(lease, () => this.#parts.table.presentOf(lease, [...commits.keys()]))
-      // Ignore an error of the combined read. The numbers are then settled one by one, and the error is handled when it
-      // occurs again there.
+      // Ignore an error of the query that reads the rows of many numbers at once. Each number is then looked up with
+      // its own query, and that code handles the error if it occurs again.
       const present = await read.catch(() => undefined)
       if (present) for (const [row, commit] of commits) commit.noteRow(present.includes(row))
     }

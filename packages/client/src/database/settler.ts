@@ -31,8 +31,8 @@ const ROW_RETENTION_MS = 90 * DAY_MS
 /** The owner name under which the background work settles numbers, as shown in the cluster's lists. */
 const OWNER = 'settler'
 /**
- * The limit on failed attempts to resolve the numbers of one holder in one background round. A holder that reaches the
- * limit is in a long transaction, so its remaining numbers wait for the next round.
+ * The limit on failed attempts to resolve the numbers of one holder in one background round. So many failures suggest
+ * that the holder's database transaction is still open, so its remaining numbers wait for the next round.
  */
 const BLOCKED_MAX = 50
 

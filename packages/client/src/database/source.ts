@@ -133,8 +133,9 @@ export class Source {
     if (handle === this.#pool) throw notInTransaction()
     const connection = this.connectionOf(handle)
     if (!this.#isCallback(handle)) return { ...connection, ...this.#driver.watch?.(handle) }
-    // A query callback does not reveal its connection. But if the pool is full and no connection has been released to
-    // it since the draw, the caller must still hold the same connection.
+    // Watch the whole pool, to learn later whether the application still holds the connection of this draw. A query
+    // callback does not reveal its connection. But if the pool is full and no connection has been released since the
+    // draw, the application must still hold it.
     const hasKeptAll = this.#driver.watchPool?.()
     return { ...connection, isFree: () => this.isFull && hasKeptAll?.() === true }
   }

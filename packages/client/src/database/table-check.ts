@@ -14,8 +14,9 @@ const ANSWER = { deadlineMs: 2_000 }
 const FAILURE_MS = 10_000
 const TEXT_BYTES_MAX = 200
 /**
- * The key of the row that holds the database id. A table check that inserts no marker row, as on SQLite, makes its
- * counting queries look for this row instead.
+ * The key of the row in `tranca_numbers` that holds the database id. When a client checks that table for lost rows, its
+ * counting queries must find a marker row that the client has just inserted. On SQLite no marker is inserted, and the
+ * queries look for this row instead.
  */
 const ID_ROW = { counter: '#database', mark: '#' }
 

@@ -313,10 +313,10 @@ export class NumberTable {
   }
 
   /**
-   * Returns those numbers of the given rows that no transaction has committed. Only their holder may call this, after
-   * its transaction has ended, on a connection that has passed {@link guard}. The method first inserts a tombstone (a
-   * "not committed" row) for the last number. A read that sees that tombstone is recent enough for the other numbers
-   * too.
+   * Returns the numbers, among the given rows, that no transaction has committed. Only their holder may call this,
+   * after its transaction has ended, on a connection that has passed {@link guard}. To rule out a stale read, the
+   * method first inserts a tombstone (a "not committed" row) for the last number, and trusts the read only if it shows
+   * that tombstone.
    */
   async unusedOf(connection: Connection, rows: readonly NumberRow[]): Promise<ReadonlySet<string>> {
     const last = rows.at(-1)!
@@ -511,8 +511,8 @@ export class NumberTable {
   async #read(connection: Connection, row: NumberRow): Promise<number | undefined> {
     const [found] = await select(connection, this.dialect.readRow, row)
     if (found === undefined) return undefined
-    // Check the server, catalog and schema of this read too, because each statement of a pool may run in a different
-    // schema.
+    // Check that the row was read from the expected server, catalog and schema. An earlier check is not enough, because
+    // each statement of a pool may run in a different schema.
     const wrong = mismatch(this.#identity, found.slice(1))
     if (wrong !== undefined) throw wrongDatabase(...wrong)
     return Number(found[0])

@@ -20,15 +20,15 @@ export interface TransactionOutcome {
   readonly connection: Connection | undefined
   readonly isCommitted: boolean
   /**
-   * True if the client has seen no COMMIT succeed, and no COMMIT can still be running on another connection of the
-   * pool.
+   * True if the transaction can be treated as rolled back: no COMMIT has succeeded, and no failed COMMIT can still be
+   * running on one of the pool's connections.
    */
   readonly isAborted: boolean
   /** The error that made the transaction fail. */
   readonly error?: unknown
   /**
-   * True if the transaction ended early, for example by a deadlock. Its documents may then have been committed without
-   * the rows that record their numbers.
+   * True if the transaction ended while the application was still using it, for example by a deadlock. Later statements
+   * may then have committed documents without the rows that record their numbers.
    */
   readonly isLost: boolean
   /**
@@ -165,8 +165,9 @@ export class Transaction {
     const script = takesScript && this.#id !== undefined && this.table.commitOf(this.#id)
     if (script) await this.#verifyAndCommit(script)
     else {
-      // Verify the transaction before checking for refused calls. The response to this query arrives after the
-      // responses to any statements that the application's callback did not await.
+      // Verify that the transaction is still open before checking whether the callback has sent statements after its
+      // end. The verifying query is answered after any statements that the callback did not await, so the calls that
+      // follow those statements have been detected by then.
       if (this.#hasSteps) await this.#verify()
       if (this.#firstRefusedCall !== undefined) throw workEndedEarly(this.#firstRefusedCall)
       if (commits) await this.connection.run('COMMIT')
@@ -226,8 +227,9 @@ export class Transaction {
     const { verify } = this.table.dialect
     if (verify !== '')
       return void (await this.connection.run(verify).catch(async (error: unknown) => {
-        // The verification by savepoint has failed, so test whether the connection still works. A broken connection
-        // also loses its savepoint, but must not be reported as a mistake of the program.
+        // The savepoint that was set at the start of the transaction could not be released. That usually means that the
+        // program has ended the transaction early. But a broken connection gives an error too, so test the connection
+        // before reporting a mistake of the program.
         await this.table.state(this.connection).catch(() => Promise.reject(transactionFailed(error)))
         this.#lose(error)
       }))
@@ -368,8 +370,9 @@ async function transact<T>(
     return result
   } catch (error) {
     failure = error
-    // Send ROLLBACK if the library began the transaction. Also send it before autocommit is switched back on, because
-    // that switch would commit a transaction that a framework has left open.
+    // Send ROLLBACK if the library began the transaction. Send it for a framework's transaction too if the library has
+    // switched autocommit off, because switching it back on would commit a transaction that the framework has left
+    // open.
     if (lease.transaction === undefined || switchesAutocommit) await cleanUp('ROLLBACK')
     // Treat the connection as broken if it is still inside a transaction, because the framework does not report whether
     // its ROLLBACK has succeeded.

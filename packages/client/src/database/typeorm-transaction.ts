@@ -8,9 +8,9 @@ import type { Query } from './sql.ts'
 
 // This file tracks a TypeORM transaction from its first draw of a number to its end.
 //
-// TypeORM's subscribers are notified neither of a release nor of a failed COMMIT, and cannot distinguish a COMMIT from
-// the end of a savepoint before it is sent. So this file wraps three public methods instead, only on the `QueryRunner`
-// that has drawn a number.
+// It wraps `query`, `startTransaction` and `release` of the `QueryRunner` that has drawn the number. TypeORM's event
+// subscribers would not be enough: they are not notified of a release or of a failed COMMIT, and cannot tell in advance
+// whether a commit ends the transaction or only a savepoint.
 
 interface QueryRunner {
   readonly isTransactionActive: boolean
@@ -68,9 +68,9 @@ function follow(runner: QueryRunner, warn: Warn): () => TypeOrmTransaction {
 }
 
 /**
- * Tracks one TypeORM transaction that has drawn numbers, and runs its statements one at a time. So no statement runs
- * between the verification of the numbers and the COMMIT. And no statement is queued in the driver when the transaction
- * fails; such a statement would commit by itself, with a number that is given to another document.
+ * Tracks one TypeORM transaction that has drawn numbers, and runs its statements one at a time, for two reasons. No
+ * statement may run between the verification of the numbers and the COMMIT. And no statement may wait in the driver
+ * when the transaction fails, because it would commit by itself, with a number that is then given to another document.
  */
 export class TypeOrmTransaction {
   /**

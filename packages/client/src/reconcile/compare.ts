@@ -55,9 +55,9 @@ export interface Compared {
 }
 
 /**
- * The most jumps of one counter whose skipped numbers may be on documents without being reported as a difference. A
+ * The limit on tolerated jumps of one counter (forward moves that skip numbers) over numbers that are on documents. A
  * migration from an old system needs one or two such jumps. More suggest that a second counter writes to the same
- * column.
+ * column, so those documents are then reported as differences.
  */
 const JUMPS_OVER_DOCUMENTS_MAX = 2
 /** The owner name in the gap records that the cluster writes for numbers that were issued in emergency mode. */
@@ -199,8 +199,8 @@ class Comparison {
     const { readMs, graceMs } = this.#rules
     const { runs } = this.#state
     const values = this.#values
-    // The id of the latest confirmed reservation whose number is on a document. The documents were read after that
-    // reservation was made, so they must include every number that was confirmed before it.
+    // The id of the latest confirmed reservation whose number is on a document. It dates the document list: the list
+    // was read after that reservation was made, so it must include every number that was confirmed before then.
     const latestId = runs.reduce(
       (latest, { state, from, id = 0 }) =>
         state === 'confirmed' && id > latest && includes(values, from) ? id : latest,
@@ -240,8 +240,9 @@ class Comparison {
       })
       let visitor = fault('inGap')
       if (state === 'used' && gap.owner === EMERGENCY) {
-        // The cluster records numbers from emergency mode as used without proof. So require a document for each number,
-        // once the gap record is older than the grace time.
+        // The cluster records the numbers of emergency mode as used, without proof that documents have them. So require
+        // a document for each number, unless the record is so recent (within `graceMs`) that the document list may not
+        // have them yet.
         visitor = (gap.recordedMs ?? gap.wallMs) <= readMs - graceMs ? this.#confirmed() : {}
       } else if (state === 'used' && gap.filing?.owner === REPAIR_OWNER) {
         // An earlier repair marked these numbers as used because each was on a document. So every list of documents

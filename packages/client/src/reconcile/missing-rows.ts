@@ -11,8 +11,9 @@ import type { MissingRows, Requester, Scope } from './types.ts'
 type Missing = Database['missing'][number] & { readonly database: number; readonly sinceMs: number }
 
 /**
- * The maximum age of a document list that may prove that a number's document still exists. An older list may be from
- * before a second data loss of the database, whose time the cluster does not store.
+ * The maximum age of a list of the ERP's documents that is accepted as proof that a document has survived a data loss
+ * of the database. The database may have lost data again since an older list was read, and the cluster does not store
+ * the time of a second loss.
  */
 const AGE_MAX_MS = 3_600_000
 
@@ -56,8 +57,8 @@ export class MissingNumbers {
     const divide = divider(values, rules)
     const parts = missing
       .flatMap((one) => divide(one, range).map((part) => ({ ...one, ...part })))
-      // Leave out the numbers that are in doubt and on a document. A repair confirms them in the same way as other
-      // numbers in doubt.
+      // Leave out the numbers that are in doubt and on a document. They need no special handling for their missing
+      // rows, because a repair confirms them like other numbers in doubt.
       .filter(({ inDoubt, isOnDocument }) => !(inDoubt && isOnDocument))
     const isFresh = ageMs <= AGE_MAX_MS && missing.every(({ sinceMs }) => sinceMs <= rules.readMs)
     const found = isFresh ? parts.filter(({ isOnDocument }) => isOnDocument) : []

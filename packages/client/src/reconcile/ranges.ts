@@ -6,9 +6,9 @@ import type { Range } from './compare.ts'
 type Digits = Spec['digits']
 
 /**
- * The most numbers that are assumed to be reserved at the same time when a counter starts. If a new counter's first
- * document is further than this from the sequence's start, the counter began after a seed (a last number that the
- * application gave).
+ * The largest distance from the sequence's start at which a counter's first document still shows that the counter began
+ * at the start. That many numbers may have been reserved at the same time, and left unused. A larger distance means
+ * that the application gave the counter a seed (a last used number to continue from).
  */
 export const OPEN_AT_START_MAX = 100n
 
@@ -31,8 +31,8 @@ export function valueBefore(value: string, from: string, digits: Digits): string
 }
 
 /**
- * Estimates the first number of a counter that the cluster has lost, from the smallest number in use. Returns the
- * sequence's start if that number is close to it, and otherwise that number itself.
+ * Estimates the first number of a counter that the cluster has lost. Returns the sequence's start if `smallest`, the
+ * smallest number in use, is close to the start. Otherwise returns `smallest`.
  */
 export function beginningOf(
   smallest: string,

@@ -70,7 +70,8 @@ export class ClusterReader {
   }
 
   /**
-   * Reads the state of one counter: its first and last number, its open numbers (`runs`) and its gap records.
+   * Reads the state of one counter: its first and last number, its gap records, and `runs`, the ranges of numbers that
+   * are free, reserved or in doubt.
    *
    * @param sinceMs if given, `runs` also includes the numbers that were confirmed at this time or later
    */

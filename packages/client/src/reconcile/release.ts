@@ -56,8 +56,9 @@ export class CounterRepair {
     const jump = (to: string) =>
       this.#session.request({ op: 'sequence.ensureAtLeast', ...this.#author, ...this.#about, value: to })
     if (first !== undefined) {
-      // The jump that creates a counter writes no gap record. So create the counter just before `first`, and let a
-      // second jump record the numbers from `first` on.
+      // The numbers that the counter skips from `first` on must get a gap record, but a jump (forward move) that
+      // creates the counter writes none. So create the counter just before `first` with one jump, and let a second jump
+      // skip those numbers.
       const zeros = '0'.repeat(width)
       await jump(first !== zeros && reaches(zeros, first, digits) ? valueBefore(first, zeros, digits) : first)
     }
@@ -87,7 +88,8 @@ export class CounterRepair {
   }
 
   /**
-   * Marks numbers in open gap records as used, so that they are not declared to the tax authority as unused.
+   * Marks numbers as used that are in gap records not yet filed with the tax authority, so that they are not declared
+   * as unused.
    *
    * @param emergency the ranges within `used` that were issued in emergency mode
    */
@@ -105,9 +107,9 @@ export class CounterRepair {
   }
 
   /**
-   * Records as used a range of numbers that are free in the cluster but are on documents. It creates a gap record, and
-   * then marks that record as used. If it is interrupted in between, the next comparison finds the numbers in an open
-   * gap.
+   * Records a range of numbers as used that are free in the cluster but are on documents. It creates a gap record, and
+   * then marks that record as used. If it is interrupted between the two steps, the next comparison reports that
+   * documents have numbers of that gap.
    */
   async useFree({ from, to }: Range, known: readonly Gap[]): Promise<void> {
     const owner = REPAIR_OWNER
@@ -131,7 +133,7 @@ export class CounterRepair {
 
   /**
    * Repairs a difference between the counter and its documents if that needs no decision by a person, and returns true
-   * if it did. A gap that a person has declared is not split automatically.
+   * if it did. A gap that a person has declared is not repaired if only some of its numbers are on documents.
    */
   async repair(fault: Fault, gaps: readonly Gap[]): Promise<boolean> {
     if (fault.kind !== 'inGap') return fault.kind === 'free' && attempt(this.useFree(fault, gaps))
@@ -158,8 +160,9 @@ export class CounterRepair {
   }
 
   /**
-   * Marks numbers inside a gap record as used, by reporting them as emergency numbers. Below feature level 7, only that
-   * request can split a gap record. If a client later reports the same numbers, no alarm is raised.
+   * Marks some numbers of a gap record as used, by reporting them to the cluster as issued in emergency mode. Below
+   * feature level 7, no other request can change only a part of a gap record. If a client later reports the same
+   * numbers, no alarm is raised.
    */
   async #splitByEmergencyReport(ranges: readonly Range[]): Promise<void> {
     const page: string[] = []

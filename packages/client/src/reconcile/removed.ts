@@ -11,7 +11,8 @@ type NameState = 'known' | 'removed' | 'unknown'
 
 /**
  * Finds out whether each sequence name in a document list is known to the cluster, removed or unknown, and caches the
- * result. One request is enough for all names that were removed with the same pattern.
+ * result. If sequences were removed with a wildcard pattern, one request is enough for all names that match the
+ * pattern.
  */
 export class SequenceNames {
   readonly #session: Requester

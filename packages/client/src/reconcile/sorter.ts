@@ -60,8 +60,9 @@ export class Sorter {
   /** The sequence's prefixes that have a placeholder for the period, such as `INV/{year}/`. */
   readonly #periodPrefixes: readonly { readonly prefix: string; readonly hasPeriodPrefix: true }[]
   /**
-   * True if the digits after a period prefix must have exactly the sequence's width. Only the length distinguishes a
-   * number with the prefix `F{yy}` from one with an earlier prefix `F` or `F{year}`.
+   * True if the digits after a prefix that ends in the period must have exactly the sequence's width. That is needed if
+   * the sequence has had several prefixes, one with a two-digit year: only the length distinguishes a number with the
+   * prefix `F{yy}` from one with `F` or `F{year}`.
    */
   readonly #needsWidth: boolean
   readonly #documentsMax = documentsMax()

@@ -83,9 +83,10 @@ export interface ReconcileOptions {
   /** The age of the document list: how long before this call the documents were read. Default: 0. */
   readonly ageMs?: number | undefined
   /**
-   * The grace time for new documents. A number that was confirmed within this time before the documents were read is
-   * not reported as lost, unless a later document proves the loss. Default: 5,000. Use 0 only while the application is
-   * stopped, because every number in doubt then counts as old enough for a repair.
+   * The grace time for new documents. A number that was confirmed within this time before the documents were read may
+   * be absent from the list. It is reported as lost only if the list has a document that was numbered after it was
+   * confirmed. Default: 5,000. Use 0 only while the application is stopped, because every number in doubt then counts
+   * as old enough for a repair.
    */
   readonly graceMs?: number | undefined
   /**

@@ -19,7 +19,7 @@ const HOUR_MS = 3_600_000
 const RENEW_BELOW = 2 / 3
 /**
  * The refusal codes that mean that the center (the cluster that lends license units to sites) has no unit to lend at
- * the moment. Any other refusal is an error that must be reported to people, but the other products are still fetched.
+ * the moment. Any other refusal is reported as an error, after the units of the other products have been fetched.
  */
 const SHORTAGE_CODES: readonly string[] = [
   'exhausted',
@@ -195,8 +195,8 @@ export class SiteAgent {
     const [first = [], ...more] = inBatches(returned)
     try {
       let reported = await report(first)
-      // Send the remaining batches of returned units. Keep the ranges of document numbers from the first response,
-      // because new ranges are in that response.
+      // Report the remaining batches of returned license units to the center. Keep `numbers`, the site's ranges of
+      // document numbers, from the first response, because that response has the newly assigned ranges.
       for (const some of more) reported = { ...(await report(some)), numbers: reported.numbers }
       return reported
     } catch (error) {
@@ -276,8 +276,8 @@ export class SiteAgent {
     const nowMs = this.#options.nowMs()
     const own = (pool?.total ?? 0) - alive
     const units = (pool?.used ?? 0) + (pool?.queued ?? 0) + refused + 1 - own
-    // The demand from before this process started is unknown. So the first sample is the current number of leased
-    // units, and the site keeps them for an hour.
+    // The recent samples of the site's demand for license units. The demand from before this process started is
+    // unknown, so the first sample is the current number of leased units. The site then keeps those units for an hour.
     const before = this.#needs.get(product) ?? [{ atMs: nowMs, units: alive }]
     const recent = before.filter(({ atMs }) => nowMs - atMs < HOUR_MS)
     // Drop the older demand samples that are not larger than the new one, because they can never be the maximum again.

@@ -69,8 +69,8 @@ export async function applySettlement(
   const taken = new Set(done.map((step) => JSON.stringify(step)))
   const skipped = plan.steps.filter((step) => !taken.has(JSON.stringify(step)))
   const after = planSettlement(await gatherFacts(session, shown.facts), answers)
-  // Keep the `mayHaveLost` warnings of the original plan, because the executed steps may have removed the only evidence
-  // that a database went back in time.
+  // Keep the original plan's warnings that a sequence may have lost documents (`mayHaveLost`). The new plan may lack
+  // them, because the executed steps can remove the only evidence that a database was reset to older data.
   const notes = [
     ...plan.notes.filter(({ code }) => code === 'mayHaveLost'),
     ...after.notes.filter(({ code }) => code !== 'mayHaveLost'),
@@ -95,8 +95,8 @@ async function expectSequences(
 }
 
 /**
- * Executes one of the final steps of a correction plan: stores a comparison result, accepts a database, or allows new
- * counters again. Returns false if the step was skipped.
+ * Executes one of the final steps of a correction plan: stores a comparison result, accepts a second or changed ERP
+ * database as valid, or allows new counters again after a restore. Returns false if the step was skipped.
  */
 async function applyFinalStep(
   session: Requester,
@@ -116,8 +116,8 @@ async function applyFinalStep(
   } else if (step.code === 'acceptDatabase') {
     const { database } = step
     const now = (await readDatabases(session, namespace)).find((one) => one.database === database)
-    // Skip the step if the database still has missing confirmed numbers, or clients report numbers that the cluster has
-    // lost. The request `sequence.acceptDatabase` would accept those unchecked too.
+    // Do not accept the database as valid while its table still lacks confirmed numbers, or clients report numbers that
+    // the cluster has lost. The request `sequence.acceptDatabase` would clear those problems without a check.
     if (now === undefined || now.committed !== undefined || now.missing.some(({ inDoubt }) => !inDoubt))
       return false
     await session.request({ op: 'sequence.acceptDatabase', database, reason: author.reason })

@@ -62,9 +62,12 @@ export function checkAbsences(draft: Draft): void {
 }
 
 /**
- * Works out why numbers that a counter has used are absent from the document list: their documents are archived, or
- * gone. Returns undefined if the list consists of invoice files and some are missing. The files then only prove which
- * numbers are used. Such files are not refused, because they cannot be produced again like the output of a query.
+ * Works out why numbers that a counter has used are absent from the document list: their documents are archived, or no
+ * longer exist.
+ *
+ * Returns undefined if the list was read from invoice files and some invoices are missing. The files can then prove
+ * that a number is used, but not that it is unused. The files are still accepted, because the user cannot produce them
+ * again like the output of a query.
  *
  * @param listed the counters of the same sequence that have documents in the list
  */
@@ -94,8 +97,8 @@ export function coverageOf(
     result.count = Math.max(result.count, result.recorded)
     return undefined
   }
-  // True if the list has no document of this counter, although numbers were used after the cluster's backup. Such
-  // recent documents cannot have been archived.
+  // True if the document list has no document of this counter, although the counter used numbers after the backup from
+  // which the cluster was restored. Archiving cannot explain the absence of such recent documents.
   const isRecent =
     values.length === 0 &&
     overlap(oldest, usedInLostTime(view), digits).length > 0 &&
@@ -134,8 +137,8 @@ function mayBeGone({ facts, lacked }: CounterView): boolean {
 
 /**
  * Returns the numbers that were used after the backup from which the cluster was restored. These are the rows of
- * `tranca_numbers` above the counter's last number. Until the correction after the restore is complete, they include
- * the numbers that an earlier run recorded as used.
+ * `tranca_numbers` above the counter's last number. While the correction after the restore is unfinished, the result
+ * also has the numbers that an earlier run of the correction has marked as used.
  */
 function usedInLostTime({ facts: { last = '', gaps }, rows, isRecovering }: CounterView): Range[] {
   return [

@@ -17,8 +17,9 @@ export class CounterView {
   readonly about: CounterName
   readonly digits: CounterFacts['spec']['digits']
   /**
-   * True if the list of the ERP's documents covers this counter's sequence. A counter that is held (stopped after a
-   * restore) also needs evidence of its last number, or a last number from a person.
+   * True if the list of the ERP's documents covers this counter's sequence, and can be used to correct the counter. For
+   * a held counter (one stopped after a restore), it is true only if there is also evidence of the last number, or a
+   * person has entered that number.
    */
   readonly isListed: boolean
   /**
@@ -47,8 +48,8 @@ export class CounterView {
   /** The counter's confirmed numbers whose rows are missing from a table `tranca_numbers`. */
   readonly lacked: readonly MissingRange[]
   /**
-   * The numbers that the cluster may have issued in the time that a restore has lost. It is not yet known whether
-   * documents have them.
+   * The numbers that the cluster may have issued between its backup and the restore from that backup. It is not yet
+   * known whether documents have them.
    */
   readonly unknown: readonly Range[]
   /**
@@ -92,8 +93,9 @@ export class CounterView {
       tables.every(({ isCounted }) => isCounted) &&
       without(anchors, this.rows, spec.digits).length === 0 &&
       (this.rows.length > 0 || evidence.uses.some((one) => one.name === name))
-    // True if the counter has no known number. This matters if the documents are invoice files: the user may have left
-    // out the invoices of a new counter, or of one branch, so finding none does not prove that none exist.
+    // True if neither the cluster nor a table `tranca_numbers` has a number of this counter. If the documents come from
+    // invoice files, the user may have left out the invoices of such a new counter, so finding none does not prove that
+    // none exist.
     const isNew = facts.last === undefined && this.rows.length === 0
     const mayBeLeftOut = documents?.isInvoices && (isNew || piles !== undefined)
     this.invoices = documents?.groups?.find(
@@ -129,8 +131,9 @@ export class CounterView {
     this.mayHaveLost =
       draft.hasGoneBack && spec.kind === 'gapless' && !this.usesTable && this.lacked.length === 0
     if (documents === undefined || !this.isListed) return
-    // The counter's first confirmed number that the database has lost. Confirmed numbers below it must be in the
-    // document list, because they are too old to be in a transaction that is still running.
+    // The counter's first confirmed number whose row the database has lost. A smaller confirmed number is older than
+    // the loss, so its transaction cannot still be running. Its absence from the document list is therefore an error,
+    // even if it was confirmed shortly before the list was read.
     const lostFrom = this.lacked[0]?.from ?? ''
     const runs = facts.runs.filter(
       ({ state, from, atMs = 0 }) => state !== 'confirmed' || from >= lostFrom || atMs > rules.readMs,
@@ -143,9 +146,9 @@ export class CounterView {
   }
 
   /**
-   * Returns the grace time in which a newly confirmed number may still be absent from the document list. The grace time
-   * never reaches back before the incident (a restore or data loss), because a newer list must have all numbers
-   * confirmed before then.
+   * Returns how long before the document list was read a number may have been confirmed, and still be absent from the
+   * list without an error. This time never reaches back before the incident (a restore or data loss), because a list
+   * made after the incident must have all numbers confirmed before it.
    */
   #graceMs({ readMs, graceMs }: SortedDocuments, incidentMs: number): number {
     return this.absentDatabase === undefined ? Math.max(0, Math.min(graceMs, readMs - incidentMs)) : 0
@@ -184,7 +187,10 @@ export class CounterView {
     }))
   }
 
-  /** Returns one output line that spans all the ranges and has their total count, or no line if there are no ranges. */
+  /**
+   * Returns one item for the plan's output that spans all the ranges and has their total count of numbers. The result
+   * is a list, which is empty if there are no ranges.
+   */
   summary<Code extends string>(code: Code, ranges: readonly Range[]) {
     const all = joined(ranges, this.digits)
     return all

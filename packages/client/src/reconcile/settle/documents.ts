@@ -60,15 +60,15 @@ export async function readDocuments(
   const meant = new Map(name === undefined ? [] : [[name, name]])
   const spellings = new NewSpellings()
   const noteSpelling = (own: string, taker: Sorter | FloorFinder, line: number) => {
-    // True for a sequence that the cluster does not have, after a restore of the cluster. Only then do the documents of
-    // an unknown sequence lead to plan steps, so only then must its spelling be checked.
+    // True if the cluster was restored and does not have this sequence, so the restore may have lost it. The plan then
+    // takes the sequence's name from the document list, so the list must be checked for a second spelling of that name.
     const isNew = taker instanceof FloorFinder && evidence.heldMs !== undefined && !known.has(looseName(own))
     if (isNew) spellings.add(own, taker, line)
   }
   if (name !== undefined) noteSpelling(name, takers.get(name)!, 0)
   /**
-   * The sequences in the document list whose names may be other spellings of the requested sequence. They are collected
-   * only if the cluster has none of these names, and only to detect one sequence with two spellings.
+   * The sequences in the document list whose names resemble the requested sequence's name, such as `Nf` for `nf`. They
+   * are collected only if the cluster has neither name, to detect that the list spells one sequence in two ways.
    */
   const alike = new Map<string, FloorFinder>()
   const max = documentsMax()

@@ -77,16 +77,17 @@ export class Draft {
     const losing = new Set(lacked.filter((one) => isSelected(one, selection)).map(({ of }) => of))
     const times = [
       evidence.heldMs,
-      // Count it as an incident if a table `tranca_numbers` shows a state that the cluster has forgotten. Skip this
-      // while the numbers are not yet corrected after a restore of the cluster: the restore explains such a table, even
-      // if the table was checked much later.
+      // Add the times at which a table `tranca_numbers` was found to be ahead of the cluster, which shows that the
+      // cluster has lost data. Leave them out while the correction after a known restore is unfinished: that restore is
+      // then the incident, even if the table was checked much later.
       ...(evidence.isClosed ? [] : databases.map(({ aheadMs }) => aheadMs)),
       ...[...losing].flatMap(({ missingSinceMs, emptied }) => [missingSinceMs, emptied?.sinceMs]),
     ]
     // Ignore incident times that are in the future. The clocks may have been set back together with the members' data.
     this.incidentMs = Math.max(0, ...times.map((ms = 0) => (ms > evidence.nowMs ? 0 : ms)))
-    // Accept invoice files that are older than the incident, because they are often zipped while the cluster is being
-    // restored. Mark them as possibly incomplete, so that a person is asked whether later invoices exist.
+    // Accept invoice files as the document list even if they are older than the incident, because users often collect
+    // them while the cluster is still being restored. Mark them as possibly incomplete, so that a person is asked
+    // whether later invoices exist.
     const { documents } = facts
     if (documents?.isInvoices && documents.readMs < this.incidentMs)
       this.facts = { ...facts, documents: { ...documents, readMs: this.incidentMs, isCounted: false } }
@@ -164,8 +165,8 @@ export class Draft {
     ]
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
-    // Accept the answer to the question `complete` for the question `latest` too, because scripts written for release
-    // 0.4.0 answer only `complete`.
+    // If the user has confirmed that the document list is `complete`, count that as a yes to the question `latest` (is
+    // this the counter's last number?). Scripts written for release 0.4.0 answer only `complete`.
     if (isListed && !this.mayBeCut && (this.answerTo('latest') ?? this.answerTo('complete')) === 'yes')
       return true
     const isLast = this.ask({ code: 'latest', about })

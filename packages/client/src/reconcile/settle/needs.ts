@@ -22,8 +22,8 @@ const NEED_DOCUMENTS: ReadonlySet<OpenItem['code']> = new Set([
 const emptyId = (name: string): string => `empty:${name}`
 
 /**
- * Returns the facts with an empty document list added for each sequence for which the user has confirmed that the query
- * found no documents.
+ * Returns a copy of the planning facts in which a sequence without rows in the document list counts as covered by that
+ * list, if the user has confirmed that the query found no documents of the sequence.
  */
 export function withEmptySequences(facts: SettlementFacts, answers: Answers): SettlementFacts {
   const { documents } = facts
@@ -50,8 +50,8 @@ export function planUnlisted(draft: Draft): void {
     (name) => draft.hasGoneBack && !watched.has(name) && !documents?.sequences.has(name),
   )
   for (const name of unwatched) draft.notes.push({ code: 'mayHaveLost', name })
-  // Leave out the counters that are held (stopped after a restore). That the list has no document of such a counter
-  // says nothing about its last number.
+  // The unresolved problems for which the user may be asked whether a sequence really has no documents. Held counters
+  // (those stopped after a restore) are left out, because an absence of documents says nothing about their last number.
   const open = draft.open.filter(({ code }) => code !== 'held' && code !== 'heldNew')
   const wanted = new Set([...wantedBy(open), ...unwatched])
   for (const name of namesWithoutRows(draft.facts))
@@ -71,9 +71,9 @@ export function needsOf(draft: Draft): SettlementPlan['needs'] {
   const { counters, latest, evidence } = facts
   const wanted = wantedBy(open)
   if (wanted.length === 0 && !(evidence.isClosed && draft.answerTo('nothingNew') === 'no')) return undefined
-  // The further sequences whose documents are needed. After a restore of the cluster these are all, because any
-  // sequence may have begun a new branch or period. After a data loss in a database these are all gapless ones, because
-  // the loss affects the whole database.
+  // The sequences whose documents are needed even without a known problem. After a restore of the cluster, that is
+  // every sequence, because any of them may have begun a new branch or period. After a data loss in a database, it is
+  // every gapless sequence, because the loss affects the whole database.
   const others = evidence.isClosed ? facts.names : draft.lacked.size > 0 ? facts.gaplessNames : []
   const names = [...new Set([...wanted, ...draft.together, ...others])].sort()
   if (names.length === 0) return undefined

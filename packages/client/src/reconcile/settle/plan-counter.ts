@@ -10,8 +10,9 @@ import { type Move, type Neighbors, planLast } from './plan-last.ts'
 import type { Step } from './types.ts'
 
 /**
- * The reason text of a gap record that the cluster writes when it skips past a committed number that a restore had
- * lost. The cluster does that if a client reports the number after the counter has resumed.
+ * The reason in a gap record that the cluster writes when a client reports a committed number that the cluster lost in
+ * a restore. If the counter has already resumed, it jumps past that number, and the skipped numbers get this gap
+ * record.
  */
 const CLAIMED = 'committedByClient'
 
@@ -47,9 +48,9 @@ function add({ steps }: Draft, more: readonly Step[]): void {
 }
 
 /**
- * Plans the steps for the numbers that may have been issued in the time that the cluster has lost. A row in
- * `tranca_numbers` or a document proves that a number is used. Only a complete document list proves that a number is
- * unused, and makes it a gap.
+ * Plans the steps for the numbers that may have been issued between the cluster's backup and the restore from that
+ * backup. A row in `tranca_numbers` or a document proves that a number is used. Only a complete document list proves
+ * that a number is unused; such a number becomes a gap.
  */
 function planUnknown(
   draft: Draft,
@@ -125,8 +126,9 @@ function planDifferences(draft: Draft, view: CounterView): void {
   ]
   const open = facts.gaps.filter(isOpen)
   const used = inGaps.length === 0 ? [] : overlap(view.onDocuments(open), inGaps, digits)
-  // The numbers that are on documents although they were declared as lost. The user must confirm that the list is
-  // current, because a list from before a data loss would wrongly undo the gaps of that loss.
+  // The numbers that are on documents although an earlier correction declared them as lost with a database's data.
+  // Before they are marked as used again, the user must confirm that the document list is current, because a list from
+  // before the loss would still show the lost documents.
   const declared = overlap(
     used,
     open.filter(({ kind }) => kind === 'declared'),
@@ -146,8 +148,8 @@ function planDifferences(draft: Draft, view: CounterView): void {
     ),
   )
   const twice = view.faults('twice')
-  // True if the duplicate numbers may come from the files of a database and of its copy. Such files share their oldest
-  // documents, so the duplicates begin at the first number.
+  // True if the duplicate numbers may exist only because the user has supplied document lists from both a database and
+  // its copy. Such lists share their oldest documents, so the duplicates begin at the first number.
   const mayBeCopied =
     draft.facts.documents!.files > 1 && twice.length > 0 && twice[0]!.from === view.values[0]
   const isCopied = mayBeCopied && draft.ask({ code: 'copied', about: view.lines('numbers', twice) })

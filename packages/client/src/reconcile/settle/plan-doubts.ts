@@ -9,8 +9,9 @@ import type { CounterFacts } from './types.ts'
 
 type Doubt = CounterFacts['doubts'][number]
 /**
- * The planned outcome for a number in doubt. With `doubt` and `sent`, the number stays unresolved. Undefined means that
- * the program that drew the number is still working, and will resolve it.
+ * The planned outcome for a number in doubt: confirm it, free it for reuse, or record it as a gap (`gapDoubt`). With
+ * `doubt`, and with `sent` (its document was sent out), the number stays unresolved. Undefined means that the program
+ * that drew the number is still working, and will resolve it.
  */
 type Fate = 'confirm' | 'free' | 'gapDoubt' | 'doubt' | 'sent' | undefined
 
@@ -36,8 +37,9 @@ const COMMIT_UNPROVEN = 'commitUnproven'
 
 /**
  * Returns `confirm` or `rollback` for a number that has long been in doubt, or undefined if the document list alone
- * cannot decide. If the number's document was sent, only the receiver knows the outcome. If a table `tranca_numbers`
- * decides the outcome, the number is not rolled back, because its transaction may still be open.
+ * cannot decide. The list cannot decide if the number's document was sent out, because only the receiver knows the
+ * outcome. A number that was drawn with a table `tranca_numbers` is never rolled back, because its database transaction
+ * may still be open.
  *
  * @param isComplete true if no documents of the counter seem to be left out of the list, or lost since the doubt began
  */
@@ -123,8 +125,9 @@ function fateOf(
 }
 
 /**
- * Decides the outcome of a number that was open when its database's server or table changed. Making it a gap is always
- * safe. It is freed for reuse only if a person confirms that the database has lost no commit.
+ * Decides the outcome of a number that was reserved and not yet confirmed when its database changed to another server
+ * or table. Recording it as a gap is always safe. It is freed for reuse only if a person confirms that the database has
+ * lost no commit.
  */
 function fateOfHeld(
   draft: Draft,

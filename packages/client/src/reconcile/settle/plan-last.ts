@@ -48,9 +48,10 @@ const LEAP_MAX = 1_000
 export const UNATTENDED: Answers = { unattended: 'yes' }
 
 /**
- * Returns the ids of the databases whose table `tranca_numbers` ends exactly at the last number reported by a client
- * that has run since before the cluster's data loss. The result is empty if any table lacks a row. It is also empty
- * unless the run is unattended, because only a script relies on this evidence.
+ * Returns the ids of the databases whose table `tranca_numbers` is proven to be up to date after a restore of the
+ * cluster. The proof is that the table ends exactly at the last number that a still running client has seen committed.
+ * The result is empty if any table lacks a row. It is also empty if a person is present, because only an unattended run
+ * relies on this proof.
  */
 export function vouchedDatabases(draft: Draft): Set<number> {
   const reports = draft.facts.counters.flatMap(({ isHeld, claim, tables }) =>
@@ -74,8 +75,9 @@ export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors):
     draft.held.push({ ...about, cluster: last, ...known })
   }
   const claim = judgeClaim(draft, view, stored)
-  // Do not move the counter while a client's report of its last number is undecided or being dismissed. After a
-  // dismissal, another client's report of a smaller number may appear.
+  // Do not move the counter if a client has reported a suspiciously large last number that the user has not accepted.
+  // Wait even if the user has rejected the report, because another client's report of a smaller number may appear once
+  // it is dismissed.
   if (claim === 'undecided') return isStopped ? stayHeld(draft, view) : NONE
   const value = largest(stored, claim?.value)
   if (isStopped) return planRelease(draft, view, value, neighbors)
@@ -156,8 +158,9 @@ function judgeClaim(
 }
 
 /**
- * Asks the user whether suspicious document numbers above the counter's last number really belong to this counter. Such
- * numbers are expected after a restore. Otherwise they may come from another numbering.
+ * Asks the user whether document numbers above the counter's last number really belong to this counter, and not to
+ * another numbering. After a restore such numbers are expected, so the user is then asked only if they are far ahead,
+ * or if the company or branch code looks wrong.
  */
 function checkDocumentsBeyondLast(
   draft: Draft,

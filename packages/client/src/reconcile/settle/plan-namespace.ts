@@ -64,8 +64,8 @@ function withAnswer(draft: Draft, floor: ListedFloor): ListedFloor {
 
 /**
  * Plans the steps for a sequence that a restore has lost: each counter will continue after its largest document number
- * (its floor). Such a counter has no state below its floor, so it could not record gaps there. If numbers below a floor
- * are on no document, the user must first agree that they never become gaps.
+ * (its floor). The cluster cannot record gaps below a floor. So if some of those numbers are on no document, the user
+ * must first agree that they are never recorded as gaps.
  */
 function planFloors(draft: Draft, name: string, floors: readonly ListedFloor[]): void {
   const holes = floors
@@ -158,8 +158,8 @@ export function planDatabase(draft: Draft, found: Database, views: ReadonlyMap<s
     ...concerned.filter((one) => !views.get(keyOf(one))?.isListed),
     ...used.filter(({ name }) => !documents?.sequences.has(name)),
   ].map(({ name }) => name)
-  // True if the user has shown that a second database belongs to the ERP, by supplying its documents or by saying that
-  // they are gone. Also true if no second database has drawn numbers.
+  // True if a second database that has drawn numbers can be accepted as part of the ERP: the user has supplied its
+  // documents, or has said that they no longer exist. Also true if there is no such database.
   const isVouched =
     !second?.drawn.length ||
     second.drawn.some((one) => views.get(keyOf(one))?.onDocuments([one]).length) ||

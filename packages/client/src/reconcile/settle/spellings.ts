@@ -32,7 +32,7 @@ export class NewSpellings {
 
   /**
    * Checks the sequences with similar names, such as `NF` and `nf`. They count as separate sequences only if their
-   * documents begin with the same number.
+   * documents begin with the same number, because a single sequence would not issue that number twice.
    *
    * @throws ReconcileError if they may be one sequence with two spellings
    */

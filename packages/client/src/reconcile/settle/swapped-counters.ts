@@ -5,9 +5,9 @@ import { magnitudeOf } from './floors.ts'
 import { labelOf } from './names.ts'
 
 /**
- * Detects that the user may have swapped two counters when assigning groups of invoice files to counters, and asks for
- * confirmation. The sign is that one group ends below its counter's largest known number, while both groups would fit
- * if they were swapped. It is only a question, because files that lack the newest invoices can look the same.
+ * Detects that the user may have assigned two groups of invoice files to each other's counters, and asks for
+ * confirmation. The sign is that one group ends below its counter's largest known number, and that after a swap neither
+ * group would. The sign is no proof, because files that lack the newest invoices can look the same.
  */
 export function checkSwapped(draft: Draft, views: readonly CounterView[]): void {
   if (!draft.facts.documents?.isInvoices) return

@@ -58,8 +58,8 @@ export interface SortedDocuments {
    */
   readonly isInvoices?: boolean | undefined
   /**
-   * The groups of the company's invoice files, by CNPJ, model and series. A group that is read (`isRead`) and has no
-   * `counter` belongs to the counter that the run's options select.
+   * The invoice files of the input, grouped by the issuer's CNPJ (tax id), model and series. `isRead` is true if the
+   * group's numbers were read. If such a group has no `counter`, it belongs to the counter that the options select.
    */
   readonly groups?:
     | readonly {
@@ -87,8 +87,8 @@ export interface CounterFacts extends CounterState {
   /** True if the counter's period is earlier than the first period in which Tranca numbered this sequence. */
   readonly isEarlier: boolean
   /**
-   * True if the counter has free numbers that no document takes: they can no longer be issued (stranded), or their
-   * transactions keep failing.
+   * True if the counter has free numbers that stay unused: they can no longer be issued, or the transactions that draw
+   * them keep failing.
    */
   readonly hasIdleNumbers: boolean
   /**
@@ -300,8 +300,8 @@ export interface SettlementPlan {
    */
   readonly refusals: readonly Refusal[]
   /**
-   * True if the document list is rejected, and no yes-or-no answer can override that. The remaining questions ask for
-   * specific numbers, and the user should not be urged to answer them.
+   * True if the document list is rejected, and no yes-or-no answer can override that. The user can override it only by
+   * typing the numbers whose documents no longer exist, and should not be urged to do so.
    */
   readonly isListWrong: boolean
   /** The questions that the user has not answered yet. Ask the first one, and then make the plan again. */
