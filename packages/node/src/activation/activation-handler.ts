@@ -83,8 +83,8 @@ export type ActivationOutcome = Result & { readonly failure?: Pick<ServiceFailur
  * Sends the cluster's requests to the vendor's license service, and installs the license keys from the responses. Only
  * the leader does this.
  *
- * Each activation or refresh request is recorded in the Raft log before it is sent. So a retry by any leader is the
- * same request, and the service returns the same response.
+ * Each request for an activation or for a new license key is recorded in the Raft log before it is sent. So a retry by
+ * any leader is the same request, and the service returns the same response.
  */
 export class ActivationHandler {
   readonly #options: ActivationHandlerOptions
@@ -146,8 +146,8 @@ export class ActivationHandler {
   }
 
   /**
-   * Runs `work` after all earlier requests to the vendor have finished. Two concurrent refresh requests would use up
-   * two values of the refresh counter.
+   * Runs `work` after all earlier requests to the vendor have finished. Requests for a new license key are numbered
+   * consecutively, and two concurrent requests would use up two numbers.
    */
   #runSerially<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work)
@@ -310,9 +310,9 @@ export class ActivationHandler {
   }
 
   /**
-   * Builds a release, emergency or confirm request for the vendor's service. Unlike a refresh, such a request does not
-   * advance the refresh counter. If it is sent twice, the service grants it once. Returns undefined if the cluster has
-   * no active installation id.
+   * Builds a request to the vendor's service that releases the installation id, asks for an emergency license key, or
+   * confirms an installed key. These requests carry no sequence number, and the service grants a repeated one only
+   * once. Returns undefined if the cluster has no active installation id.
    */
   #plainRequest(
     about:
@@ -371,8 +371,9 @@ export class ActivationHandler {
   }
 
   /**
-   * Applies a response of the vendor's service. The license key is installed before a refresh is marked as answered: if
-   * this leader fails between the two steps, the next leader repeats the request and gets the same response.
+   * Applies a response of the vendor's service. The license key is installed first, and only then is the request for
+   * that key marked as answered. If this leader fails between the two steps, the next leader repeats the request and
+   * gets the same response.
    */
   async #accept(
     answer: ActivationAnswer,

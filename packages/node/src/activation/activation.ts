@@ -186,8 +186,8 @@ export class Activation implements Part {
 
   #times() {
     const { calendarMs, onlineMs = 0, endMs } = this.#validity()
-    // A license key expires at midnight in the key's time zone, so the expiry time `endMs` serves below as a reference
-    // midnight.
+    // The returned `midnightMs` can be any midnight in the license key's time zone. The key's expiry time (`endMs`) is
+    // used for it, because a key expires at midnight.
     const { clusterUuid = '0' } = this.#context.ledger().identity ?? {}
     return { calendarMs, refreshedMs: onlineMs, midnightMs: endMs, clusterUuid, hour: this.#hour }
   }

@@ -35,8 +35,8 @@ export function keyPairOf({ seed }: Identity): KeyPair {
 }
 
 /**
- * Builds and signs the activation request that the ledger records as begun. The nonce and the time come from the
- * ledger, so a retry repeats the same request.
+ * Builds and signs the request that activates the cluster at the vendor's license service. The nonce and the time come
+ * from the ledger's record of the pending activation, so a retry repeats the same request.
  */
 export function activateRequestOf(
   identity: Identity & { readonly begun: NonNullable<Identity['begun']> },

@@ -14,7 +14,9 @@ const RETRY_MS = [5 * MINUTE_MS, 15 * MINUTE_MS, HOUR_MS]
 const FAILURES_OF_FIRST_URL = 3
 
 export interface RefreshTimes {
-  /** The current date and time of the cluster's license calendar, in epoch milliseconds. */
+  /**
+   * The current time in epoch milliseconds, by the clock that the ledger uses to check the validity of license keys.
+   */
   readonly calendarMs: number
   /** The time of the last refresh of the license key that the vendor answered, or 0 if there was none. */
   readonly refreshedMs: number

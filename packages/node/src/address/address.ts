@@ -118,11 +118,11 @@ export class Address implements Part, FollowsLeader {
   }
 
   /**
-   * Handles the report that another member's process has ended.
+   * Handles the report that another member's process had ended at `sinceMs`, so that its lease on the virtual IP
+   * address can end early.
    *
-   * The last lease request of that process for the virtual IP address may arrive a moment after `sinceMs`. Such a
-   * request cannot come from the member's next process, which must first start and win an election. So the minimum
-   * start time is added to `sinceMs`.
+   * The last lease request of the dead process may arrive just after `sinceMs`, and must not be mistaken for a request
+   * of the restarted member. So the minimum time that a process needs to start is added to `sinceMs`.
    */
   gone(member: number, sinceMs: number): void {
     this.#address?.gone(member, sinceMs + limits.processStartMsMin)
@@ -196,8 +196,9 @@ export class Address implements Part, FollowsLeader {
   stay(): void {
     const replica = this.#context.replica()
     if (!replica?.isServing) return
-    // If an administrator's program moves the virtual IP address, wait before a transfer of leadership is considered. A
-    // problem that makes the program fail on this member usually makes it fail on the other members too.
+    // If an administrator's program moves the virtual IP address, a failure of that program causes a transfer of
+    // leadership only after a delay. A problem that makes the program fail on this member usually makes it fail on the
+    // other members too.
     if (this.#config.mode === 'command') {
       const waitMs = limits.addressProgramTimes * this.#config.commandSeconds * 1_000
       this.#waitTicks = Math.ceil(waitMs / this.#context.config.timing.heartbeatMs)

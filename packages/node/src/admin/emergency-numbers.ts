@@ -8,8 +8,8 @@ import { say } from '../texts/reports.ts'
 type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
 
 /**
- * The time for which a member warns about numbers that were issued in emergency mode for a counter that was removed.
- * Nothing in the cluster can be corrected for such a counter, so the warning expires by itself.
+ * The duration of the warning that a client has issued numbers in emergency mode (without the cluster) for a counter
+ * that has been removed. An administrator can correct nothing for a removed counter, so the warning expires by itself.
  */
 const AFTER_END_MS = 7 * 86_400_000
 

@@ -13,8 +13,9 @@ type Consumer = Capacity['largest'][number]
 type Report = Capacity & { readonly members: readonly string[] }
 
 /**
- * The maximum length, in characters, of a name pattern in the report of memory use. The joined parts of a counter's
- * name could exceed the protocol's limit for this text field.
+ * The maximum length, in characters, of a name pattern in the report of memory use. A pattern describes the names that
+ * take much memory. For counters it joins several name parts, and so could exceed the protocol's limit for this text
+ * field.
  */
 const PATTERN_LENGTH_MAX = 120
 const LOG_LINES = [
@@ -92,8 +93,8 @@ export class LedgerMemory implements Part {
   }
 
   examine(): object {
-    // Bypass the cached report of memory use unless memory is low. With enough memory, the report is cheap to build,
-    // and a flood of requests could fill the memory before the cache expires.
+    // While memory is plentiful, build a new report of memory use for each call: that is cheap, and a cached report
+    // could miss a sudden growth. While memory is low, use the cached report.
     const capacity = this.#capacity(this.#last?.capacity.largest.length ? limits.capacityAgeMs : 0)
     const own = this.#ownHeap
     const ownHeap = own && { liveBytes: own.lastingBytes + capacity.usedBytes, maxBytes: own.heapBytes }
@@ -130,9 +131,9 @@ export class LedgerMemory implements Part {
 }
 
 /**
- * Moves a namespace's sequences to the front of the list of memory consumers, if its counters are first and it has more
- * than half as many sequences as counters. Each sequence has a counter, which is slightly larger, so in that case the
- * sequences are the real cause of the growth.
+ * Reorders the list of the largest memory consumers, so that the cause of the growth comes first. Each sequence has at
+ * least one counter, and a counter is slightly larger than a sequence. So if a namespace's counters are first, but it
+ * has fewer than two counters per sequence, its sequences are moved to the front.
  */
 function causeFirst(largest: readonly Consumer[]): readonly Consumer[] {
   const [first] = largest

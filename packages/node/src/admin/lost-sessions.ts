@@ -9,8 +9,8 @@ import type { Part } from '../parts/part.ts'
  */
 const SAME_FAULT_MS = 120_000
 /**
- * The time for which expired sessions are reported while the cluster still has other production sessions. If it has
- * none, they are reported until a client connects.
+ * The time for which the diagnostic report lists expired sessions, if the cluster still has other sessions of
+ * production (not test) installations. If it has none, the expired sessions are listed until a client connects.
  */
 const REPORT_DURATION_MS = 3_600_000
 const CLIENTS_MAX = 1_000
@@ -42,8 +42,8 @@ export class LostSessions implements Part {
   /** The expired sessions, grouped by client name. */
   readonly #losses = new Map<string, Loss>()
   /**
-   * The ids of the sessions that were connected to the previous leader. The set is cleared as soon as any production
-   * client reaches this leader.
+   * The ids of the sessions that were connected to the previous leader, and that this leader expects to reconnect. The
+   * set is cleared as soon as any production (not test) client reaches this leader, because the network then works.
    */
   readonly #awaited = new Set<number>()
   #lastExpiryMs = 0
@@ -55,7 +55,7 @@ export class LostSessions implements Part {
     this.#context = context
   }
 
-  /** Records the connection that a production session uses from this moment on. */
+  /** Records the current connection of a session. Sessions of test and development installations are ignored. */
   connected(session: number, line: Line): void {
     if (!this.#context.ledger().isProductionSession(session)) return
     this.#connections.set(session, line)
@@ -92,9 +92,9 @@ export class LostSessions implements Part {
 
   event({ kind, name, session }: LedgerEvent): void {
     if (kind === 'session.opened') {
-      // A new session shows that its client reaches the cluster again. The leader deletes only that client's record of
-      // expired sessions. A follower deletes all such records, because only the leader has the clients' network
-      // addresses.
+      // A new session shows that its client reaches the cluster again, so the leader deletes the record of that
+      // client's expired sessions. A follower lacks the clients' network addresses and cannot tell which records are
+      // still valid, so it deletes them all.
       if (this.#context.replica()?.isServing) this.#losses.delete(name)
       else this.#losses.clear()
     } else if (kind === 'session.expired' || kind === 'session.closed' || kind === 'session.ended') {
@@ -160,8 +160,8 @@ export class LostSessions implements Part {
     const nowMs = environment.clock.nowMs()
     const isSilent = line === undefined || line.isSilent === true
     const isNewFault = nowMs - this.#lastExpiryMs > SAME_FAULT_MS
-    // Ignore the later expiry of a session whose connection was closed (a killed program). Recording it as a new fault
-    // would erase the record of clients that are still cut off by the network.
+    // Ignore this expired session if its client closed the connection (the program was killed) while an earlier network
+    // fault is still recorded. Starting a new record would erase the list of clients that are still cut off.
     if (isNewFault && !isSilent && this.#hasSilent) return
     if (isNewFault) this.#losses.clear()
     if (this.#losses.size === 0) this.#sessionsBeforeFault = ledger().counts().sessions + 1

@@ -8,8 +8,8 @@ import { say } from '../texts/reports.ts'
 import { cachedWhenSlow } from './rested.ts'
 
 /**
- * Reports the numbers in doubt: invoice numbers whose documents were sent, but whose result nobody has reported. A
- * person or a program must resolve them, so old ones cause a warning.
+ * Reports the numbers in doubt: invoice numbers whose documents may have been issued, but that no client has confirmed
+ * or rolled back. A person or a program must resolve each of them, so old ones cause a warning.
  */
 export class NumbersInDoubt implements Part {
   readonly #context: NodeContext
@@ -55,8 +55,9 @@ export class NumbersInDoubt implements Part {
   #setAsideWarning(): Sentence[] {
     const count = this.#context.ledger().numbersSetAside
     if (count === 0) return []
-    // From the feature level of `sequence.declareLost` on, a number can be set aside as in doubt even if the program
-    // that reserved it did not die. So the warning has a different text at those levels.
+    // Choose the text of the warning about numbers that were set aside because they may be on a document. Below the
+    // feature level of `sequence.declareLost`, the only cause is that the program that reserved them died, and the text
+    // says so. At later levels there are other causes too.
     const hasTrials = this.#context.ledger().level >= operations['sequence.declareLost'].level
     return [say(hasTrials ? 'failedNumbers' : 'setAside', { count })]
   }

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net'
 
 /**
  * Limits the number of open connections of a server. A new connection is always accepted; above the limit, the
- * connection that was idle for the longest time is closed. So an unknown client's unfinished handshake is closed before
- * a connection that a load balancer uses.
+ * connection that was idle for the longest time is closed. So clients that connect and send nothing cannot block the
+ * health checks of a load balancer.
  */
 export class ConnectionLimiter {
   readonly #max: number

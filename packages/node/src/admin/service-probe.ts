@@ -22,8 +22,8 @@ const EXAMINE_WAIT_MS = 500
 type Port = 'client' | 'http'
 
 /**
- * The target of a probe: the client port or the HTTP port, at one host of the load balancer. Without a balancer, there
- * is one target for each port, and its address follows the leader.
+ * The target of a probe (a test connection to the cluster): the client port or the HTTP port, at one host of the load
+ * balancer. Without a balancer, there is one target for each port, at the virtual IP address or the leader's address.
  */
 interface Target {
   readonly port: Port
@@ -200,8 +200,9 @@ export class ServiceProbe implements Part {
   }
 
   /**
-   * Returns true if a follower's probe of the load balancer was answered by that follower itself. Behind a pass-through
-   * balancer, each machine answers the balancer's address locally, so such a result says nothing about the service.
+   * Returns true if a follower's probe of the load balancer was answered by that follower itself. Some balancers
+   * require each machine to have the balancer's address as a local address. The probe then never leaves the machine, so
+   * its result says nothing about the service.
    */
   #hasReachedItself({ failure, member }: ProbeOutcome): boolean {
     const { members, name, replica } = this.#context
@@ -221,8 +222,9 @@ function keyOf({ balancer = '', port }: Target): string {
 }
 
 /**
- * Returns the address at which ERPs reach the HTTP gateway of the machine that has the given client address. Returns
- * undefined if the gateway's listen address is not meant for ERPs.
+ * Returns the address at which ERPs reach the HTTP gateway: the host of `client` (the address of the client port), with
+ * the port of `listener` (the gateway's listen address). Returns undefined if the gateway cannot be reached at that
+ * host, or has no fixed port.
  */
 function httpAddress(listener: string, client: string, isBalanced: boolean): string | undefined {
   const { host, port } = parseAddress(listener, { listen: true })

@@ -3,8 +3,9 @@ import type { NodeContext } from '../parts/context.ts'
 import { cachedWhenSlow } from './rested.ts'
 
 /**
- * Counts the problems between a central cluster and its sites (clusters that borrow license units from it): late leases
- * and conflicting invoice numbers. The counts appear in the metrics and in the health report.
+ * Counts the problems between a central cluster and its sites (clusters that borrow license units from it): leases that
+ * a site has not renewed in time, and invoice numbers that both clusters have issued or may issue. The counts appear in
+ * the metrics and in the health report.
  */
 export class SiteReport {
   readonly #check: () => ResultOf<'site.check'>

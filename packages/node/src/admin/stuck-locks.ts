@@ -10,8 +10,8 @@ interface Survey {
   readonly longestWaitMs: number
   readonly count: number
   /**
-   * The stuck locks, with the longest wait first. For each namespace, only the locks of a limited number of the worst
-   * holders are included.
+   * The stuck locks (those that one holder has blocked for a long time), with the longest wait first. For each
+   * namespace, only the locks of the few holders that cause the longest waits are included.
    */
   readonly locks: readonly StuckLock[]
 }
@@ -119,8 +119,9 @@ export class StuckLocks implements Part {
 }
 
 /**
- * Returns how long requests have waited for the current holder of a lock. Requests that time out and are retried count
- * as one continuous wait, but not for the time in which the holder had a lease.
+ * Returns how long requests have waited for the current holder of a lock. A request that times out and is retried
+ * counts as one continuous wait. If the holder has a lease on the lock, such a series of retries counts only from the
+ * end of that lease.
  */
 function waitOf(lock: LockContention, misses: Misses | undefined, nowMs: number): number {
   const { heldSinceMs, leasedUntilMs, waitingSinceMs } = lock
@@ -134,9 +135,10 @@ function waitOf(lock: LockContention, misses: Misses | undefined, nowMs: number)
 }
 
 /**
- * Returns true if requests for a lock have failed for so long that the lock counts as stuck. The threshold is longer
- * than for waiting requests, because a program that does not wait expects an occasional refusal. Time during the
- * holder's lease is not counted, because a lease is meant to exclude others.
+ * Returns true if requests for a lock have been refused for so long that the lock counts as stuck. The threshold is
+ * longer than for queued requests, because a program that tries a lock without waiting expects an occasional refusal.
+ * If the holder has a lease on the lock, only the time after that lease counts, because a lease is meant to exclude
+ * others.
  */
 function keepsRefusing({ leasedUntilMs }: LockContention, misses: Misses, nowMs: number): boolean {
   const { refusingMs, oldHoldMs, refusalMemoryMs } = limits.stuckLock

@@ -6,9 +6,9 @@ import { FrameKind } from '../peers/frames.ts'
 import { say } from '../texts/reports.ts'
 
 /**
- * The number of heartbeats between two messages in which a member sends its wall clock time to the others. The
- * receivers keep the last `KEPT` values. The default election timeout lasts more heartbeats than this, so a starting
- * member has the others' clocks before it can become the leader.
+ * The interval, in heartbeats, at which a member sends its wall clock time to the other members. The receivers keep the
+ * last `KEPT` values. The interval is shorter than the default election timeout, so a starting member receives the
+ * others' clocks before it can become the leader.
  */
 const SEND_INTERVAL_TICKS = 5
 const KEPT = 8
@@ -103,8 +103,8 @@ export class WallClocks implements Part {
    */
   dateMs(voters: readonly number[]): number {
     const ownMs = this.#context.environment.clock.wallMs()
-    // Include the clocks of members that are down, however old their last message is. The clock offset that was
-    // measured then is still valid evidence.
+    // Include the clocks of members that are down, however old their last message is. Their current time can still be
+    // estimated from that message and the time that has passed since.
     const clocks = this.#clocksOf(voters, Number.POSITIVE_INFINITY)
     // At least three clocks are needed, because two clocks that differ do not show which one is wrong.
     if (clocks.length < 3) return ownMs

@@ -14,8 +14,8 @@ export interface Violation {
    */
   readonly index: number
   /**
-   * The operations of the Raft entry that were replayed up to the violation. The last one is the operation that was
-   * applied most recently.
+   * The names of the operations that the audit had replayed from the faulty Raft entry when it found the violation, in
+   * the order of their execution.
    */
   readonly operations: readonly string[]
   /**
@@ -54,13 +54,14 @@ export interface AuditReport {
   readonly units: readonly UnitCount[]
   readonly violation?: Violation
   /**
-   * The ledger's record of the signed numbering report whose digest the caller gave. Undefined if no digest was given,
-   * or if the ledger has no such record.
+   * The ledger's record of a signed report on issued numbers, found by the digest (hash) that the caller gave. The
+   * record confirms that this cluster produced the report. Undefined if no digest was given, or if the ledger has no
+   * such record.
    */
   readonly attested?: Attested | undefined
   /**
-   * The time of the oldest signed numbering report that the ledger still records; older reports cannot be confirmed. It
-   * is set only if the caller gave a digest.
+   * The time of the oldest signed report on issued numbers whose digest (hash) the ledger still stores. The audit
+   * cannot confirm the origin of older reports. It is set only if the caller gave a digest to look up.
    */
   readonly oldestAttestedMs?: number | undefined
 }

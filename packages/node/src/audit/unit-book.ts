@@ -10,8 +10,8 @@ export interface UnitCount {
   readonly name: string
   readonly installation: string
   /**
-   * The number of units that may be in use, according to the last installed license key and the overdraft rules. It is
-   * null for a product whose units are not limited.
+   * The number of license units that may be in use, including the permitted overdraft (extra units) and the units
+   * borrowed from another cluster. It is null for a product whose units are not limited.
    */
   readonly inForce: number | null
   readonly units: number
@@ -33,8 +33,8 @@ interface Account {
   readonly installation: string
   units: number
   /**
-   * The number of units in use before the current replay step. If it already exceeds the licensed units, the step may
-   * keep or lower the number, but not raise it.
+   * The number of license units in use before the command that the audit is replaying. If it already exceeds the
+   * licensed units, the command may keep or lower the number, but not raise it.
    */
   unitsBefore: number
   most: number
@@ -60,12 +60,15 @@ export class UnitBook {
   #delegated: ReadonlyMap<number, number> = new Map()
   #index = 0
   /**
-   * The accounts (one for each product and installation type) whose units or limits may have changed in the current
-   * replay step.
+   * The unit counts (one for each product and installation type) whose units or limits may have changed in the command
+   * that the audit is replaying.
    */
   readonly #touched = new Set<Account>()
 
-  /** Updates the counts of license units with the ledger rows that one replay step has changed. */
+  /**
+   * Updates the counts of license units from the ledger rows that a replayed command has changed, or from the rows of
+   * the checkpoint.
+   */
   take(changes: readonly Change[], index: number): void {
     this.#index = index
     for (const { key, value } of changes) {
@@ -83,7 +86,7 @@ export class UnitBook {
 
   /**
    * Returns the first product that uses more units than the license allows, or undefined. An excess that existed before
-   * the current replay step is tolerated, as long as the step does not increase it.
+   * the last replayed command is tolerated, as long as that command did not increase it.
    */
   check(): UnitExcess | undefined {
     let found: UnitExcess | undefined
@@ -208,8 +211,8 @@ export class UnitBook {
     const current = this.#current()
     const product = current && productOf(current, account)
     if (product !== undefined) return allowedUnitsOf(product, account, this.#rules) + this.#lentTo(account)
-    // The current license key does not have this product. The product's `nature` in the last key that had it still
-    // decides whether its units are limited at all.
+    // The current license key does not have this product, so find the last key that had it. If the product's units were
+    // not counted under that key, they stay unlimited. Otherwise the limit is 0.
     const earlier = this.#lastWith(account.product)
     return earlier !== undefined && !isCounted(earlier) ? Number.POSITIVE_INFINITY : 0
   }

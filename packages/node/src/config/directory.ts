@@ -60,8 +60,8 @@ export const directorySchema = (path: z.ZodString) =>
       /** The total timeout for all requests that one sign-in sends to one LDAP server. */
       timeoutMs: z.int().min(100).max(20_000).default(5_000),
     })
-    // The URLs are validated on the whole object, because an error about an object does not quote its value. A URL may
-    // contain a secret.
+    // The LDAP URLs are validated on the enclosing object and not on their own field. The error for a field quotes the
+    // field's value, and a URL may contain a password.
     .superRefine(({ urls, groups }, context) => {
       const hasGroup = Object.values(groups).some((dns) => dns !== undefined)
       const message =

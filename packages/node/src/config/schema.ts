@@ -70,8 +70,8 @@ const member = z
     /** The address at which clients reach this member. */
     client: address,
     /**
-     * The initial value of the member's physical location (`place`) and of its `witness` flag. Afterwards, the ledger
-     * stores both, and `tranca member set` changes them.
+     * The initial value of the member's physical location. Like the next field, `witness` (true for a member that votes
+     * but should not lead), it is later stored in the ledger and changed with `tranca member set`.
      */
     place: name.optional(),
     witness: z.boolean().optional(),
@@ -89,8 +89,8 @@ const validation = z
      */
     url: z.string(),
     /**
-     * A second URL of the vendor's license service, used after three failures and until the next day. It applies only
-     * to a cluster that was activated with an installation id.
+     * A second URL of the vendor's license service. After three failed attempts to fetch the daily license key, this
+     * URL is used until the next day. It applies only to a cluster that was activated with an installation id.
      */
     alternativeUrl: z.string().optional(),
     /**
@@ -121,8 +121,8 @@ const validation = z
      */
     sendUsage: z.boolean().optional(),
   })
-  // The URLs are validated on the whole object, because an error about an object does not quote its value. A URL may
-  // contain a secret.
+  // The vendor and proxy URLs are validated on the enclosing object and not on their own fields. The error for a field
+  // quotes the field's value, and a URL may contain a password.
   .superRefine(({ url, alternativeUrl, proxy, proxyLoginFile }, context) => {
     const isLost = proxy === undefined && proxyLoginFile !== undefined
     const message =
@@ -185,8 +185,8 @@ const token = z
      */
     sha256: z.string(),
   })
-  // The token's hash is validated on the enclosing object, because an error about an object does not quote its value.
-  // The field `sha256` may contain the secret token itself by mistake.
+  // The token's hash is validated on the enclosing object and not on the field `sha256`. The error for a field quotes
+  // the field's value, which may be the secret token itself by mistake.
   .refine(
     ({ sha256 }) => /^[0-9a-f]{64}$/.test(sha256),
     'sha256: expected 64 hexadecimal digits in lower case',
@@ -354,7 +354,10 @@ export const configSchema = z.strictObject({
         .min(4096)
         .max(1 << 30)
         .default(8 * 1024 * 1024),
-      /** The number of bytes of the Raft log that are kept before the checkpoint, for members that lag slightly. */
+      /**
+       * The number of bytes of Raft log entries that are kept although the checkpoint already covers them, so that a
+       * member that lags slightly can catch up without a snapshot.
+       */
       keepSize: z
         .int()
         .min(0)
@@ -427,7 +430,7 @@ export const configSchema = z.strictObject({
       devices: z.array(hardlockDevice).max(limits.hardlocksMax).default([]),
       /**
        * The time for which the cluster still grants locks and numbers while no member has a hardlock (USB or TPM key).
-       * New license units are refused from the start.
+       * New license units get no such grace period: they are refused as soon as the hardlock is declared missing.
        */
       withoutMinutes: z.int().min(0).max(15).default(15),
       /**

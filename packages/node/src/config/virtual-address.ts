@@ -23,9 +23,9 @@ export const virtualAddressSchema = z
       .regex(/^[A-Za-z0-9_.:@-]{1,15}$/, 'expected the name of a network interface, such as eth0')
       .optional(),
     /**
-     * The time after which a machine loses the virtual IP address if no majority has confirmed its leadership, even if
-     * its processes hang or have died. If absent, the lifetime is 3 seconds, and a shorter lease normally releases the
-     * address earlier.
+     * The time after which the virtual IP address expires on a leader's machine unless a majority confirms that leader
+     * again. The address expires even if the member's processes hang or have died. The default is 3 seconds; with the
+     * default, the leader normally gives up the address even earlier.
      */
     lifetimeSeconds: z.int().min(2).max(30).optional(),
     /**
@@ -61,10 +61,10 @@ export function addressPlace({ address, interface: device = '' }: VirtualAddress
 }
 
 /**
- * Returns how long a leader may keep the virtual IP address without confirmation by a majority: the lifetime, and
- * possibly a shorter lease.
+ * Returns how long a leader may keep the virtual IP address without confirmation by a majority. `lifetimeMs` is the
+ * upper limit. `leaseMs` is an optional shorter limit, for a faster failover.
  *
- * There is no lease if the lifetime is configured explicitly. There is also none if the administrator's programs move
+ * `leaseMs` is absent if the lifetime is configured explicitly. It is also absent if the administrator's programs move
  * the address, because they may be slow and cannot detect which machine answers at the address.
  */
 export function addressTimes(

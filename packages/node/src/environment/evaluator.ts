@@ -49,8 +49,8 @@ export interface EvaluationRequest {
    */
   readonly address: string
   /**
-   * An access token for this member, given if members cannot sign in to each other. Only this member accepts the token,
-   * so the other members are not queried.
+   * An access token with which the health checks sign in to this member. It is set only if members cannot sign in to
+   * each other's client ports. No other member accepts the token, so only this member is then queried.
    */
   readonly token?: string
 }

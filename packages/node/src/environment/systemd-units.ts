@@ -87,8 +87,8 @@ async function ownUnit(root: string): Promise<string | undefined> {
 }
 
 /**
- * Returns true if this machine renews its certificates automatically. Only root can see the certificate authority's
- * files, so the check uses the notice file that the first renewal job has written.
+ * Returns true if this machine renews its certificates automatically. The check is whether the renewal job has ever
+ * written its status file, because only root can see the certificate authority's files.
  */
 function renewsItself(root: string): Promise<boolean> {
   return succeeds(access(memberFiles(join(root, 'etc/tranca')).notice))

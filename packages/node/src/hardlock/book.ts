@@ -24,9 +24,9 @@ export class BookKeeper {
   }
 
   /**
-   * Returns the ledger's facts about hardlocks (USB or TPM keys), ignoring any emergency key that suspends the need for
-   * one. Members prepare their proofs from these facts, so that they can still lead after the emergency key expires at
-   * midnight.
+   * Returns the ledger's facts about hardlocks (USB or TPM keys), ignoring any emergency key (a temporary license key
+   * that suspends the need for a hardlock). Members prepare their hardlock proofs from these facts, so that they can
+   * still lead after the emergency key expires at midnight.
    */
   licensed(): HardlockBook {
     const ledger = this.#ledger()

@@ -54,8 +54,8 @@ export class HardlockDuties {
       this.#heldTerm = replica.leadership.term
       const mustProve = book.consent !== undefined && isUnproved
       if (isMissing || mustProve) this.#declareHeld(book, replica)
-      // Commit a new hardlock challenge for later candidates, but not at the very start of the term (`isEarly`), when
-      // the clients are reconnecting.
+      // Commit a new challenge that later candidates must answer with their hardlock (USB or TPM key). Do not do this
+      // at the very start of the Raft term (`isEarly`), when the clients are reconnecting.
       if (book.consent !== undefined && needsProofs && !mustProve && !isEarly)
         this.#commitEscrow(book, replica.leadership.term)
       return
@@ -72,9 +72,9 @@ export class HardlockDuties {
     const graceMs = this.#context.config.hardlock.graceSeconds * 1_000
     if (!isCaretaker && nowMs - this.#lostMs < graceMs) return
     const hasSuccessor = this.#admin.successor() !== undefined
-    // Another member with a hardlock (USB or TPM key) may fail to take over, for example because its disk is full.
-    // After a delay, the hardlock is then declared missing anyway, so that this leader stops granting licenses without
-    // one.
+    // This leader has lost its hardlock (USB or TPM key), and a member that has one may fail to take over, for example
+    // because its disk is full. After a delay, the leader stops waiting and declares the hardlock missing, so that no
+    // more licenses are granted.
     const isStuck = nowMs - this.#lostMs >= graceMs + limits.hardlockReportMs
     if (!isMissing && (!hasSuccessor || isStuck)) this.#declareMissing(replica)
     if (!hasSuccessor) return
@@ -91,8 +91,8 @@ export class HardlockDuties {
    * or TPM key). The list is empty if no proof is required, or if the device has not answered its challenge yet.
    */
   first(book: HardlockBook, term: number): readonly DutyRequest[] {
-    // No proof is sent if no hardlock is required, or at older feature levels, where members trust the leader without a
-    // proof.
+    // The new leader needs no proof of a hardlock (USB or TPM key) if the license requires none, or at older feature
+    // levels, where members trust the leader without a proof.
     if (book.consent === undefined || !this.#context.ledger().hardlocks.needsProofs) return []
     const proof = this.#own.leading(book, term)
     return proof === undefined ? [] : [{ op: 'hardlock.led', isMissing: false, graceMs: 0, proof }]
@@ -121,8 +121,9 @@ export class HardlockDuties {
   }
 
   /**
-   * Enrolls a hardlock (USB or TPM key) in the ledger, after a member has proved that it holds this specific device.
-   * Afterwards, that member only has to prove the family secret, which all of the customer's devices share.
+   * Records in the ledger that a member has a specific hardlock (USB or TPM key), after the member has proved that with
+   * the device's individual secret. Later proofs by that member need only the secret that all of the customer's devices
+   * share.
    */
   proved(
     book: HardlockBook,
@@ -143,9 +144,9 @@ export class HardlockDuties {
   #commitEscrow(book: HardlockBook, term: number): void {
     const { environment, replica } = this.#context
     const nowMs = environment.clock.nowMs()
-    // Wait long enough between the first two escrows (hardlock challenges that the leader commits). Once the second one
-    // exists, voters stop accepting the license key's own challenges, so all members must have answered the first one
-    // by then.
+    // Choose the pause before the leader commits its next challenge for the hardlocks (USB or TPM keys). The second
+    // challenge comes sooner than later ones, but not before all members have had time to answer the first. Once two
+    // exist, voters stop accepting answers to the initial challenges from the license key.
     const pauseMs = book.escrows.length > 1 ? limits.hardlockEscrowMs : limits.hardlockReportAgeMs
     if (this.#escrowTerm === term && nowMs - this.#escrowMs < pauseMs) return
     const challenge = Buffer.from(randomHex(environment, proofLimits.challengeSize), 'hex')

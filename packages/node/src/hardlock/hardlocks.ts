@@ -45,8 +45,8 @@ export class Hardlocks implements Part {
   #reportedTerm = 0
   #termBeganMs = Number.NEGATIVE_INFINITY
   /**
-   * True if a voter has asked for answers to other hardlock challenges. This member starts another election as soon as
-   * its device has given those answers.
+   * True if a voter has refused its vote, and has sent challenges that this member's hardlock (USB or TPM key) must
+   * answer first. This member starts another election as soon as the device has answered them.
    */
   #isDemanded = false
   #wasReady = false
@@ -118,8 +118,9 @@ export class Hardlocks implements Part {
       (from, bytes) => {
         if (!this.#usesProofs) return
         const { term, ...shown } = Reports.decode(bytes)
-        // Ignore a hardlock report for a Raft term that has already begun, because it may be a replayed recording. The
-        // sender's next report follows shortly.
+        // A member's report proves its hardlock (USB or TPM key) for the next Raft term. Ignore a report for a term
+        // that has already begun, because it may be a replay of an old message. The sender's next report follows
+        // shortly.
         if (term > (this.#context.replica()?.leadership.term ?? 0)) this.#recordReport(from, term, shown)
       },
     ],
@@ -193,7 +194,7 @@ export class Hardlocks implements Part {
 
   /**
    * Returns true if a member's recent report shows that it cannot lead, because it has no valid hardlock (USB or TPM
-   * key). The other candidates then need not wait for that member's turn in an election.
+   * key). After a leader fails, members become candidates in a fixed order, and such a member is skipped.
    */
   cannotLead(member: number): boolean {
     return this.#reports.of(member)?.isProved === false && !this.mayLead(member)
@@ -218,8 +219,8 @@ export class Hardlocks implements Part {
     if (book.consent !== undefined) {
       this.#meetings.tick(book, term, this.#reports.withDevice(this.#context.config.id))
     }
-    // This check of the hardlock's readiness, which may start an election, must run after the member's own hardlock
-    // report was updated. That report affects the order in which members become candidates.
+    // Check whether this member's hardlock (USB or TPM key) has become ready, which may start an election. This must
+    // run after `#report`, because the members' hardlock reports decide the order in which they become candidates.
     const isReady = book.consent !== undefined && this.#isReady(book)
     if (isReady && !this.#wasReady) this.#stand()
     this.#wasReady = isReady
@@ -283,8 +284,9 @@ export class Hardlocks implements Part {
   }
 
   /**
-   * Returns the hardlock devices whose problems deserve a warning. Most machines have a TPM, so a TPM without a clone
-   * (the customer's secrets) is left out if another device works, or if the license key lists only USB keys.
+   * Returns this member's hardlocks (USB or TPM keys) whose problems deserve a warning. Most machines have a TPM that
+   * was never set up with the customer's secrets. Such a TPM is left out if another device works, or if the license key
+   * lists only USB keys.
    */
   #usedDevices(book: HardlockBook): readonly OwnHardlock[] {
     const usesTpms = book.consent?.devices.some(({ serial }) => isTpmSerial(serial)) === true
@@ -336,9 +338,9 @@ export class Hardlocks implements Part {
         const report = this.#reports.of(id)
         if (report === undefined) return []
         const { proof, isProved, atMs } = report
-        // In the status entry built here, `mayLead` requires both a valid proof and a device's serial number. A
-        // member's report that arrived before the license key required a hardlock was marked as proved even without a
-        // device.
+        // Show a member as `mayLead` only if its report also names a hardlock (USB or TPM key) by serial number.
+        // `isProved` alone is not enough: it is true for any report that arrived before the license key required a
+        // hardlock.
         return [
           {
             id,

@@ -42,8 +42,8 @@ export class HeldDevice {
   readonly #hasClone: (serial: string) => boolean
   #hardlock: Hardlock | undefined
   /**
-   * The data with which the vendor can make a clone (the customer's secrets, wrapped for one TPM). It is set if this
-   * TPM works, but has no clone or cannot be opened with its clone.
+   * The data that the vendor needs to make a clone (the customer's hardlock secrets, encrypted for one TPM). It is set
+   * only while this device is a working TPM that has no usable clone.
    */
   #waitingTpm: CloneRequest | undefined
   #isBusy = false
@@ -106,8 +106,8 @@ export class HeldDevice {
   }
 
   /**
-   * True if the hardlock (USB or TPM key) is present and no request to it is running. It is false for a TPM that must
-   * first be reopened with a new clone (new secrets), because its answers may change.
+   * True if the hardlock (USB or TPM key) is present and no request to it is running. It is false for a TPM that is
+   * about to be reopened with new secrets, because its answers to challenges may then change.
    */
   get isIdle(): boolean {
     return this.#hardlock !== undefined && !this.#isBusy && this.#hardlock.tpm?.hasNewClone() !== true

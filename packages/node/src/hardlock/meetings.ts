@@ -25,8 +25,8 @@ interface Peer {
 
 /**
  * Lets members with hardlocks (USB or TPM keys) challenge each other periodically. A member verifies the response with
- * its own device, which has the same secret. If none of a candidate's signatures can be verified, a voter still accepts
- * a candidate that has recently passed this check.
+ * its own device, which has the same secret. This is a fallback for elections: a voter that cannot verify a candidate's
+ * signed hardlock proof still accepts a candidate that has recently answered its challenge.
  */
 export class Meetings {
   readonly #self: number
@@ -107,7 +107,8 @@ export class Meetings {
   #check(book: HardlockBook, from: number, shown: { nonce: string; tag: string }, nonce: string): void {
     const peer = this.#peer(from)
     const { asked } = peer
-    // Accept a response only for the pending challenge, only once, and only within the timeout.
+    // Accept the other member's response only if it repeats the nonce of the pending hardlock challenge, and arrives
+    // within the timeout.
     if (asked?.nonce !== nonce || this.#clock.nowMs() - asked.atMs > limits.hardlockMeetingMs) return
     peer.asked = undefined
     const nonces = { proverNonce: shown.nonce, verifierNonce: nonce }

@@ -37,8 +37,9 @@ export class OwnHardlocks {
    */
   readonly #foreign = new Set<string>()
   /**
-   * The license key's verifiers (challenges with the public keys of their correct answers) that were used to detect
-   * devices with a wrong secret.
+   * The challenges from the license key with which the hardlocks (USB or TPM keys) are checked for the customer's
+   * secret. They are kept to detect that a new license key has other challenges, so that rejected devices are checked
+   * again.
    */
   #family: readonly Verifier[] = []
 
@@ -53,7 +54,10 @@ export class OwnHardlocks {
     lookMs: number
     proofMs: number
     open: readonly OpenDevice[]
-    /** Returns true if the license key lists the hardlock (USB or TPM key) with this serial number. */
+    /**
+     * Returns true if the license key lists the hardlock (USB or TPM key) with this serial number, or requires no
+     * hardlock.
+     */
     counts: (serial: string) => boolean
     /**
      * Returns true if the license key contains a clone (the customer's hardlock secrets) for the TPM with this serial
@@ -75,8 +79,8 @@ export class OwnHardlocks {
           hasClone,
           changed: () => {
             own.isOfFamily = undefined
-            // Discard the cached answers even if the serial number is unchanged, because the same TPM may answer
-            // differently with a new clone (new secrets).
+            // The hardlock (USB or TPM key) has changed, so discard its cached answers to challenges. Do this even if
+            // the serial number is the same, because a TPM may have been given new secrets.
             own.prover.hold('')
             own.prover.hold(own.device.serial)
             changed()
@@ -164,8 +168,8 @@ export class OwnHardlocks {
     const { family = this.#family } = book.consent ?? {}
     if (family !== this.#family) {
       this.#foreign.clear()
-      // A device that failed the check of its secret may be valid under the new license key. Reset that result, so that
-      // the device is checked again at once.
+      // The license key has changed, and a hardlock (USB or TPM key) that was rejected for a wrong secret may be valid
+      // under the new key. Reset that result, so that the device is checked again at once.
       for (const own of this.all) own.isOfFamily ||= undefined
     }
     this.#family = family
@@ -174,14 +178,16 @@ export class OwnHardlocks {
       const question = this.#next(own, book)
       if (device.serial === '' || question === undefined) continue
       isDone = false
-      // Until the member can prove its hardlock, skip the usual pause between two challenges, because the member cannot
-      // lead without these first answers.
+      // Skip a hardlock (USB or TPM key) that cannot take a challenge yet. `isFree` requires a pause between two
+      // challenges, and `isIdle` does not. There is no pause until the device has given the answers that this member
+      // needs to become the leader.
       if (!(prover.isReady(book) ? device.isFree : device.isIdle)) continue
       device.ask(question, (answer) => {
         const verifier = book.consent?.family.find(({ challenge }) => challenge === question.challenge)
         if (verifier) this.#judge(own, isAnswer(verifier, answer))
-        // Cache the answer even if it only served to check the device's secret. A voter may demand the same challenge,
-        // which would otherwise be sent to the device again and again.
+        // Cache the answer of the hardlock (USB or TPM key), even if the challenge only served to check the device's
+        // secret. A voter may demand an answer to the same challenge, which would otherwise be sent to the device again
+        // and again.
         prover.answered(question, answer)
         this.prepare(book)
       })

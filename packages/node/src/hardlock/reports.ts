@@ -86,8 +86,8 @@ export class Reports {
   }
 
   /**
-   * Returns the members that currently have one of the given hardlocks (USB or TPM keys). A TPM that still lacks its
-   * clone (the customer's secrets) is counted if its entry in `devices` supplies the clone.
+   * Returns the members that currently have one of the given hardlocks (USB or TPM keys). A TPM that still lacks the
+   * customer's secrets is counted if its entry in `devices` supplies them (in `tpmClone`).
    */
   having(devices: readonly Pick<ConsentedDevice, 'serial' | 'tpmClone'>[]): number[] {
     return [...this.#by.keys()].filter((member) => {
@@ -107,8 +107,9 @@ export class Reports {
   }
 
   /**
-   * Returns the members, other than `member`, that report the hardlock (USB or TPM key) with this serial number. A
-   * member without a valid proof is included only if it is `owner`, the member for which the device is enrolled.
+   * Returns the members, other than `member`, that claim to have the hardlock (USB or TPM key) with this serial number.
+   * A claim without a valid proof counts only if it comes from `owner`, the member that the ledger records for this
+   * device.
    */
   rivals(member: number, serial: string, owner: number | undefined): number[] {
     return [...this.#by.keys()].filter((other) => {

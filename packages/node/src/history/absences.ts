@@ -44,8 +44,9 @@ export class Absences implements Part {
     if (nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return
     this.#checkedMs = nowMs
     const { isServing, leadership } = replica()!
-    // While another member leads, count only the last `AWAY_MS` of the time for which a member has been unreachable.
-    // That leader has already recorded any older absence, unless only this member lost the connection.
+    // On a follower, limit the measured time for which another member has been unreachable to `AWAY_MS`. The current
+    // leader records longer absences in the audit trail, so this member must not record that time again if it becomes
+    // the leader.
     const oldestMs = [0, config.id].includes(leadership.leader) ? Number.NEGATIVE_INFINITY : nowMs - AWAY_MS
     for (const { id, starts } of members.all()) {
       if (id === config.id || starts === 0 || this.#peers.isConnected(id)) this.#awaySinceMs.delete(id)

@@ -12,8 +12,9 @@ type Context = Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
 
 const KIND = 'finding.ended'
 /**
- * The limit on findings (problems that the health checks report) that the history tracks at the same time, by the
- * severity of the new finding. The limit for warnings is lower, so that capacity remains for `bad` findings.
+ * The limit on open findings (problems that the health checks report) in the audit trail. A new finding is recorded
+ * only while fewer than the limit for its severity are open. The limit for warnings is lower, so that capacity remains
+ * for `bad` findings.
  */
 const FOLLOWED_MAX = { warn: 50, bad: 80 }
 /**
@@ -31,8 +32,8 @@ export class FindingHistory implements Part {
   readonly #context: Context
   readonly #isAway: (member: string) => boolean
   /**
-   * The time at which the health checks first reported each start or end of a problem that the ledger has not recorded
-   * yet. The key is the step (`began` or `ended`) and the id of the incident.
+   * The starts and ends of problems that the health checks have seen but the ledger has not recorded yet, each with the
+   * time at which it was first seen. The key is `began` or `ended`, followed by the problem's id.
    */
   #differences = new Map<string, number>()
   #servingMs = 0

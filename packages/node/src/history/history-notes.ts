@@ -48,9 +48,9 @@ const RESEND_MS = 2_000
 const WAITING_MAX = 1_000
 
 /**
- * Gets notes (events that this member has observed, such as refused connections) into the history (audit trail). The
- * member sends one batch of notes to the current leader, and repeats it until the member has applied that batch from
- * its own Raft log.
+ * Writes notes (events that this member has observed, such as refused connections) to the history (audit trail). The
+ * member sends one batch of notes to the current leader, and resends it until the batch appears among the Raft entries
+ * that the member applies.
  */
 export class HistoryNotes implements Part {
   readonly messages = new Map([[FrameKind.notes, (_: number, bytes: Buffer) => this.#receiveBatch(bytes)]])
@@ -99,8 +99,8 @@ export class HistoryNotes implements Part {
    * credentials.
    */
   refused({ certified = '', client, remote }: Arrival, reason: string): void {
-    // Do not record a browser that has not signed in yet, or a member's own health probe that showed no wrong token.
-    // Neither has tried to log in with a secret.
+    // Leave two harmless refusals out of the audit trail: a browser that has not signed in yet, and a member's health
+    // probe, unless that probe presented a wrong token.
     if (
       (client === GATEWAY && reason === 'noCredentials') ||
       (client === PROBE_NAME && reason !== 'badToken')
@@ -117,8 +117,8 @@ export class HistoryNotes implements Part {
   forbade(who: string, op: string, forbidden: Forbidden): void {
     if (this.#context.ledger().level < FORBIDDEN_LEVEL) return
     const { from, via, ...actor } = parseActor(who)
-    // Remove the ports from the client's addresses. An HTTP gateway reports its caller's address without a port, so a
-    // plain IP address stays unchanged.
+    // Describe the refused client for the audit trail, without the ports of its addresses. `from` may already be a
+    // plain IP address (an HTTP gateway reports it that way), and then stays unchanged.
     const by = formatActor({
       ...actor,
       from: isIP(from) === 0 ? withoutPort(from) : from,
@@ -133,9 +133,9 @@ export class HistoryNotes implements Part {
   }
 
   /**
-   * Runs an administrator's request, and records it in the history (audit trail) if it has added license units on loan
-   * to this site (a branch's cluster), or has asked the vendor for a license. The ledger cannot record these requests
-   * itself, because its commands do not name the administrator.
+   * Runs an administrator's request, and records two kinds of successful request in the history (audit trail):
+   * borrowing more license units from the central cluster, and asking the vendor for a license. The ledger cannot
+   * record these itself, because its commands do not name the administrator.
    */
   async around(request: AdminRequest, by: string, run: () => Promise<Result>): Promise<Result> {
     const { op } = request

@@ -8,8 +8,8 @@ import { ticksOf } from '../replica/ticks.ts'
 import { type Outage, type Outages, outageDuty } from './outages.ts'
 
 /**
- * The time, in election timeouts, that proves that a leader is alive. If a follower has kept the same leader for this
- * long, the follower must have received a message from that leader meanwhile.
+ * The time, in election timeouts, after which a follower that still has the same leader can be sure that this leader is
+ * alive. Without any message from the leader, the follower would have timed out by then.
  */
 const HEARD_ELECTIONS = 2
 /**
@@ -85,9 +85,9 @@ export class LeaderHistory implements Part {
   firstDuties(): readonly DutyRequest[] {
     const { level } = this.#context.ledger()
     const found = this.#outages.beforeElection()
-    // After a transfer of leadership, do not record an outage with the reason `stopped`. That reason is only inferred
-    // from the lack of reports by other members. Members send these reports in response to pre-votes, and a transfer
-    // has no pre-vote.
+    // A new leader assumes that the whole cluster was `stopped` if no member has reported when it last had a leader.
+    // Members send these reports in response to pre-votes, and a transfer of leadership has no pre-vote. So do not
+    // record this kind of outage after a transfer.
     const outage = this.#isHandedOver && found?.reason === 'stopped' ? undefined : found
     const duty = this.#duty(outage)
     this.#isWritten = levelOf(duty) <= level
@@ -95,8 +95,8 @@ export class LeaderHistory implements Part {
   }
 
   /**
-   * Records the change of leader in the history (audit trail) if the feature level was too low for that in the first
-   * entry of the term. That entry may have raised the feature level.
+   * Records the change of leader in the history (audit trail), unless the first Raft entry of the term already did.
+   * That entry omits the record if the feature level is too low, but the level may have risen since.
    */
   serving(): void {
     if (!this.#isWritten) this.#context.replica()!.proposeDuty(this.#duty())

@@ -66,8 +66,9 @@ export class Outages implements Part {
    */
   #ledMs: number | undefined
   /**
-   * A report about an outage that may have been too late for the election, and still has to be sent or recorded. It is
-   * this member's own report or, on the leader, the report of another member.
+   * A member's report about a time without a leader, which may have missed the election of the new leader. A follower
+   * keeps its own report until it has sent it to the leader. The leader keeps a report until it has corrected the
+   * recorded outage with it.
    */
   #lateReport: (Report & { readonly untilMs: number }) | undefined
   #tickMs: number | undefined
@@ -111,8 +112,8 @@ export class Outages implements Part {
 
   /**
    * Returns the outage that preceded the election of this member, or undefined if it was an ordinary election. The
-   * report of the member that had a leader most recently is used, because the other members had only been cut off
-   * earlier.
+   * outage begins at the latest time at which any member still had a leader. Members that lost the leader earlier were
+   * only disconnected from it.
    */
   beforeElection(): Outage | undefined {
     const { environment, name } = this.#context

@@ -8,8 +8,9 @@ const TRACKED_MAX = 30
 const FIRST_WAIT_MS = 10_000
 const WAIT_MAX_MS = 3_600_000
 /**
- * The quiet time after which the rate limiter for refused requests forgets a refusal. The limiter's waiting period
- * doubles each time and reaches this value in the third period, so each refusal stays tracked for more than a minute.
+ * The rate limiter for audit trail lines forgets a refused request after a counting period of at least this length
+ * without a repetition. The periods double, starting at `FIRST_WAIT_MS`, so each refusal is remembered for at least
+ * three periods (more than a minute).
  */
 const FORGET_WAIT_MS = 4 * FIRST_WAIT_MS
 

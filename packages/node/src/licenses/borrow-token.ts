@@ -32,8 +32,8 @@ export function borrowToken(ledger: Ledger, borrow: string, { privateKeyPem }: B
     )
     return { ok: true, value: { token } }
   } catch (error) {
-    // The ledger accepts some names that a signed token does not allow. Report such a field as an invalid request, and
-    // rethrow all other errors.
+    // A `FieldError` means that a value that the ledger accepted, such as a user name, is not allowed in a signed
+    // token. Report that as an invalid request, and rethrow all other errors.
     if (!(error instanceof FieldError)) throw error
     const { field, value, expected } = error
     return { ok: false, cause: 'invalid', detail: { field, value, expected } }

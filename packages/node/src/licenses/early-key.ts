@@ -6,8 +6,9 @@ import { type Refusal, refuse } from '../parts/refusal.ts'
 import type { KeyInstallCommand } from './check-key-file.ts'
 
 /**
- * Returns a refusal if a license key with a future start date would replace the installed key too early, and otherwise
- * undefined. This happens only at a low feature level, where older members cannot store a key until its start date.
+ * Refuses a license key with a future start date if it would replace the installed key too early. That is possible only
+ * below the feature level `SCHEDULE_LEVEL`, where the ledger cannot keep a new key waiting until its start date.
+ * Returns undefined if there is no reason to refuse.
  */
 export function earlyKeyRefusal(
   ledger: Pick<Ledger, 'level' | 'licenseKey'>,

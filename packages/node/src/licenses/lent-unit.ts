@@ -22,9 +22,9 @@ export type ReadLentUnit =
 
 /**
  * Verifies a borrow token from the central cluster, and returns the license unit that it lends to this site (a branch's
- * cluster). The remaining time comes from the token's duration and not from its timestamps, because the clocks of two
- * clusters differ. The duration starts when the central cluster was asked, so the loan ends at the site before it ends
- * at the central cluster.
+ * cluster). The remaining time is the token's duration minus `ageMs` (the time since the site requested the token),
+ * because the clocks of the two clusters may differ. So the loan ends at the site before it ends at the central
+ * cluster.
  */
 export function lentUnit(
   token: string,

@@ -39,8 +39,8 @@ export function usageReport(
   const unsent = since.sentDay ?? Math.floor(since.validatedMs / DAY_MS)
   const rows: UsageDay[] = []
   let day = Math.max(unsent, today - USAGE_DAYS_SENT_MAX)
-  // Send the use by feature only if the vendor's service has stated its terms for usage reports. A service that has
-  // stated none is an older release, which refuses reports with features.
+  // Include the license use by feature only if the vendor's service has ever said whether it requires usage reports
+  // (`usageTerms`). A service that never has is an older release, which refuses reports with features.
   const hasFeatures = options.isDetailed && since.usageTerms !== undefined
   for (; day < today; day += 1) {
     const plain = rowsOfDay(ledger, day * DAY_MS, options)

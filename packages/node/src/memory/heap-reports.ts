@@ -10,8 +10,8 @@ const SEND_MS = 1_000
  */
 const VALID_MS = 60_000
 /**
- * The fraction of the heap from which a member forces a garbage collection to renew an outdated measurement of its
- * memory. While the expected peak use is lower, an outdated measurement does no harm.
+ * A member forces a garbage collection to renew an outdated measurement of its memory only if its expected peak use is
+ * at least this fraction of the heap. With less use, an outdated measurement does no harm.
  */
 const MEASURE_SHARE = 0.6
 const FIELDS = ['heapBytes', 'overheadBytes', 'lastingBytes'] as const
@@ -79,8 +79,9 @@ export class HeapReports implements Part {
   }
 
   /**
-   * Returns the heap that allows the least ledger data, and the name of its member. A result without a name is an
-   * estimate for the smallest heap that the ledger has recorded, whose member has not reported and may be down.
+   * Returns the heap that has the least space for ledger data among all members, and the name of its member. The member
+   * with the smallest heap may be down and send no reports. Its heap is then estimated from the size that the ledger
+   * stores, and has no name.
    */
   fullest(): { readonly heap: Heap; readonly name?: string } | undefined {
     const { config, environment, ledger, members } = this.#context

@@ -18,8 +18,8 @@ export interface Heap {
 /** The thresholds for the amount of ledger data that a member's heap can hold. */
 export interface Room {
   /**
-   * The memory budget for the ledger's data. Above this size, requests that create new named objects, such as sequences
-   * and counters, are refused if that kind of data keeps growing.
+   * The memory budget for the ledger's data. Near or above this size, requests that create new named objects, such as
+   * sequences and counters, are refused if that kind of data keeps growing.
    */
   readonly budgetBytes: number
   /**
@@ -50,15 +50,15 @@ const MARGIN_BYTES = 16 * 2 ** 20
  */
 const SAFE_SHARE = 0.8
 /**
- * The time for which memory overhead must persist to count as permanent, per byte of heap: two minutes for 4 GiB. The
- * time scales with the heap, because the duration of a snapshot and the cost of a garbage collection both grow with the
- * data.
+ * The time for which memory use beyond the ledger's data must persist to count as permanent. The value is per byte of
+ * heap size, and gives two minutes for a heap of 4 GiB. A larger heap gets more time, because its snapshots and garbage
+ * collections take longer.
  */
 const LASTING_MS_PER_BYTE = 30 / 2 ** 20
 
 /**
- * Computes the thresholds for the ledger's data in a heap. Temporary overhead may use the space that is reserved for
- * receiving a snapshot, so it lowers the budget only when the heap is nearly full.
+ * Computes the size thresholds for the ledger's data in a heap. Temporary memory use outside the ledger may take the
+ * space that is reserved for receiving a snapshot. So it lowers the ledger's budget only when the heap is nearly full.
  */
 export function roomOf({ heapBytes, overheadBytes, lastingBytes }: Heap): Room {
   const usableBytes = heapBytes - lastingBytes - Math.min(MARGIN_BYTES, heapBytes / 10)
@@ -80,8 +80,8 @@ export class OwnHeap implements Heap {
   readonly #baseBytes: number
   readonly #lastingMs: number
   /**
-   * The recent measurements of the heap's overhead, oldest first. Only the first one may be older than the newest by
-   * `#lastingMs` or more.
+   * The measurements of the heap's overhead (memory beyond the ledger's data), oldest first. The list has those of the
+   * last `#lastingMs`, and the last one before that period.
    */
   readonly #readings: { readonly atMs: number; readonly bytes: number }[] = []
 

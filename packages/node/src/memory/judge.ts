@@ -5,8 +5,8 @@ import type { Growth, Subject } from './growth.ts'
 import type { Room } from './heap.ts'
 
 /**
- * The kinds of data that come from ongoing work. Their memory use rises and falls on every working day, so only a
- * larger rise counts as growth.
+ * The kinds of ledger data that clients create and release in their daily work. Their memory use rises and falls every
+ * day, so they must grow more than other kinds before their growth is refused.
  */
 const workKinds: ReadonlySet<Kind> = new Set([
   'sessions',
@@ -19,20 +19,20 @@ const workKinds: ReadonlySet<Kind> = new Set([
 ])
 const WORK_STEPS = 3
 /**
- * The weight of the recent growth of work data (such as sessions and locks) when it is compared with the free memory.
- * With this weight, runaway work data is stopped at 90% of the memory budget, while new names (such as sequences) are
- * stopped at 80%.
+ * The leader limits data that has recently grown by more than the memory that is still free. For short-lived data (such
+ * as sessions and locks), the growth is first multiplied by this weight. So runaway short-lived data is stopped at 90%
+ * of the memory budget, and permanent data (such as sequences) at 80%.
  */
 const WORK_WEIGHT = 0.5
 /**
- * The limit for work data (such as sessions and locks), as a multiple of the memory budget. When the ledger's data
- * reaches this size, work data that still grows is refused in all namespaces.
+ * The limit for short-lived data (such as sessions and locks), as a multiple of the memory budget. When the ledger's
+ * data reaches this size, short-lived data that still grows is refused in all namespaces.
  */
 const WORK_BUDGET = 1.25
 /**
- * The number of new namespaces within one step of memory growth (2% of the budget) that indicates a runaway program.
- * New namespaces are then refused when memory is nearly full, so that the last `FLOOD_STEPS` steps remain for the
- * existing namespaces.
+ * The number of new namespaces that indicates a runaway program, if they appear while the data grows by one step (2% of
+ * the memory budget). New namespaces are then refused once fewer than `FLOOD_STEPS` steps of memory are free, so that
+ * the existing namespaces can use the rest.
  */
 const FLOOD_COUNT = 25
 const FLOOD_STEPS = 3
@@ -48,8 +48,9 @@ const RELIEF_STEPS = 5
 const NAMED_MAX = 200
 
 /**
- * Returns the memory limits to add. If a namespace has recently taken more memory than is still free, it gets a limit
- * on the kind of data that is growing. When no memory is free, all other namespaces together get such a limit.
+ * Returns the memory limits to add; each limit stops one kind of data from growing. A namespace gets a limit if it has
+ * recently taken more memory than is still free. When no memory is free, a kind of data that still grows gets a limit
+ * for all namespaces.
  */
 export function newLimits(growth: Growth, room: Room, limits: readonly MemoryLimit[]): MemoryLimit[] {
   const { budgetBytes, reserveBytes, safeBytes, stepBytes } = room

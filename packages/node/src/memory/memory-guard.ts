@@ -45,8 +45,8 @@ export class MemoryGuard implements Part {
     if (nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return
     this.#checkedMs = nowMs
     this.#checkGrowth()
-    // While stored responses are under a memory limit, make the ledger delete the expired ones. A session that sends no
-    // more requests would otherwise keep its responses, and the limit would never be lifted.
+    // The ledger stores responses for retried requests. If these responses have hit a memory limit, make the ledger
+    // delete the expired ones. An idle session would otherwise keep its responses, and the limit would never be lifted.
     if (replica()?.isServing && ledger().memoryLimits.some(({ kind }) => kind === 'requests'))
       replica()?.proposeDuty({ op: 'answers.expire', max: EXPIRED_MAX })
   }
@@ -68,8 +68,9 @@ export class MemoryGuard implements Part {
   }
 
   /**
-   * Returns the memory budget and the growing data, for the report of memory use. Returns undefined while the ledger
-   * enforces limits by its own estimate, as it does below the feature level of `memory.limited`.
+   * Returns the memory budget that follows from the members' measured heaps, and the kinds of data that are growing,
+   * for the report of memory use. Returns undefined if no heap size is known, or below the feature level of
+   * `memory.limited`, where the ledger computes the budget itself.
    */
   observed(): (Observed & { readonly member: string | undefined }) | undefined {
     const fullest = this.#fullest()

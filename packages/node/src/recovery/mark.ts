@@ -2,19 +2,21 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { OtherHistory, Position } from '@tranca/ledger'
 
 /**
- * A mark: the record of how far the cluster has come, which the leader signs and gives to its clients. A client
- * presents the mark again later, so that a cluster that has lost data can detect the loss.
+ * A mark: a position in the Raft log, which the leader signs and gives to its clients. A client presents the mark again
+ * later, so that a cluster that has lost data can detect the loss.
  */
 export interface Mark extends Position, OtherHistory {
   /** The running checksum of the Raft log at `index`. Undefined if the leader did not have that checksum. */
   readonly sum: number | undefined
 }
 
-// The binary format of a mark (the signed record of how far the cluster has come):
+// The binary format of a mark (a signed position in the Raft log, which clients keep so that lost data can be
+// detected):
 // `incarnation epoch term index wallMs sum nonce [0 (stopMs startMs)...] signature`
-// The first six numbers are float64, and an unknown `sum` is NaN. The optional pairs are the cluster's interruptions.
-// Only members parse a mark, so clients never depend on this format. Release 0.3.0 reads the interruptions as a part of
-// the nonce. So members that are started from snapshots taken before an upgrade still detect that they are behind.
+// The first six numbers are float64, and an unknown `sum` is NaN. The optional pairs are the periods in which the
+// cluster was stopped. Only members parse a mark, so clients never depend on this format. Release 0.3.0 reads the pairs
+// as a part of the nonce, so members that were reverted to that release can still verify a newer mark and detect their
+// loss of data.
 
 const NUMBERS_SIZE = 6 * 8
 const SIGNATURE_SIZE = 12

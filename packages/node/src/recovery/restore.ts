@@ -200,8 +200,8 @@ export async function restoreNode(
     incarnation,
     second,
     index: chosen.index,
-    // Cap the Raft term, because a larger value cannot come from real elections. Lowering the term is safe, since
-    // members from before the restore can never join.
+    // Cap the Raft term of the restored cluster, because real elections never reach such a large value. Lowering the
+    // term is safe, since members with data from before the restore can never join.
     term: Math.min(chosen.term, limits.termMax / 2),
     wallMs: environment.clock.wallMs(),
     revocations: plan.revocations,

@@ -25,8 +25,9 @@ export class SetBack implements Part {
   readonly #witnesses: Witnesses
   readonly #dateMs: (voters: readonly number[]) => number
   /**
-   * The process runs (one start of a member each) that have shown that the cluster has lost data, and for which this
-   * leader has already proposed `cluster.setBack`. The set prevents a second proposal for the same run.
+   * The ids of the process runs (one start of a member each) that have reported committed entries which this leader
+   * lacks. The leader records this loss of data with `cluster.setBack`, and the set ensures that it does so only once
+   * for each run.
    */
   readonly #reported = new Set<string>()
   /**
@@ -102,8 +103,8 @@ export class SetBack implements Part {
   }
 
   /**
-   * Proposes the command that records a loss of data, if the feature level did not allow it at the election. The first
-   * entry of the term may have raised the feature level.
+   * Proposes the command that records a loss of data, if that loss was detected at the election but the feature level
+   * was too low for the command. The level may have risen since, with the first Raft entry of the term.
    */
   serving(): void {
     const { logger, replica } = this.#context
@@ -159,8 +160,9 @@ export class SetBack implements Part {
   }
 
   /**
-   * Proposes an empty entry if the log has been idle for too long, because the ledger treats a long gap between entries
-   * as an interruption of the cluster. With a long heartbeat interval, no other periodic command is written in time.
+   * Proposes an empty Raft entry if the log has been idle for too long, because the ledger treats a long gap between
+   * entries as a time in which the cluster was stopped. This is needed if the heartbeat interval is long, because the
+   * other periodic commands are then too rare.
    */
   #writeIfIdle(replica: Replica): void {
     const { index, interruptions, timeMs } = replica.ledger
@@ -169,8 +171,9 @@ export class SetBack implements Part {
   }
 
   /**
-   * Returns the command that records a loss of data if a majority of the voters has less data than before, and
-   * otherwise undefined. That majority may have acknowledged entries that no other member received.
+   * Returns the command that records a loss of data if a majority of the voters have restarted with less data than they
+   * had before, and otherwise undefined. Committed entries may then be lost, because that majority may have been the
+   * only members that stored them.
    */
   #majorityWithLess(): Duty | undefined {
     const { members, replica } = this.#context
@@ -184,8 +187,9 @@ export class SetBack implements Part {
   #isLost(mark: Mark): boolean {
     const verdict = this.#context.ledger().verdictOn(mark)
     if (verdict !== 'reached') return verdict === 'lost'
-    // Compare the running checksums of the log too. A machine that was reverted to a snapshot with its memory continues
-    // in the same Raft term, so only the checksum distinguishes the lost entries from the new ones.
+    // The client has seen a log index and term that this log has too, so compare the running checksums at that index. A
+    // virtual machine that was reverted to a snapshot, including its RAM, writes different entries in the same Raft
+    // term. Only the checksum reveals that.
     const sum = this.#sumAt(mark)
     return sum !== undefined && mark.sum !== undefined && sum !== mark.sum
   }

@@ -28,8 +28,8 @@ async function newestIn(folder: string, isWanted: (name: string) => boolean): Pr
     const dated = await Promise.all(paths.map(async (path) => ({ path, ms: (await stat(path)).mtimeMs })))
     return dated.sort((one, other) => other.ms - one.ms)[0]?.path
   } catch {
-    // Ignore a folder that cannot be read, because a new machine does not have it. The restore always warns that later
-    // revocations of credentials may be lost.
+    // Ignore a folder of old backups or data that cannot be read, because a new machine does not have one. The restore
+    // may then miss recent revocations of credentials, but it always warns about that.
     return undefined
   }
 }

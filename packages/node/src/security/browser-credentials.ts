@@ -5,15 +5,16 @@ import { NodeError } from '../errors.ts'
 import { Credentials } from './credentials.ts'
 
 /**
- * The first major version of Node.js that can serve certificates with different key types on one port. If the types
- * differ, earlier versions keep the port's default certificate beside the certificate for the requested host name
- * (SNI), and prefer the default one.
+ * The first major version of Node.js that can serve certificates with different key types (such as RSA and EC) on one
+ * port. If the types differ, earlier versions present the port's default certificate instead of the one for the
+ * requested host name (SNI).
  */
 const MIXED_KEYS_NODE = 24
 
 /**
  * Loads the separate certificate for browsers from the setting `tls.browsers`. Returns undefined if the setting is
- * absent. Client certificates are checked in the same way as for any other host name.
+ * absent. Connections that get this certificate trust the same authorities for client certificates as the client port
+ * does.
  *
  * @param shown the certificate that the HTTP port presents for all other host names
  * @throws {NodeError} CONFIG_INVALID if the files are unusable, or this version of Node.js cannot mix the two key types
@@ -37,9 +38,9 @@ export function browserCredentials(
 }
 
 /**
- * Returns true if the certificate for browsers should be presented for the requested host name. A wildcard in that
- * certificate does not match a name that the member's certificate lists, because programs that trust only the cluster's
- * `ca.crt` request those names.
+ * Returns true if the separate certificate for browsers should be presented for the requested host name. If the
+ * member's own certificate (`shown`) lists that name, a wildcard match in the browsers' certificate is not enough.
+ * Programs that request such a name may trust only the cluster's own authority.
  */
 export function isForBrowsers(name: string, browsers: Credentials, shown: Credentials): boolean {
   const has = ({ options }: Credentials, wildcards: boolean) =>

@@ -49,8 +49,8 @@ const SHORT_MEMORY_MS = 120_000
 export const GATEWAY = 'gateway'
 const COMMAND_LINE = 'tranca@'
 /**
- * The reasons for refusal that show a real client of this cluster. Only the cluster's own certificate authority or
- * administrator can have created a certificate or token that is refused for one of them.
+ * The reasons for refusal that apply only to a certificate or token that this cluster has really issued. So a client
+ * that is refused for one of these reasons is a genuine client, and not a stranger.
  */
 const OWN_CREDENTIAL_REASONS: ReadonlySet<RefusalReason> = new Set([
   'certificateEnded',

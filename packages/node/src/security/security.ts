@@ -31,7 +31,7 @@ export interface Security {
   readonly certificateEnds: (() => Readonly<Record<string, number>>) | undefined
   /**
    * Returns the fields of the `node.certificates` response that describe this member itself: its trusted authorities,
-   * the issuer of its certificate, and its renewal notice.
+   * the issuer of its certificate, and the notice that its certificate renewal job has written.
    */
   ownCertificates(): object
   /**
@@ -99,9 +99,10 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
     certificateEnds: () => endsOf({ peer, client, admin, ...(browsers && { browsers }) }),
     ownCertificates: () => ({ ...peer.refresh().trust, renewal: readRenewalNotice(tls.cert) }),
     asClient: () => ({
-      // The TLS options for connecting to a client port. The host name is not checked, because ERPs may expect any of
-      // the names in the server's certificate. The authority is not checked if clients or browsers get a separate
-      // certificate, because only those clients have its authority.
+      // The TLS options with which this member probes a client port. The host name is not checked, because ERPs may be
+      // configured with any of the names in the server's certificate. The server's certificate is not verified at all
+      // if clients or browsers get a separate certificate, because this member may not have the authority that signed
+      // it.
       tls: {
         secureContext: peer.refresh().context,
         rejectUnauthorized: client === peer && browsers === undefined,

@@ -55,9 +55,9 @@ export function tlsTransport(
       server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
         const { authorizationError } = socket
         const reason = authorizationError ? why(authorizationError) : error.code
-        // A connection reset during the TLS handshake is not a refusal, so it causes no warning. On the port for
-        // clients, a short command has finished, or has another connection that was faster. On the port for members,
-        // another member is probing whether this machine is up.
+        // A connection reset during the TLS handshake is normal, so it causes no warning. A client resets a connection
+        // that it does not need, because its command has finished or another connection was faster. A member resets one
+        // after it has checked that this machine is up.
         if (reason !== 'ECONNRESET')
           rarely.warn('tls', { remote: remoteOf(socket), reason }, 'TLS connection refused')
         else if (!mutual) rarely.info('left', {}, 'a client left during the TLS handshake')
