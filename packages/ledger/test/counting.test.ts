@@ -274,7 +274,7 @@ await t.test('it is known who assigned a named unit, and since when', async (t) 
     change(desktop, 'unassign', 'caio')
     change(desktop, 'assign', 'caio')
   }
-  const steps: [what: string, user: string, deed: () => unknown, by: string | undefined, isNew: boolean][] = [
+  const steps: [what: string, user: string, action: () => unknown, by: string | undefined, isNew: boolean][] = [
     ['before all members knew it', 'ana', () => change(desktop, 'assign', 'ana'), undefined, false],
     ['by a person', 'bia', () => change(desktop, 'assign', 'bia'), lia, true],
     ['she has it already', 'bia', () => change(erp, 'assign', 'bia'), lia, false],
