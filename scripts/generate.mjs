@@ -4,15 +4,15 @@ import { home, say } from './prepare.mjs'
 import { prepareQuickly } from './prepare-quickly.mjs'
 
 const generators = [
-  ['packages/protocol/dist/test/kit/files.js', 'docs'],
-  ['packages/protocol/dist/test/kit/files.js', 'golden'],
+  ['packages/shared/protocol/dist/test/kit/files.js', 'docs'],
+  ['packages/shared/protocol/dist/test/kit/files.js', 'golden'],
   ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
   ['packages/cli/dist/test/commands-page.js'],
   ['packages/testing/drills/dist/src/erp/careless/differences-main.js'],
   // With TRANCA_UPDATE, these tests write the tables of checks, limits and packages.
-  ['packages/distribution/dist/test/table-of-checks.test.js'],
-  ['packages/node/dist/test/limits-page.test.js'],
-  ['packages/tool/dist/test/rooms.test.js'],
+  ['packages/tools/distribution/dist/test/table-of-checks.test.js'],
+  ['packages/server/node/dist/test/limits-page.test.js'],
+  ['packages/shared/tool/dist/test/structure.test.js'],
 ]
 
 await prepareQuickly(generators.map(([program]) => program))

@@ -9,8 +9,8 @@ const isForOtherProject = realpathSync(process.env.npm_config_local_prefix ?? ho
 if (isForOtherProject || process.env.npm_command === 'pack') {
   // A fresh clone is not built, whatever the caller's own checkout is.
   delete process.env.TRANCA_PREPARED
-  await prepare('packages/distribution')
-  const { copyModules } = await import('../packages/distribution/dist/src/modules.js')
+  await prepare('packages/tools/distribution')
+  const { copyModules } = await import('../packages/tools/distribution/dist/src/modules.js')
   rmSync(join(home, 'dist'), { recursive: true, force: true })
   copyModules(home, join(home, 'dist'))
 }

@@ -11,7 +11,7 @@ const unchecked = [
   /^packages\/client-python\/test\/(driver|unit_test)\.py$/,
   /^packages\/client-python\/tranca\/_(_init__|contract|line|msgpack|schema|search|session|undo)\.py$/,
   /^packages\/client-python\/tranca\/(client|cores|errors|owner|watch)\.py$/,
-  /^packages\/hardlock\/test\/hardware\/mocked-usb\.py$/,
+  /^packages\/shared\/hardlock\/test\/hardware\/mocked-usb\.py$/,
 ]
 
 const listing = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.py']

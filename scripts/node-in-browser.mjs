@@ -1,4 +1,4 @@
-// Lets esbuild bundle code for Node.js for a browser. Each module of Node.js becomes what packages/playground/src/browser has of
+// Lets esbuild bundle code for Node.js for a browser. Each module of Node.js becomes what packages/tools/playground/src/browser has of
 // it; whatever else is used of it throws, with its name, when it is called.
 import { createRequire, isBuiltin } from 'node:module'
 import { join } from 'node:path'
@@ -10,10 +10,10 @@ const lacking = (name) => new Proxy({}, {
 })
 `
 
-/** @param room the directory of packages/playground */
-export function nodeInBrowser(room) {
-  const own = (file) => join(room, 'dist', 'src', 'browser', file)
-  const { resolve } = createRequire(join(room, 'package.json'))
+/** @param playground the directory of packages/tools/playground */
+export function nodeInBrowser(playground) {
+  const own = (file) => join(playground, 'dist', 'src', 'browser', file)
+  const { resolve } = createRequire(join(playground, 'package.json'))
   const small = own('small.js')
   const parts = {
     assert: [small],
@@ -39,7 +39,7 @@ export function nodeInBrowser(room) {
           : undefined,
       )
       build.onLoad({ filter: /.*/, namespace: 'node' }, ({ path }) => ({
-        resolveDir: room,
+        resolveDir: playground,
         contents: `${lacking}
           const has = [${(parts[path] ?? []).map((file) => `require(${JSON.stringify(file)})`)}]
           module.exports = typeof has[0] === 'function' ? Object.assign(...has) : Object.setPrototypeOf(Object.assign({}, ...has), lacking('node:${path}'))`,

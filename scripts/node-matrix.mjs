@@ -12,11 +12,11 @@ const versions = ['22.23.5', '24.22.3', '26.10.0']
 /** What Node itself can change: sockets, TLS, files, processes, native modules; and the core once. */
 const shortForm = [
   'packages/raft-ts/test/paper',
-  'packages/protocol',
-  'packages/storage/test/node-storage',
-  'packages/ledger/test/state',
+  'packages/shared/protocol',
+  'packages/server/storage/test/node-storage',
+  'packages/server/ledger/test/state',
   'packages/client/test/session',
-  'packages/node/test/cluster',
+  'packages/server/node/test/cluster',
   'packages/cli/test/cluster',
   'packages/cli/test/security',
 ]

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, sep } from 'node:path'
 import { bundleCli } from './bundle-cli.mjs'
-import { packageFolders } from './package-folders.mjs'
+import { inPackage, packageFolders } from './package-folders.mjs'
 import { buildMonitor, buildPlayground, buildPortal } from './pages.mjs'
 import { home } from './prepare.mjs'
 import { changedMs, filesIn, translate } from './translate.mjs'
@@ -13,7 +13,7 @@ import { changedMs, filesIn, translate } from './translate.mjs'
  * What is made from translated files.
  *
  * @typedef {object} Artifact
- * @property {string} owner the package's folder in `packages`
+ * @property {string} owner the name of the package's folder
  * @property {string} file the last file that `make` writes, below `dist`
  * @property {() => Promise<void>} make
  * @property {RegExp} usedBy matches the path or the text of each module that reads or starts it
@@ -51,7 +51,7 @@ const IMPORT = /(?:\bfrom|\bimport) ?\(?['"](\.[^'"\n]*\.js|@tranca\/[^'"\n]+|tr
 export async function buildPackage(folder) {
   const folders = withDependencies(join(home, folder))
   await Promise.all([...folders].map((each) => translate(each, 'src')))
-  await renew(artifacts.filter(({ owner }) => folders.has(join(home, 'packages', owner))))
+  await renew(artifacts.filter(({ owner }) => folders.has(inPackage(home, owner))))
 }
 
 /**
@@ -82,7 +82,7 @@ async function renew(wanted) {
  * @returns {boolean}
  */
 function isStale({ owner, file }) {
-  const folder = join(home, 'packages', owner)
+  const folder = inPackage(home, owner)
   const madeMs = changedMs(join(folder, 'dist', file))
   return [...withDependencies(folder)].some((each) =>
     ['.', ...filesIn(join(each, 'src'))].some((source) => changedMs(join(each, 'src', source)) >= madeMs),

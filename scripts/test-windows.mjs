@@ -6,11 +6,13 @@
 //   npm run test:windows -- --short         some of them, and two kills
 //   npm run test:windows -- storage crash   files whose path has one of the words
 //   npm run test:windows -- --archive       only the archive
+
 import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, linkSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { fetchNodeForWindows } from './node-for-windows.mjs'
+import { inPackage } from './package-folders.mjs'
 import { foreground, home, prepare, say } from './prepare.mjs'
 import { testFiles } from './test-files.mjs'
 import { startWindowsTpm } from './windows-tpm.mjs'
@@ -26,7 +28,7 @@ delete env.DISPLAY
 const fileSeconds = 1_200
 const failureLines = 60
 
-const rooms = ['storage', 'protocol', 'ledger', 'raft-ts', 'license-key', 'client', 'node', 'cli']
+const testedPackages = ['storage', 'protocol', 'ledger', 'raft-ts', 'license-key', 'client', 'node', 'cli']
 const shortForm = ['storage/dist/test/system-disk', 'cli/dist/test/windows-member']
 const tpmFile = 'cli/dist/test/windows-tpm'
 /** Each other need of a test file is a program or a right on Linux. */
@@ -78,7 +80,7 @@ process.exitCode = isGood ? 0 : 1
 
 /** Returns the exit code. */
 function tryArchive() {
-  return foreground(process.execPath, [join(home, 'packages/distribution/dist/test/windows/main.js')])
+  return foreground(process.execPath, [join(home, 'packages/tools/distribution/dist/test/windows/main.js')])
 }
 
 function prepareWine() {
@@ -97,7 +99,7 @@ async function prepareFolder() {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   linkSync(await fetchNodeForWindows(), node)
-  const { buildServiceHost } = await import('../packages/distribution/dist/src/windows-host.js')
+  const { buildServiceHost } = await import('../packages/tools/distribution/dist/src/windows-host.js')
   buildServiceHost(join(folder, 'tranca-service.exe'))
   const made = spawnSync(wine, ['winecfg.exe', '-v', 'win10'], { env, stdio: 'ignore' })
   if (made.status === 0) return
@@ -107,9 +109,9 @@ async function prepareFolder() {
 
 function chosenFiles() {
   const wanted = isShort ? shortForm : words
-  return testFiles().flatMap(({ program, needs }) => {
-    const file = program.slice('packages/'.length, -'.test.js'.length)
-    if (!rooms.includes(file.split('/')[0])) return []
+  return testFiles().flatMap(({ name, needs }) => {
+    const file = name.replace('/', '/dist/test/')
+    if (!testedPackages.includes(file.split('/')[0])) return []
     if (wanted.length > 0) return wanted.some((word) => file.includes(word)) ? [file] : []
     const reason = whyLeftOut(file, needs)
     if (reason === '') return [file]
@@ -130,7 +132,7 @@ async function runFile(file) {
   const startedMs = performance.now()
   const log = join(folder, `${file.replaceAll('/', '-')}.log`)
   const output = openSync(log, 'w')
-  const program = join('packages', `${file}.test.js`)
+  const program = relative(home, inPackage(home, `${file}.test.js`))
   const child = spawn(wine, [node, program], {
     cwd: home,
     env: {

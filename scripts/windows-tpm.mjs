@@ -9,11 +9,11 @@ import { home } from './prepare.mjs'
  * Returns the environment variables with which programs find it.
  */
 export async function startWindowsTpm(folder) {
-  const { addNative, KOFFI_NATIVE } = await import('../packages/distribution/dist/src/windows.js')
-  const { freePorts } = await import('../packages/tool/dist/src/free-ports.js')
+  const { addNative, KOFFI_NATIVE } = await import('../packages/tools/distribution/dist/src/windows.js')
+  const { freePorts } = await import('../packages/shared/tool/dist/src/free-ports.js')
   const modules = join(folder, 'node_modules')
   addNative(home, join(folder, 'native'), KOFFI_NATIVE, join(modules, KOFFI_NATIVE))
-  const source = join(home, 'packages/hardlock/test/windows/tbs.c')
+  const source = join(home, 'packages/shared/hardlock/test/windows/tbs.c')
   const options = ['-O2', '-Wall', '-Wextra', '-Werror', '-shared', '-static']
   execFileSync('x86_64-w64-mingw32-gcc', [...options, '-o', join(folder, 'tbs.dll'), source, '-lws2_32'])
   const state = join(folder, 'tpm')

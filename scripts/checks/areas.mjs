@@ -1,15 +1,19 @@
 // @ts-check
 // What each check is about. After a fix of a release's candidate, the checks of CI run in their short forms, and a check whose
 // area has changed runs in its full form. A check that CI always runs in full needs no area.
+import { relative, sep } from 'node:path'
+import { inPackage } from '../package-folders.mjs'
+import { home } from '../prepare.mjs'
 
 /**
- * @param {string} names folders or files below `packages`, with blanks between them
+ * @param {string} names paths that begin with the name of a package, with blanks between them
  * @returns {string[]}
  */
-const packages = (names) => names.split(' ').map((name) => `packages/${name}`)
+const packages = (names) =>
+  names.split(' ').map((name) => relative(home, inPackage(home, name)).replaceAll(sep, '/'))
 
 /**
- * @param {string} names the same below the source of the drills
+ * @param {string} names paths below the source of the drills, with blanks between them
  * @returns {string[]}
  */
 const drills = (names) => names.split(' ').map((name) => `packages/testing/drills/src/${name}`)
@@ -24,12 +28,12 @@ const dependencies = 'package-lock.json'
 
 /** @type {Record<string, string[]>} */
 export const areas = {
-  simulate: [...core, ...packages('testing/simulator')],
-  hunt: [...core, ...packages('testing/simulator'), 'scripts/hunt.mjs'],
-  programs: [...core, ...packages('testing/client-kit')],
-  'kit-programs': [...otherClients, ...packages('gateway/src testing/client-kit')],
+  simulate: [...core, ...packages('simulator')],
+  hunt: [...core, ...packages('simulator'), 'scripts/hunt.mjs'],
+  programs: [...core, ...packages('client-kit')],
+  'kit-programs': [...otherClients, ...packages('gateway/src client-kit')],
   hardware: packages('hardlock'),
-  slow: [...core, ...packages('hardlock playground portal/src testing/simulator')],
+  slow: [...core, ...packages('hardlock playground portal/src simulator')],
   erp: numbers,
   vendor: packages('portal vendor license-key'),
   cluster: packages('node cli gateway'),
@@ -48,7 +52,7 @@ export const areas = {
     ...packages('client/package.json distribution/src distribution/test/install'),
     dependencies,
   ],
-  mutants: packages('testing/mutants'),
+  mutants: packages('mutants'),
   browser: packages('monitor portal web playground'),
   windows: [
     ...packages('tool/src storage/src distribution/test/windows'),

@@ -18,7 +18,7 @@ const ofEachChange = checks.filter(({ releaseOnly }) => !releaseOnly)
 const steps = [...preparation, packagesFor(ofEachChange), ...checks]
 
 /**
- * @public packages/distribution loads it by its path, in a checkout that has its npm packages.
+ * @public packages/tools/distribution loads it by its path, in a checkout that has its npm packages.
  * @param {readonly string[]} names none: all checks
  * @returns {Promise<number>} the exit code
  */

@@ -1,12 +1,14 @@
 // The parts of record.mjs that make the directories and logs of members.
+
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
-import { rowKindsIn, rowKindsOf } from '../../packages/ledger/dist/test/logs/row-kinds.js'
-import { makeLogs } from '../../packages/ledger/dist/test/logs/workload.js'
-import { selectLogs } from '../../packages/ledger/dist/test/random-logs/selection.js'
+import { rowKindsIn, rowKindsOf } from '../../packages/server/ledger/dist/test/logs/row-kinds.js'
+import { makeLogs } from '../../packages/server/ledger/dist/test/logs/workload.js'
+import { selectLogs } from '../../packages/server/ledger/dist/test/random-logs/selection.js'
+import { inPackage } from '../package-folders.mjs'
 import { writeVendorFiles } from './record-files.mjs'
 
 /** @typedef {import('./record.mjs').Release} Release */
@@ -177,7 +179,7 @@ async function rowsOf({ isFirst, load }, path) {
  */
 export async function recordEveryRow(release) {
   const { root, work, hasLogs, load, save } = release
-  const tests = join(root, 'packages', 'ledger', 'dist', 'test')
+  const tests = inPackage(root, 'ledger/dist/test')
   const [head] = readFileSync(join(tests, 'restore.test.js'), 'utf8').match(
     /^[\s\S]*?function fullWorld[\s\S]*?\n}\n/,
   )

@@ -1,5 +1,5 @@
 // Records what a release writes, and its public surface, as test data. Run it once for each release; never change the result.
-// The release must be in packages/tool/src/releases.ts. It needs swtpm, PostgreSQL, Python, a JDK, Mono and the .NET SDK.
+// The release must be in packages/shared/tool/src/releases.ts. It needs swtpm, PostgreSQL, Python, a JDK, Mono and the .NET SDK.
 //
 //   node scripts/releases/record.mjs COMMIT [PART...]
 
@@ -7,10 +7,12 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
+import { releases, releasesWith } from '../../packages/shared/tool/dist/src/releases.js'
 import { buildRelease } from '../../packages/testing/drills/dist/src/earlier-build.js'
-import { releases, releasesWith } from '../../packages/tool/dist/src/releases.js'
 import { provide } from '../conda-packages.mjs'
+import { inPackage } from '../package-folders.mjs'
+import { home } from '../prepare.mjs'
 import { recordCluster, recordEveryRow, recordLogs, recordRandomLogs } from './record-cluster.mjs'
 import { recordCloneFile, recordJournal, recordPortal, recordStorage, recordVendor } from './record-files.mjs'
 import { grouped, surfaceOf } from './surface.mjs'
@@ -50,7 +52,7 @@ const parts = {
 
 /** @param {string} name of a package @param {string} path */
 function testData(name, path) {
-  return fileURLToPath(new URL(`../../packages/${name}/testdata/releases/${path}`, import.meta.url))
+  return inPackage(home, `${name}/testdata/releases/${path}`)
 }
 
 /** @param {string} field @param {string} value @param {string[]} known */
@@ -78,7 +80,7 @@ for (const name of asked.length > 0 ? asked : due) {
       work,
       isFirst: release === releases[0],
       hasLogs: due.includes('logs'),
-      load: (path) => import(pathToFileURL(join(root, 'packages', `${path.replace('/', '/dist/')}.js`)).href),
+      load: (path) => import(pathToFileURL(inPackage(root, `${path.replace('/', '/dist/')}.js`)).href),
       save(name, file, content) {
         const path = testData(name, `${commit}/${file}`)
         mkdirSync(dirname(path), { recursive: true })

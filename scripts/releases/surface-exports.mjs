@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { packageFolders } from '../package-folders.mjs'
+import { findInPackage, packageFolders } from '../package-folders.mjs'
 
 // TypeScript 7 has no stable API; the mutants have 5.9.
 const ts = createRequire(new URL('../../packages/testing/mutants/package.json', import.meta.url))(
@@ -13,7 +13,7 @@ const ts = createRequire(new URL('../../packages/testing/mutants/package.json', 
 /** These packages test or show the product. Only the names of their exports are recorded. */
 const notShipped = /^@tranca\/(simulator|observe|client-kit|playground|mutants|distribution|web)\b/
 
-/** The types of the settings whose schemas are private: name, declaration file below `packages`, and type. */
+/** The types of the settings whose schemas are private: name, package and declaration file, and type. */
 const settingTypes = [
   ['alarm', 'cli/dist/src/alarm/settings.d.ts', 'AlarmSettings'],
   ['gate', 'gateway/dist/src/gate/config.d.ts', 'GateConfig'],
@@ -29,8 +29,8 @@ const settingTypes = [
 export function* exportsOf(root) {
   const entries = entriesOf(root)
   const settings = settingTypes
-    .map(([name, file, type]) => ({ name, file: join(root, 'packages', file), type }))
-    .filter(({ file }) => existsSync(file))
+    .map(([name, file, type]) => ({ name, file: findInPackage(root, file), type }))
+    .filter(({ file }) => file !== undefined && existsSync(file))
   const program = ts.createProgram([...entries.values(), ...settings.map(({ file }) => file)], {
     module: ts.ModuleKind.NodeNext,
     target: ts.ScriptTarget.ES2022,

@@ -3,9 +3,11 @@
 //
 //   node scripts/releases/surface.mjs [CHECKOUT]
 //   node scripts/releases/surface.mjs CHECKOUT --record    in the short form of the test data
+
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { findInPackage } from '../package-folders.mjs'
 import { exportsOf } from './surface-exports.mjs'
 
 /**
@@ -16,8 +18,8 @@ export async function surfaceOf(checkout) {
   const root = realpathSync(checkout)
   /** The exports of a compiled module; none if this release does not have it. */
   const load = async (name, module) => {
-    const file = join(root, 'packages', name, 'dist', 'src', `${module}.js`)
-    return existsSync(file) ? await import(pathToFileURL(file).href) : undefined
+    const file = findInPackage(root, `${name}/dist/src/${module}.js`)
+    return file !== undefined && existsSync(file) ? await import(pathToFileURL(file).href) : undefined
   }
   const lines = [
     ...exportsOf(root),
@@ -140,8 +142,8 @@ const patterns = [
 
 function* textualOf(root) {
   for (const [kind, place, ending, pattern] of patterns) {
-    const path = join(root, 'packages', place)
-    if (!existsSync(path)) continue
+    const path = findInPackage(root, place)
+    if (path === undefined || !existsSync(path)) continue
     const files = place.endsWith('.ts')
       ? [path]
       : readdirSync(path, { recursive: true, withFileTypes: true })

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
-const room = fileURLToPath(new URL('../../', import.meta.url))
-const library = readdirSync(join(room, 'src')).map((name) => join(room, 'src', name))
+const packageRoot = fileURLToPath(new URL('../../', import.meta.url))
+const library = readdirSync(join(packageRoot, 'src')).map((name) => join(packageRoot, 'src', name))
 const run = promisify(execFile)
 
 export interface Compiler {
@@ -63,7 +63,7 @@ const dotnet: Compiler = {
     const packages = join(folder, 'packages')
     provideJson(packages)
     // The project file as users have it, for the framework that the SDK brings along.
-    copyFileSync(join(room, 'Tranca.csproj'), join(folder, 'Tranca.csproj'))
+    copyFileSync(join(packageRoot, 'Tranca.csproj'), join(folder, 'Tranca.csproj'))
     mkdirSync(join(folder, 'src'))
     for (const source of library) copyFileSync(source, join(folder, 'src', source.split('/').at(-1)!))
     mkdirSync(join(folder, 'program'))

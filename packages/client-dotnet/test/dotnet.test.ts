@@ -19,7 +19,7 @@ import t, { type Test } from 'tap'
 import { compilers } from './compilers.ts'
 import { dialectPath, dialectText } from './contract.ts'
 
-const room = fileURLToPath(new URL('../../', import.meta.url))
+const packageRoot = fileURLToPath(new URL('../../', import.meta.url))
 const run = promisify(execFile)
 
 t.setTimeout(800_000)
@@ -66,7 +66,9 @@ t.test('the kit finds what a beginner forgets', async (t) => {
 })
 
 t.test("no number has a digit separator: Mono's compiler reads 1_000 as 10000", async (t) => {
-  const sources = readdirSync(join(room, 'src')).map((name) => readFileSync(join(room, 'src', name), 'utf8'))
+  const sources = readdirSync(join(packageRoot, 'src')).map((name) =>
+    readFileSync(join(packageRoot, 'src', name), 'utf8'),
+  )
   t.strictSame(sources.join().match(/\b\d\w*_\w+/g), null)
 })
 
@@ -88,10 +90,10 @@ for (const { name, missing, compile } of compilers) {
       'Holders.cs',
       'Handles.cs',
       'Outage.cs',
-    ].map((source) => join(room, 'test', source))
+    ].map((source) => join(packageRoot, 'test', source))
     for (const [page, main] of Object.entries(examples)) {
       sources.push(join(folder, `${main}.cs`))
-      writeFileSync(sources.at(-1)!, exampleOf(join(room, page), gateway.url, database))
+      writeFileSync(sources.at(-1)!, exampleOf(join(packageRoot, page), gateway.url, database))
     }
     const [command, ...program] = await compile(folder, sources)
     const say = async (...args: string[]) =>

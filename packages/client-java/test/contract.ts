@@ -49,7 +49,7 @@ function mistakesText(): string {
 function contractText(): string {
   const operations = operationList as readonly Operation[]
   return [
-    '// The contract as this client uses it. Made from the schemas of packages/protocol: do not edit.',
+    '// The contract as this client uses it. Made from the schemas of packages/shared/protocol: do not edit.',
     `number version ${versions.max}`,
     ...(['authSizeMax', 'confirmationsMax', 'frameSizeMax', 'waitMaxMs'] as const).map(
       (name) => `number ${name} ${limits[name]}`,

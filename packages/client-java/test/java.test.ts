@@ -14,8 +14,8 @@ import { generateKeyPair } from '@tranca/license-key'
 import t from 'tap'
 import { staleResources } from './contract.ts'
 
-const room = fileURLToPath(new URL('../../', import.meta.url))
-const golden = fileURLToPath(new URL('../../../protocol/testdata/golden.json', import.meta.url))
+const packageRoot = fileURLToPath(new URL('../../', import.meta.url))
+const golden = fileURLToPath(new URL('../../../shared/protocol/testdata/golden.json', import.meta.url))
 // As Debian installs them.
 const driver = '/usr/share/java/postgresql.jar'
 const spring = ['core', 'beans', 'jdbc', 'transaction'].map((name) => `spring3-${name}`)
@@ -135,7 +135,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
   await plain.whenReady()
   for (const page of ['README.md', 'README.pt-BR.md']) {
     const source = join(directory, 'Example.java')
-    const example = exampleOf(join(room, page), 'java', plain.addresses)
+    const example = exampleOf(join(packageRoot, page), 'java', plain.addresses)
     writeFileSync(source, example.replace(/jdbc:postgresql:[^"]*/, jdbc))
     const { stdout } = await run('java', [...quick, '-cp', `${classes}:${driver}`, source], {
       timeout: 600_000,
@@ -178,9 +178,9 @@ async function selfSign(folder: string, cluster: string): Promise<void> {
 
 /** Compiles the client and its tests for the oldest Java that it promises. Gives the folder of the classes. */
 async function compile(folder: string): Promise<string> {
-  const resources = join(room, 'src/main/resources')
+  const resources = join(packageRoot, 'src/main/resources')
   const sources = ['src/main/java/tranca', 'test/java/tranca'].flatMap((place) =>
-    readdirSync(join(room, place)).map((name) => join(room, place, name)),
+    readdirSync(join(packageRoot, place)).map((name) => join(packageRoot, place, name)),
   )
   const strict = ['--release', '11', '-Xlint:all,-try,-path', '-Werror', '-encoding', 'UTF-8']
   await run('javac', [...strict, '-cp', libraries.join(':'), '-d', folder, ...sources])

@@ -36,7 +36,7 @@ export function contractText(): string {
     value: call('', [quoted(name), row(fields as readonly FieldNode[])]),
   }))
   return [
-    '"""The contract as this client uses it. Made from the schemas of packages/protocol: do not edit."""\n',
+    '"""The contract as this client uses it. Made from the schemas of packages/shared/protocol: do not edit."""\n',
     'from collections import namedtuple\n',
     'from ._schema import Choice, Keyed, ListOf, OneOf, Row\n',
     'Operation = namedtuple("Operation", "code kind request result")\n',

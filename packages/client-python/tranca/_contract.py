@@ -1,4 +1,4 @@
-"""The contract as this client uses it. Made from the schemas of packages/protocol: do not edit."""
+"""The contract as this client uses it. Made from the schemas of packages/shared/protocol: do not edit."""
 
 from collections import namedtuple
 

@@ -208,7 +208,7 @@ t.test('tranca-vendor works alone on its file, and then as a client of the servi
   const hardlocked = keyOf((await vendor(['renew', '--installation', 'padaria'], env)).stdout)
   t.match(hardlocked, { hardlock: { original: 'soft-n1', softUntil: '2027-06-30' } })
   const request = fileURLToPath(
-    new URL('../../../hardlock/testdata/releases/9e11c363/n1.request', import.meta.url),
+    new URL('../../../shared/hardlock/testdata/releases/9e11c363/n1.request', import.meta.url),
   )
   const term = ['--signed-by', 'Ana', '--document', '123', '--file', request]
   const answer = ['hardlock', 'answer', '--request', request, ...term]

@@ -18,8 +18,9 @@ const ofDistribution = ['cloud', 'idle', 'production', 'rooms']
 
 export async function drillNamed(name = ''): Promise<Drill | undefined> {
   if (!ofDistribution.includes(name)) return own.find((drill) => drill.name === name)
-  return (await import(new URL(`../../../../distribution/dist/test/${name}/drill.js`, import.meta.url).href))
-    .drill
+  return (
+    await import(new URL(`../../../../tools/distribution/dist/test/${name}/drill.js`, import.meta.url).href)
+  ).drill
 }
 
 export async function allDrills(): Promise<Drill[]> {

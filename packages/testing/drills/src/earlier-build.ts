@@ -1,19 +1,11 @@
 import { execFile } from 'node:child_process'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { featureLevel } from '@tranca/protocol'
 import { UsageError } from '@tranca/tool'
+import { packageFolders } from '@tranca/tool/internal/package-folders'
 import { releases as table } from '@tranca/tool/internal/releases'
 
 /** This checkout, from packages/testing/drills/dist/src. */
@@ -100,14 +92,8 @@ export async function checkoutOf(which: string): Promise<string> {
 }
 
 function packagesOf(release: string): Map<string, Manifest> {
-  // A folder without a manifest is a group of packages.
-  const packagesIn = (folder: string): string[] =>
-    readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
-      .map(({ name }) => join(folder, name))
-      .flatMap((child) => (manifestOf(child) === undefined ? packagesIn(child) : [child]))
-  const folders = packagesIn(join(release, 'packages'))
-  return new Map([...folders, join(release, 'bench')].map((folder) => [folder, manifestOf(folder)!]))
+  const folders = [...packageFolders(release).values()].map((folder) => join(release, folder))
+  return new Map(folders.map((folder) => [folder, manifestOf(folder)!]))
 }
 
 function canShareLibraries(packages: ReadonlyMap<string, Manifest>): boolean {

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { packageFolders } from '@tranca/tool/internal/package-folders'
 import type { Mutant } from './mutant.ts'
 
 /**
@@ -11,11 +12,13 @@ import type { Mutant } from './mutant.ts'
  */
 export async function allMutants(root: string): Promise<readonly Mutant[]> {
   const found: Mutant[] = []
-  for (const room of readdirSync(join(root, 'packages')).sort()) {
-    const folder = join(root, 'packages', room, 'test', 'mutants')
+  const packages = packageFolders(root)
+  for (const name of [...packages.keys()].sort()) {
+    const home = join(root, packages.get(name)!)
+    const folder = join(home, 'test', 'mutants')
     if (!existsSync(folder)) continue
     for (const file of readdirSync(folder).sort()) {
-      const built = join(root, 'packages', room, 'dist', 'test', 'mutants', file.replace(/\.ts$/, '.js'))
+      const built = join(home, 'dist', 'test', 'mutants', file.replace(/\.ts$/, '.js'))
       const catalog = (await import(pathToFileURL(built).href)) as { readonly mutants: readonly Mutant[] }
       found.push(...catalog.mutants)
     }

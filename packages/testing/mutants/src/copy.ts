@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { packageFolders } from './folders.ts'
+import { packageFolders } from '@tranca/tool/internal/package-folders'
 
 /** What of a package is not needed to run it. */
 const LEFT_OUT = new Set(['src', 'test', 'node_modules', '.tap', 'tsconfig.json'])

@@ -58,9 +58,9 @@ export async function hunt(mutant: Mutant, copy: ProductCopy, options: HuntOptio
   return { mutant, kills, missed, error, seconds: (performance.now() - started) / 1000 }
 }
 
-/** packages/ROOM/src/FILE.ts is built as packages/ROOM/dist/src/FILE.js. */
+/** Returns the path of a compiled source file: PACKAGE/src/FILE.ts is built as PACKAGE/dist/src/FILE.js. */
 export function builtFile(file: string): string {
-  return file.replace(/^packages\/([^/]+)\/src\//, 'packages/$1/dist/src/').replace(/\.ts$/, '.js')
+  return file.replace('/src/', '/dist/src/').replace(/\.ts$/, '.js')
 }
 
 /** Time in which a green run would have ended for sure. */

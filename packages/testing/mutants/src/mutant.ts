@@ -1,5 +1,5 @@
 /**
- * What can catch a mutant: `table:ROOM/FILE` (a test file of a package), `explorer:WORLD`, `conformance`
+ * What can catch a mutant: `table:PACKAGE/FILE` (a test file of a package), `explorer:WORLD`, `conformance`
  * (the given scripts), `simulator`.
  */
 export type Catcher = `table:${string}/${string}` | `explorer:${string}` | 'conformance' | 'simulator'

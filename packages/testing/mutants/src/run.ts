@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { packageFolders } from './folders.ts'
+import { packageFolders } from '@tranca/tool/internal/package-folders'
 import type { Catcher } from './mutant.ts'
 
 export type Outcome =
@@ -42,8 +42,8 @@ function argumentsOf(root: string, catcher: Catcher, { seeds }: RunOptions): str
   const [means, what = ''] = catcher.split(':')
   switch (means) {
     case 'table': {
-      const [room = '', file] = what.split('/')
-      return ['--test', `${packageFolders(root).get(room)}/dist/test/${file}.test.js`]
+      const [packageName = '', file] = what.split('/')
+      return ['--test', `${packageFolders(root).get(packageName)}/dist/test/${file}.test.js`]
     }
     case 'explorer':
       return ['packages/raft-ts/dist/test/explorer/main.js', '--world', what]

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { packageFolders } from '@tranca/tool/internal/package-folders'
 import t from 'tap'
-import { packageFolders } from '../src/folders.ts'
 import { loosePatterns, oppositesIn } from './loose-patterns.ts'
 
 const root = fileURLToPath(new URL('../../../../..', import.meta.url))

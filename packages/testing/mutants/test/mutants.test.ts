@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { packageFolders } from '@tranca/tool/internal/package-folders'
 import t from 'tap'
 import { allMutants } from '../src/catalogs.ts'
-import { packageFolders } from '../src/folders.ts'
 import { builtFile } from '../src/hunt.ts'
 import { mutate } from '../src/mutant.ts'
 
@@ -25,10 +25,12 @@ await t.test('every bug has one place in the source', async (t) => {
 await t.test('tables that are to catch a bug exist', async (t) => {
   for (const { id, catchers } of mutants) {
     for (const catcher of catchers) {
-      const [room, file] = catcher.startsWith('table:') ? catcher.slice('table:'.length).split('/') : []
-      if (room === undefined) continue
+      const [packageName, file] = catcher.startsWith('table:')
+        ? catcher.slice('table:'.length).split('/')
+        : []
+      if (packageName === undefined) continue
       t.ok(
-        existsSync(join(root, `${packageFolders(root).get(room!)}/test/${file}.test.ts`)),
+        existsSync(join(root, `${packageFolders(root).get(packageName!)}/test/${file}.test.ts`)),
         `${id}: ${catcher}`,
       )
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.Test;
 
-/** The codec and the contract, against the bytes that packages/protocol/testdata/golden.json has on record. */
+/** The codec and the contract, against the bytes that packages/shared/protocol/testdata/golden.json has on record. */
 public final class GoldenTest {
   private static final Gson JSON =
       new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create();

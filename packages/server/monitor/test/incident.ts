@@ -1,0 +1,84 @@
+import { execFile } from 'node:child_process'
+import { createWriteStream } from 'node:fs'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { promisify } from 'node:util'
+import { openAdmin, type Session, withSession } from '@tranca/client'
+import { startDevCluster } from '@tranca/dev-cluster'
+import { openGateway } from '@tranca/gateway'
+import { hashPassword, monitorOptions, monitorSites, people } from '../src/server/index.ts'
+
+const BIN = join(import.meta.dirname, '../../../../cli/bin/tranca.js')
+const spec = { kind: 'gapless', digits: 'decimal', width: 7, start: '0000001' } as const
+const users = { ana: 'admin', rui: 'keyUser', eva: 'monitor' } as const
+
+export const password = 'uma senha comprida'
+
+/**
+ * A member was restored from a backup. Three counters had issued 2 numbers then, and 5 in the end. The sequence `cte` began after
+ * the backup, and number 4 of nf/0101 is on no document.
+ */
+export async function playIncident(directory: string) {
+  const cluster = await startDevCluster({ directory, members: 1, fresh: true, ports: 'free', tls: true })
+  const { addresses, network } = cluster
+  await cluster.whenReady()
+  const asErp = <T>(work: (session: Session) => Promise<T>) =>
+    withSession({ ...network, addresses, namespace: 'production', client: 'app-01' }, work)
+  /** Draws and confirms a number of each counter, such as `nf|0101`. */
+  const post = (counters: readonly string[]) =>
+    asErp(async (session) => {
+      const rows: string[] = []
+      for (const counter of counters) {
+        const [name = '', branch = ''] = counter.split('|')
+        const about = { owner: 'billing', name, scope: { company: '', branch } }
+        const { value } = await session.request({ op: 'sequence.reserve', ...about, spec })
+        await session.request({ op: 'sequence.confirm', ...about, value })
+        rows.push(`${counter}|${value}`)
+      }
+      return rows
+    })
+  const old = ['nf|0101', 'nf|0102', 'orders|']
+  const counters = [...old, 'cte|0101']
+  const before = await post([...old, ...old])
+  const hash = await hashPassword(password)
+  await asErp(async (session) => {
+    await session.request({ op: 'sequence.configure', name: 'nf', mustFile: true })
+    for (const [name, role] of Object.entries(users))
+      await session.request({ op: 'user.set', name, role, password: hash })
+  })
+  const backup = join(directory, 'erp.tranca')
+  const admin = openAdmin(addresses, network)
+  await pipeline(admin.backup(addresses[0]!), createWriteStream(backup)).finally(() => admin.close())
+  const after = await post([...counters, ...counters, ...counters])
+  await cluster.kill('n1')
+  const tranca = (...args: string[]) => promisify(execFile)(process.execPath, [BIN, ...args])
+  const { index } = JSON.parse((await tranca('backup', 'show', backup, '-o', 'json')).stdout)
+  await tranca('restore', '--from', backup, '--config', cluster.member('n1').config, '--index', String(index))
+  await cluster.restart('n1')
+  await cluster.whenReady()
+  const gateway = await openGateway({
+    listen: '127.0.0.1:0',
+    cluster: { nodes: addresses, tls: network.tls },
+    sites: monitorSites,
+    ...monitorOptions(),
+    people,
+  })
+  return {
+    url: gateway.url,
+    documents: [...before, ...after].filter((row) => row !== 'nf|0101|0000004'),
+    asErp,
+    postAll: () => post(counters),
+    close: () => gateway.close().finally(() => cluster.close()),
+  }
+}
+
+/** As `psql --no-align` writes it. */
+export function listOf(rows: readonly string[]): string {
+  return `sequence|branch|number\n${rows.join('\n')}\n(${rows.length} rows)\n`
+}
+
+export function invoice(series: number, number: number): Buffer {
+  return Buffer.from(
+    `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`,
+  )
+}
