@@ -121,7 +121,7 @@ export class OwnTransaction {
     // Report `pending` instead of waiting for the background queue if a number's row was found missing and the database
     // pool has only one connection. The queue needs that connection to check the row, and the caller still holds it.
     const otherwise = hasRead && hasOneConnection ? 'pending' : undefined
-    return queue.briefly(result, () => (isCredible() ? 'confirmed' : otherwise))
+    return queue.waitUnlessStalled(result, () => (isCredible() ? 'confirmed' : otherwise))
   }
 
   settleLater(seen: SettleOptions): void {

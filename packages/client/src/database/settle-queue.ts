@@ -33,7 +33,7 @@ const DOUBTS_MAX = 64
  * The caller itself may hold the database connection that the queue is waiting for.
  */
 const STALL_MS = 1_000
-const WAIT_MS = 5_000
+const SETTLE_WAIT_MS = 5_000
 /**
  * The longest time that a caller waits for the background queue to get a database connection, if the caller already has
  * a fallback result for its number.
@@ -42,7 +42,7 @@ const LEASE_MS = 100
 /**
  * The longest time that a draw waits for the numbers that this process has just rolled back, so that it can reuse them.
  */
-const RETURN_MS = 500
+const DRAW_WAIT_MS = 500
 /**
  * The count of rollbacks of one number, for a key violation or an unknown cause, after which draws stop waiting to
  * reuse that number. A stored document may already have it.
@@ -187,7 +187,7 @@ export class SettleQueue {
     const queued = this.#keepsFailing(number)
       ? this.add(number, true)
       : this.#returnSoon(number, mayBeStored, isRowGone)
-    const wait = () => this.briefly(queued, () => 'pending').then(reportIfPending)
+    const wait = () => this.waitUnlessStalled(queued, () => 'pending').then(reportIfPending)
     return queued.then(reportIfPending).finally(beforeClose(caller, { wait, abandon: () => undefined }))
   }
 
@@ -205,7 +205,7 @@ export class SettleQueue {
     const result =
       asked?.then((isGone) => (isGone ? this.report(number, 'notCommitted') : this.add(number, true))) ??
       this.add(number, true)
-    this.#returns.set(number, { result, endMs: clock.now() + RETURN_MS })
+    this.#returns.set(number, { result, endMs: clock.now() + DRAW_WAIT_MS })
     return result.finally(() => this.#returns.delete(number))
   }
 
@@ -232,7 +232,7 @@ export class SettleQueue {
     const own = [...this.#returns].filter(([number]) => isSameCounter(number.sequence, sequence))
     if (own.length === 0) return undefined
     const returned = Promise.all(own.map(([, { result }]) => result)).then((): Settlement => 'returned')
-    return this.briefly(returned, () => 'pending', own.at(-1)![1].endMs)
+    return this.waitUnlessStalled(returned, () => 'pending', own.at(-1)![1].endMs)
   }
 
   /**
@@ -258,13 +258,13 @@ export class SettleQueue {
     })
     const abandon = () => commit.reportUnproven()
     const watch = (): void => {
-      if (clock.now() >= (this.#stepSinceMs ?? clock.now()) + WAIT_MS) abandon()
+      if (clock.now() >= (this.#stepSinceMs ?? clock.now()) + SETTLE_WAIT_MS) abandon()
       else timer = clock.setTimer(watch, STALL_MS)
     }
-    let timer = clock.setTimer(watch, WAIT_MS)
+    let timer = clock.setTimer(watch, SETTLE_WAIT_MS)
     const wait = (): Promise<Settlement> => {
       this.lookNow()
-      return this.briefly(commit.result)
+      return this.waitUnlessStalled(commit.result)
     }
     const forget = beforeClose(caller, { wait, abandon })
     void commit.result.finally(() => {
@@ -336,10 +336,10 @@ export class SettleQueue {
    * @param fallback returns a substitute result, or undefined if there is none. With a substitute, the call hardly
    *   waits for the queue to get a database connection, because the caller may hold the pool's last one.
    */
-  briefly(
+  waitUnlessStalled(
     result: Promise<Settlement>,
     fallback: () => Settlement | undefined = () => undefined,
-    endMs = this.#parts.clock.now() + WAIT_MS,
+    endMs = this.#parts.clock.now() + SETTLE_WAIT_MS,
   ): Promise<Settlement> {
     const { clock, source } = this.#parts
     return new Promise((resolve) => {
@@ -393,11 +393,11 @@ export class SettleQueue {
   async #causeOf(number: Reservation, statements: Connection): Promise<RollbackCause | undefined> {
     const { caller, table, onError } = this.#parts
     const { value, text, period, companions, sequence } = number
-    const briefly = <T>(what: string, answer: Promise<T>): Promise<T> =>
+    const withinLookupLimit = <T>(what: string, answer: Promise<T>): Promise<T> =>
       caller.within(answer, what, { deadlineMs: CAUSE_LOOKUP_MS })
     if (sequence.hasDocument !== undefined && companions.length === 0) {
       try {
-        const answer: unknown = await briefly(
+        const answer: unknown = await withinLookupLimit(
           'hasDocument',
           Promise.resolve(sequence.hasDocument({ value, text, period })),
         )
@@ -413,7 +413,7 @@ export class SettleQueue {
       }
     }
     if (!this.#errors.has(number)) return undefined
-    const connection: Connection = { run: (sql) => briefly('query', statements.run(sql)) }
+    const connection: Connection = { run: (sql) => withinLookupLimit('query', statements.run(sql)) }
     return causeOf(this.#errors.get(number), number, table.dialect, connection)
   }
 

@@ -207,21 +207,21 @@ class Rounds {
   wakes = 0
   readonly gathering = new Gathering(this.clock, () => this.wakes++)
 
-  mayLeave(queued: number, landed = 0): boolean {
-    return this.gathering.mayLeave({ queued, inFlight: 0, landed }, 0)
+  mayPropose(queued: number, applied = 0): boolean {
+    return this.gathering.mayPropose({ queued, inFlight: 0, applied }, 0)
   }
 
   /** True if there was a pause; `come` ask during it. */
-  isPaused({ landed = 20, waiting = 1, come = 0 }): boolean {
-    const left = this.mayLeave(waiting, landed)
+  isPaused({ applied = 20, waiting = 1, come = 0 }): boolean {
+    const left = this.mayPropose(waiting, applied)
     if (left) return false
     this.clock.advance(limits.gatherMs)
-    if (!this.mayLeave(waiting + come)) throw new Error('the pause has no end')
+    if (!this.mayPropose(waiting + come)) throw new Error('the pause has no end')
     return true
   }
 
   /** Of so many rounds, those with a pause. */
-  pausesIn(rounds: number, round: { landed?: number; waiting?: number; come?: number }): number[] {
+  pausesIn(rounds: number, round: { applied?: number; waiting?: number; come?: number }): number[] {
     return Array.from({ length: rounds }, () => this.isPaused(round)).flatMap((paused, at) =>
       paused ? [at] : [],
     )
@@ -235,7 +235,7 @@ t.test('pauses that are worth it again are made more often again', async (t) => 
 })
 
 t.test('commands that waited before are not what a pause brought', async (t) => {
-  t.same(new Rounds().pausesIn(7, { landed: 10, waiting: 20 }), [0, 2, 6])
+  t.same(new Rounds().pausesIn(7, { applied: 10, waiting: 20 }), [0, 2, 6])
 })
 
 t.test('however many pauses were in vain, there is another one', async (t) => {
@@ -245,16 +245,16 @@ t.test('however many pauses were in vain, there is another one', async (t) => {
 
 t.test('a pause that was given up ends no later one', async (t) => {
   const rounds = new Rounds()
-  t.notOk(rounds.mayLeave(1, 20))
+  t.notOk(rounds.mayPropose(1, 20))
   rounds.clock.advance(limits.gatherMs / 2)
   rounds.gathering.reset()
-  t.notOk(rounds.mayLeave(1, 20))
+  t.notOk(rounds.mayPropose(1, 20))
   rounds.clock.advance(limits.gatherMs / 2)
-  t.notOk(rounds.mayLeave(1))
+  t.notOk(rounds.mayPropose(1))
   t.equal(rounds.wakes, 0)
   rounds.clock.advance(limits.gatherMs / 2)
   t.equal(rounds.wakes, 1)
-  t.ok(rounds.mayLeave(1))
+  t.ok(rounds.mayPropose(1))
 })
 
 t.test('a leader that goes leaves no pause behind', async (t) => {

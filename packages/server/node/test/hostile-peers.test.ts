@@ -10,7 +10,7 @@ import type { Stream } from '../src/environment/transport.ts'
 import { limits } from '../src/limits.ts'
 import { FrameKind, peerFrame } from '../src/peers/frames.ts'
 import { encodeGreeting } from '../src/peers/greeting.ts'
-import { beatFrame, rhythmOf } from '../src/peers/lifeline.ts'
+import { beatFrame, keepAliveTimingOf } from '../src/peers/keep-alive.ts'
 import type { PeerHub } from '../src/peers/peer-hub.ts'
 import { receiveSnapshot, SnapshotSender } from '../src/peers/snapshot-transfer.ts'
 import type { FakeStream } from './fake-transport.ts'
@@ -20,7 +20,7 @@ import { VirtualClock } from './virtual-clock.ts'
 
 const logger = pino({ level: 'silent' })
 const greetingOf = (id: number) => greeting(helloOf(id))
-const rhythm = rhythmOf(1_000)
+const keepAliveTiming = keepAliveTimingOf(1_000)
 const packr = new Packr({ useRecords: false, variableMapSize: true })
 
 t.test('a connection that is silent or stops in its greeting is closed in time', async (t) => {
@@ -49,8 +49,8 @@ t.test('a member that was dialed and does not answer the greeting is dialed agai
   second.open()
   second.stream.onData!(welcomeOf(helloOf(2)))
   for (let beats = 0; beats < 50; beats++) {
-    clock.advance(rhythm.beatMs)
-    second.stream.onData!(beatFrame(rhythm))
+    clock.advance(keepAliveTiming.beatMs)
+    second.stream.onData!(beatFrame(keepAliveTiming))
   }
   t.notOk(second.stream.isClosed, 'one that has answered stays, while it beats')
   t.ok(hub.isConnected(2))
@@ -62,11 +62,11 @@ t.test('a member that falls silent is dialed anew, and what it had opened is clo
   hub.setPeers(new Map([[2, 'n2:1']]))
   const outgoing = meet(helloOf(2), 'n2:1')
   const incoming = greet(helloOf(2))
-  outgoing.onData!(beatFrame(rhythm))
-  incoming.onData!(beatFrame(rhythm))
-  clock.advance(rhythm.silenceMs)
+  outgoing.onData!(beatFrame(keepAliveTiming))
+  incoming.onData!(beatFrame(keepAliveTiming))
+  clock.advance(keepAliveTiming.silenceMs)
   t.notOk(outgoing.isClosed || incoming.isClosed)
-  clock.advance(rhythm.beatMs)
+  clock.advance(keepAliveTiming.beatMs)
   t.ok(outgoing.isClosed, 'what it would send waits for as long as the cut lasted')
   t.ok(incoming.isClosed, 'and its place is free')
   t.notOk(hub.isConnected(2))
@@ -136,9 +136,9 @@ t.test('a process that stood still does not take others for silent', async (t) =
   const { clock, hub, meet } = await hubOf()
   hub.setPeers(new Map([[2, 'n2:1']]))
   const stream = meet(helloOf(2), 'n2:1')
-  stream.onData!(beatFrame(rhythm))
+  stream.onData!(beatFrame(keepAliveTiming))
   clock.stall(60_000)
-  clock.advance(rhythm.beatMs)
+  clock.advance(keepAliveTiming.beatMs)
   t.notOk(stream.isClosed, 'what came meanwhile was not read yet')
   await hub.close()
 })
@@ -262,7 +262,7 @@ t.test('a snapshot whose sender is gone without a word gives its place back', as
         stream,
         storage,
         clock,
-        rhythm,
+        keepAliveTiming,
         logger,
         judge: () => 'new',
         restore: () => new Ledger({ sink: { answer: () => undefined, event: () => undefined } }),
@@ -309,7 +309,7 @@ t.test(
               },
             } as never,
             clock: new VirtualClock(),
-            rhythm,
+            keepAliveTiming,
             logger,
             judge: () => 'new',
             restore: () => new Ledger({ sink: { answer: () => undefined, event: () => undefined } }),
@@ -353,7 +353,7 @@ function senderOf(hub: PeerHub, options: Partial<ConstructorParameters<typeof Sn
     matchOf: () => 0,
     hub,
     clock: new VirtualClock(),
-    rhythm,
+    keepAliveTiming,
     logger,
     storage: {
       openSnapshot: async () => ({
@@ -494,11 +494,11 @@ t.test('a snapshot that is known, to a member that does not follow, is not sent 
   await send()
   await answer()
   t.same(done, [true])
-  t.same(sender.inVain, [])
+  t.same(sender.stalledMembers, [])
 
   await send()
   t.equal(transport.dialed.length, dials + 1, 'the same answer would lead to the same question')
-  t.same(sender.inVain, [2], 'and it is said')
+  t.same(sender.stalledMembers, [2], 'and it is said')
   clock.advance(limits.snapshotInVainMs)
   sender.memberRemoved(3)
   t.equal(sender.complaints().length, 1)
@@ -507,7 +507,7 @@ t.test('a snapshot that is known, to a member that does not follow, is not sent 
   t.equal(transport.dialed.length, dials + 2, 'then it is tried once more')
   await answer()
   match = 9
-  t.same(sender.inVain, [])
+  t.same(sender.stalledMembers, [])
   await send()
   t.equal(transport.dialed.length, dials + 3, 'who follows gets the next one at once')
   await answer()
@@ -578,7 +578,7 @@ t.test('a snapshot with a wrong digest, or of no ledger, is dropped before Raft 
             }),
           } as never,
           clock: new VirtualClock(),
-          rhythm,
+          keepAliveTiming,
           logger,
           judge: () => 'new',
           restore,

@@ -2,7 +2,7 @@ import type { Message } from '@tranca/raft-ts'
 import t from 'tap'
 import { FrameKind, PeerFrameReader } from '../src/peers/frames.ts'
 import { HeartbeatAnswers } from '../src/peers/heartbeat-answers.ts'
-import { Lifeline } from '../src/peers/lifeline.ts'
+import { KeepAlive } from '../src/peers/keep-alive.ts'
 import { helloOf } from './hello-kit.ts'
 import { hubOf } from './peer-kit.ts'
 import { VirtualClock } from './virtual-clock.ts'
@@ -39,7 +39,7 @@ await t.test(
     const startMs = clock.nowMs()
     const events: string[] = []
     const note = (what: string) => () => void events.push(`${what} ${clock.nowMs() - startMs}`)
-    const lifeline = new Lifeline({
+    const keepAlive = new KeepAlive({
       clock,
       beatMs: 250,
       silenceMs: 1_000,
@@ -47,7 +47,7 @@ await t.test(
       silent: note('silent'),
     })
     for (let beat = 0; beat < 8; beat++) {
-      lifeline.beatNow()
+      keepAlive.beatNow()
       clock.advance(260)
     }
     t.strictSame(events, ['beat 0', 'beat 260', 'beat 520', 'beat 780', 'beat 1040', 'silent 1300'])

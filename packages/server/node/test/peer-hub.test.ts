@@ -2,7 +2,7 @@ import t, { type Test } from 'tap'
 import { limits } from '../src/limits.ts'
 import { FrameKind, PeerFrameReader, peerFrame } from '../src/peers/frames.ts'
 import type { Hello } from '../src/peers/greeting.ts'
-import { beatFrame, decodeEcho, echoFrame, rhythmOf } from '../src/peers/lifeline.ts'
+import { beatFrame, decodeEcho, echoFrame, keepAliveTimingOf } from '../src/peers/keep-alive.ts'
 import type { PeerHub } from '../src/peers/peer-hub.ts'
 import type { FakeStream } from './fake-transport.ts'
 import { helloOf } from './hello-kit.ts'
@@ -96,7 +96,7 @@ async function twoPaths(t: Test) {
         read()
         for (const [path, behind] of late.entries()) {
           if (behind === undefined) continue
-          streams[path]!.onData!(beatFrame(rhythmOf(1_000, true)))
+          streams[path]!.onData!(beatFrame(keepAliveTimingOf(1_000, true)))
           const number = echoes[path]!.at(-1 - behind)
           if (number !== undefined) streams[path]!.onData!(echoFrame(number))
         }

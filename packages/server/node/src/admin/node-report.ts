@@ -45,7 +45,7 @@ export class NodeReport {
   readonly #context: NodeContext
   readonly #parts: () => Parts
   readonly #peers: PeerHub
-  readonly #snapshots: Pick<SnapshotSender, 'inVain'>
+  readonly #snapshots: Pick<SnapshotSender, 'stalledMembers'>
   readonly #membership: Pick<Membership, 'standing' | 'histories' | 'levels'>
   readonly #disks: Pick<HungDisks, 'hungMs'>
   readonly #startedMs: number
@@ -60,7 +60,7 @@ export class NodeReport {
     sources: {
       parts: () => Parts
       peers: PeerHub
-      snapshots: Pick<SnapshotSender, 'inVain'>
+      snapshots: Pick<SnapshotSender, 'stalledMembers'>
       membership: Pick<Membership, 'standing' | 'histories' | 'levels'>
       disks: Pick<HungDisks, 'hungMs'>
     },
@@ -173,7 +173,7 @@ export class NodeReport {
 
   #members(raft: Status | undefined, confState: ConfState | undefined): object[] {
     const { config, members } = this.#context
-    const stuck = this.#snapshots.inVain
+    const stuck = this.#snapshots.stalledMembers
     return members.all().map((member) => {
       const { id, name, peer, client, drained, drainedMs, drainForMs } = member
       const progress = raft?.progress.find((one) => one.id === id)

@@ -25,7 +25,7 @@ import type { NodeContext } from '../parts/context.ts'
 import { Parts } from '../parts/part.ts'
 import { probePart } from '../parts/probe.ts'
 import { FrameKind } from '../peers/frames.ts'
-import { rhythmOf } from '../peers/lifeline.ts'
+import { keepAliveTimingOf } from '../peers/keep-alive.ts'
 import type { PeerHandlers } from '../peers/peer-hub.ts'
 import { Peers } from '../peers/peers.ts'
 import { receiveSnapshot } from '../peers/snapshot-transfer.ts'
@@ -170,7 +170,7 @@ function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): 
         storage,
         clock: environment.clock,
         logger,
-        rhythm: rhythmOf(config.timing.electionMs),
+        keepAliveTiming: keepAliveTimingOf(config.timing.electionMs),
         judge: (offer) => traffic.judgeSnapshot(offer),
         restore: (rows) => Ledger.restore(rows, { sink: node.sink, levelMax: environment.featureLevel }),
         onReceived: (snapshot) => node.isOpen() && traffic.receiveSnapshot(snapshot),

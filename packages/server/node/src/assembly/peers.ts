@@ -5,7 +5,7 @@ import { Membership } from '../members/membership.ts'
 import { Waiting } from '../members/waiting.ts'
 import type { NodeContext } from '../parts/context.ts'
 import { FrameKind } from '../peers/frames.ts'
-import { rhythmOf } from '../peers/lifeline.ts'
+import { keepAliveTimingOf } from '../peers/keep-alive.ts'
 import type { PeerHandlers } from '../peers/peer-hub.ts'
 import { PeerHub } from '../peers/peer-hub.ts'
 import { SnapshotSender } from '../peers/snapshot-transfer.ts'
@@ -73,7 +73,7 @@ export function buildPeers(
     hub,
     storage,
     clock,
-    rhythm: rhythmOf(electionMs),
+    keepAliveTiming: keepAliveTimingOf(electionMs),
     logger,
     matchOf: (id) => replica()?.matchOf(id) ?? 0,
     done: (to, isDelivered) => {

@@ -15,7 +15,7 @@ import {
   OtherVersionError,
   type Refused,
 } from './greeting.ts'
-import { beatFrame, decodeEcho, echoFrame, Lifeline, type Rhythm } from './lifeline.ts'
+import { beatFrame, decodeEcho, echoFrame, KeepAlive, type KeepAliveTiming } from './keep-alive.ts'
 import type { RunVerdict } from './run-judge.ts'
 import type { CurrentRuns } from './runs.ts'
 
@@ -24,7 +24,7 @@ export interface InboundPorts {
   readonly clock: Clock
   readonly logger: Logger
   readonly runs: CurrentRuns
-  readonly rhythm: Rhythm
+  readonly keepAliveTiming: KeepAliveTiming
   hello(): Hello
   /** Throws unless the connection's TLS certificate belongs to the member `id`. */
   prove(stream: Stream, id: number): void
@@ -72,7 +72,7 @@ interface InboundConnection {
    * The connection's keep-alive monitor, set when the greeting (handshake) is accepted. A snapshot connection has a
    * separate monitor, because it stops reading during disk writes.
    */
-  lifeline: Lifeline | undefined
+  keepAlive: KeepAlive | undefined
 }
 
 /**
@@ -145,7 +145,7 @@ export class Inbound {
       isRelay: false,
       latest: undefined,
       readSize: 0,
-      lifeline: undefined,
+      keepAlive: undefined,
     }
     this.#connections.add(entrance)
     /**
@@ -158,13 +158,13 @@ export class Inbound {
     })
     stream.onClose = () => {
       cancelDeadline()
-      entrance.lifeline?.stop()
+      entrance.keepAlive?.stop()
       this.#connections.delete(entrance)
       if (entrance.isRelay) this.#relayCount--
       this.#ports.closed(entrance.id, stream)
     }
     stream.onData = (chunk) => {
-      entrance.lifeline?.heard()
+      entrance.keepAlive?.heard()
       // Limit the bytes read per event loop turn only on normal connections between members. A snapshot connection is
       // throttled by the disk, and a relayed client by the scheduling of client requests.
       if (!eat) this.#throttleReading(entrance, chunk.length)
@@ -190,7 +190,7 @@ export class Inbound {
           if (!entrance.isAccepted) throw new Error(`frame of kind ${kind} before a greeting was accepted`)
           const current = runs.of(entrance.id)
           if (current?.run === entrance.run) current.heardMs = clock.nowMs()
-          if (kind === FrameKind.beat && entrance.lifeline) return entrance.lifeline.beaten(body)
+          if (kind === FrameKind.beat && entrance.keepAlive) return entrance.keepAlive.beaten(body)
           if (kind === FrameKind.echo) return this.#echo(entrance, decodeEcho(body))
           if (kind === FrameKind.raft) return this.#ports.onRaft(entrance.id, body)
           this.#ports.onMessage(kind, entrance.id, body)
@@ -241,13 +241,13 @@ export class Inbound {
     this.#ports.clock.endOfTurn(() => stream.resume())
   }
 
-  #startLifeline({ stream, id }: InboundConnection): Lifeline {
-    const { clock, logger, rhythm } = this.#ports
-    return new Lifeline({
+  #startKeepAlive({ stream, id }: InboundConnection): KeepAlive {
+    const { clock, logger, keepAliveTiming } = this.#ports
+    return new KeepAlive({
       clock,
-      ...rhythm,
+      ...keepAliveTiming,
       beat: () => {
-        if (stream.backlog <= limits.peerBacklogSizeMax) stream.write(beatFrame(rhythm))
+        if (stream.backlog <= limits.peerBacklogSizeMax) stream.write(beatFrame(keepAliveTiming))
       },
       silent: () => {
         logger.warn({ peer: id, remote: stream.remote }, 'a connected member is silent')
@@ -260,14 +260,14 @@ export class Inbound {
    * Responds to an echo request (ping), and sends a keep-alive frame in the same packet. Sends nothing if the socket's
    * buffer is full, because a path whose responses are not read is useless anyway.
    */
-  #echo({ stream, lifeline }: InboundConnection, number: number): void {
+  #echo({ stream, keepAlive }: InboundConnection, number: number): void {
     if (stream.isFull) return
     // The next keep-alive frame will be sent only with the next ping response, which is later than usual. So ask the
     // other end for an idle timeout that is longer by that delay.
-    const { beatMs, silenceMs: usualMs } = this.#ports.rhythm
+    const { beatMs, silenceMs: usualMs } = this.#ports.keepAliveTiming
     const silenceMs = Math.min(usualMs + (limits.beatsPerEcho - 1) * beatMs, limits.silenceMsMax)
     stream.write(Buffer.concat([echoFrame(number), beatFrame({ beatMs, silenceMs })]))
-    lifeline?.postpone(limits.beatsPerEcho)
+    keepAlive?.postpone(limits.beatsPerEcho)
   }
 
   /** Responds to an `ask` query with the identity of this process. The query changes no state. */
@@ -304,7 +304,7 @@ export class Inbound {
         return this.#sendHandshake(stream, FrameKind.refused, refusal)
       }
       entrance.isAccepted = true
-      entrance.lifeline ??= this.#startLifeline(entrance)
+      entrance.keepAlive ??= this.#startKeepAlive(entrance)
       frames.sizeMax = limits.peerFrameSizeMax
       this.#sendHandshake(stream, FrameKind.accepted, this.#ports.greeted(hello, stream))
     })

@@ -16,7 +16,7 @@ import {
   type WholeWelcome,
 } from './greeting.ts'
 import { Inbound } from './inbound.ts'
-import { rhythmOf } from './lifeline.ts'
+import { keepAliveTimingOf } from './keep-alive.ts'
 import { type PathState, Paths } from './paths.ts'
 import type { LinkPorts, PeerMachine } from './peer-link.ts'
 import { RunJudge } from './run-judge.ts'
@@ -167,12 +167,12 @@ export class PeerHub {
     })
     const hello = () => handlers().hello()
     const hasPaths = [...options.configured.values()].some((paths) => paths.length > 1)
-    const rhythm = rhythmOf(options.electionMs, hasPaths)
+    const keepAliveTiming = keepAliveTimingOf(options.electionMs, hasPaths)
     this.#linkPorts = {
       transport,
       clock,
       logger,
-      rhythm,
+      keepAliveTiming,
       dialMs: Math.max(options.electionMs, limits.dialMsMin),
       isLed: () => handlers().isLed(),
       afterRaftTurn: (callback) => handlers().afterRaftTurn(callback),
@@ -197,7 +197,7 @@ export class PeerHub {
       clock,
       logger,
       runs,
-      rhythm,
+      keepAliveTiming,
       hello,
       prove,
       admit: (id) => this.#admit(id),
@@ -340,7 +340,7 @@ export class PeerHub {
   }
 
   get beatMs(): number {
-    return this.#linkPorts.rhythm.beatMs
+    return this.#linkPorts.keepAliveTiming.beatMs
   }
 
   beatNow(): void {

@@ -16,7 +16,7 @@ import {
   type Refused,
   type WholeWelcome,
 } from './greeting.ts'
-import { beatFrame, decodeEcho, echoFrame, Lifeline, type Rhythm } from './lifeline.ts'
+import { beatFrame, decodeEcho, echoFrame, KeepAlive, type KeepAliveTiming } from './keep-alive.ts'
 import { Outbox } from './outbox.ts'
 import type { RunVerdict } from './run-judge.ts'
 
@@ -25,7 +25,7 @@ export interface LinkPorts {
   readonly transport: Transport
   readonly clock: Clock
   readonly logger: Logger
-  readonly rhythm: Rhythm
+  readonly keepAliveTiming: KeepAliveTiming
   /**
    * The timeout of a connection attempt while the cluster has no leader. It is one election timeout, but at least
    * `limits.dialMsMin`.
@@ -83,11 +83,11 @@ export class PeerLink {
   #addressIndex = 0
   #stream: Stream | undefined
   /**
-   * The send queue of the connection that the member accepted last. `#lifeline` is the keep-alive monitor of the same
+   * The send queue of the connection that the member accepted last. `#keepAlive` is the keep-alive monitor of the same
    * connection.
    */
   #outbox: Outbox | undefined
-  #lifeline: Lifeline | undefined
+  #keepAlive: KeepAlive | undefined
   /**
    * True once the greeting (handshake) was sent on the current connection. If the local state changes after that, the
    * greeting must be sent again.
@@ -227,7 +227,7 @@ export class PeerLink {
   }
 
   beatNow(): void {
-    if (this.#isAccepted) this.#lifeline?.beatNow()
+    if (this.#isAccepted) this.#keepAlive?.beatNow()
   }
 
   /** Sends the greeting (handshake) again, even if the first greeting has no response yet. */
@@ -323,18 +323,18 @@ export class PeerLink {
         cancelDeadline = cancel
       }),
     )
-    let lifeline: Lifeline | undefined
+    let keepAlive: KeepAlive | undefined
     stream.onData = (chunk) => {
-      lifeline?.heard()
+      keepAlive?.heard()
       try {
         frames.read(chunk, (kind, body) => {
           if (this.#stream !== stream || stream.onData === undefined) return
           if (kind === FrameKind.who) return this.#met(stream, decodeHello(body))
           cancelDeadline()
-          if (kind === FrameKind.beat && lifeline) return lifeline.beaten(body)
-          if (kind === FrameKind.echo && lifeline) return this.#echo(decodeEcho(body))
+          if (kind === FrameKind.beat && keepAlive) return keepAlive.beaten(body)
+          if (kind === FrameKind.echo && keepAlive) return this.#echo(decodeEcho(body))
           if (kind === FrameKind.accepted) {
-            lifeline ??= this.#startLifeline(stream)
+            keepAlive ??= this.#startKeepAlive(stream)
             return this.#accepted(decodeAccepted(body))
           }
           if (kind === FrameKind.refused) return this.#refused(stream, decodeRefused(body))
@@ -347,7 +347,7 @@ export class PeerLink {
     }
     stream.onClose = (code) => {
       cancelDeadline()
-      lifeline?.stop()
+      keepAlive?.stop()
       this.#closed(stream, code)
     }
   }
@@ -378,8 +378,8 @@ export class PeerLink {
     return isReached ? Math.min(limits.helloTimeoutMs, dialMs * 2 ** Math.min(this.#slowAnswers, 16)) : dialMs
   }
 
-  #startLifeline(stream: Stream): Lifeline {
-    const { clock, logger, rhythm } = this.#ports
+  #startKeepAlive(stream: Stream): KeepAlive {
+    const { clock, logger, keepAliveTiming } = this.#ports
     this.#lastEchoSent = 0
     this.#lastEchoAnswered = 0
     this.#timedEcho = undefined
@@ -392,11 +392,11 @@ export class PeerLink {
     this.#outbox = outbox
     if (isProbed) this.#askEcho(outbox)
     let beats = 0
-    this.#lifeline = new Lifeline({
+    this.#keepAlive = new KeepAlive({
       clock,
-      ...rhythm,
+      ...keepAliveTiming,
       beat: () => {
-        outbox.add(beatFrame(rhythm))
+        outbox.add(beatFrame(keepAliveTiming))
         if (!this.#isOneOfSeveral && (!isProbed || ++beats % limits.beatsPerEcho !== 0)) return
         if (this.behind > 1) this.#goodSinceMs = clock.nowMs()
         this.#askEcho(outbox)
@@ -406,7 +406,7 @@ export class PeerLink {
         stream.close()
       },
     })
-    return this.#lifeline
+    return this.#keepAlive
   }
 
   #askEcho(outbox: Outbox): void {

@@ -19,7 +19,7 @@ import type { Leadership } from '../replica/replica.ts'
 import type { ReceivedSnapshot, SnapshotOffer } from '../replica/storing.ts'
 import { say } from '../texts/reports.ts'
 import { FrameKind, PeerFrameReader, peerFrame } from './frames.ts'
-import { beatFrame, Lifeline, type Rhythm } from './lifeline.ts'
+import { beatFrame, KeepAlive, type KeepAliveTiming } from './keep-alive.ts'
 import type { PeerHub } from './peer-hub.ts'
 
 /*
@@ -62,7 +62,7 @@ export class SnapshotSender implements Part {
   readonly #hub: PeerHub
   readonly #storage: NodeStorage
   readonly #clock: Clock
-  readonly #rhythm: Rhythm
+  readonly #keepAliveTiming: KeepAliveTiming
   readonly #logger: Logger
   readonly #done: (to: NodeId, delivered: boolean) => void
   readonly #sending = new Set<NodeId>()
@@ -81,7 +81,7 @@ export class SnapshotSender implements Part {
     hub: PeerHub
     storage: NodeStorage
     clock: Clock
-    rhythm: Rhythm
+    keepAliveTiming: KeepAliveTiming
     logger: Logger
     /** Returns a member's Raft match index: how far the leader knows that member's log to be replicated. */
     matchOf: (id: NodeId) => number
@@ -90,7 +90,7 @@ export class SnapshotSender implements Part {
     this.#hub = options.hub
     this.#storage = options.storage
     this.#clock = options.clock
-    this.#rhythm = options.rhythm
+    this.#keepAliveTiming = options.keepAliveTiming
     this.#logger = options.logger
     this.#matchOf = options.matchOf
     this.#done = options.done
@@ -99,12 +99,12 @@ export class SnapshotSender implements Part {
   /**
    * The members that reported already having all data of a snapshot, but whose replication has made no progress since.
    */
-  get inVain(): readonly NodeId[] {
+  get stalledMembers(): readonly NodeId[] {
     return [...this.#stalledMembers].filter((id) => this.#matchWhenKnown.get(id) === this.#matchOf(id))
   }
 
   complaints(): Sentence[] {
-    return this.inVain.map((id) => say('snapshotInVain', { id }))
+    return this.stalledMembers.map((id) => say('snapshotInVain', { id }))
   }
 
   /**
@@ -213,12 +213,12 @@ export class SnapshotSender implements Part {
     if (!stream) return false
     this.#streams.set(to, stream)
     const frames = new PeerFrameReader()
-    const lifeline = new Lifeline({
+    const keepAlive = new KeepAlive({
       clock: this.#clock,
-      ...this.#rhythm,
+      ...this.#keepAliveTiming,
       silenceMs: limits.helloTimeoutMs,
       beat: () => {
-        if (isOpen && !stream.isFull) stream.write(beatFrame(this.#rhythm))
+        if (isOpen && !stream.isFull) stream.write(beatFrame(this.#keepAliveTiming))
       },
       silent: () => {
         failed = 'silent'
@@ -232,10 +232,10 @@ export class SnapshotSender implements Part {
       wake?.()
     }
     stream.onData = (chunk) => {
-      lifeline.heard()
+      keepAlive.heard()
       try {
         frames.read(chunk, (kind, body) => {
-          if (kind === FrameKind.beat) lifeline.beaten(body)
+          if (kind === FrameKind.beat) keepAlive.beaten(body)
           else if (kind === FrameKind.snapshotResult) result = snapshotResults[body[0] ?? 0] ?? 'refused'
         })
       } catch (error) {
@@ -270,7 +270,7 @@ export class SnapshotSender implements Part {
       else this.#matchWhenKnown.delete(to)
       return result === 'taken' || result === 'known'
     } finally {
-      lifeline.stop()
+      keepAlive.stop()
       this.#streams.delete(to)
       stream.close()
     }
@@ -283,7 +283,7 @@ export function receiveSnapshot(options: {
   stream: Stream
   storage: NodeStorage
   clock: Clock
-  rhythm: Rhythm
+  keepAliveTiming: KeepAliveTiming
   logger: Logger
   /**
    * Decides, before anything is stored, whether an offered snapshot is new to this member, already known, or refused.
@@ -305,7 +305,7 @@ export function receiveSnapshot(options: {
   /** Called if writing the snapshot to disk has failed. The member must stop, as after any other failed write. */
   failed: (error: Error) => void
 }): (kind: FrameKind, body: Buffer) => void {
-  const { from, stream, storage, clock, rhythm, logger } = options
+  const { from, stream, storage, clock, keepAliveTiming, logger } = options
   let incoming: IncomingSnapshot | undefined
   let term = 0
   let isOver = false
@@ -345,13 +345,13 @@ export function receiveSnapshot(options: {
   }
   // Close the connection if the sender is silent. Only one snapshot can be received at a time, so a sender that has
   // died must not block the next transfer.
-  const lifeline = new Lifeline({
+  const keepAlive = new KeepAlive({
     clock,
-    ...rhythm,
+    ...keepAliveTiming,
     silenceMs: limits.snapshotIdleMs,
     isBusy: () => pending > 0,
     beat: () => {
-      if (!stream.isFull) stream.write(beatFrame(rhythm))
+      if (!stream.isFull) stream.write(beatFrame(keepAliveTiming))
     },
     silent: () => {
       logger.warn({ peer: from }, 'snapshot given up: no more data came')
@@ -361,7 +361,7 @@ export function receiveSnapshot(options: {
   const closedBefore = stream.onClose
   stream.onClose = (code) => {
     closedBefore?.(code)
-    lifeline.stop()
+    keepAlive.stop()
     work = work
       .then(() => end('refused'))
       .catch((error: unknown) => {
@@ -370,8 +370,8 @@ export function receiveSnapshot(options: {
       })
   }
   return (kind, body) => {
-    lifeline.heard()
-    if (kind === FrameKind.beat) return lifeline.beaten(body)
+    keepAlive.heard()
+    if (kind === FrameKind.beat) return keepAlive.beaten(body)
     pending++
     stream.pause()
     work = work

@@ -26,7 +26,7 @@ export class Gathering {
   #backoffEntries = 0
   #backoffEntriesLeft = 0
 
-  /** @param wake called when a batching pause has timed out; the caller must then call {@link mayLeave} again */
+  /** @param wake called when a batching pause has timed out; the caller must then call {@link mayPropose} again */
   constructor(clock: Clock, wake: () => void) {
     this.#clock = clock
     this.#wake = wake
@@ -36,11 +36,11 @@ export class Gathering {
    * Returns whether the queued commands should be proposed to Raft now.
    *
    * @param commands counts of commands: `queued` are not proposed yet, `inFlight` are proposed but not yet applied, and
-   *   `landed` were applied since the last call
+   *   `applied` were applied since the last call
    * @param proposedMs the time at which the oldest entry in flight was proposed
    */
-  mayLeave(
-    { queued, inFlight, landed }: { queued: number; inFlight: number; landed: number },
+  mayPropose(
+    { queued, inFlight, applied }: { queued: number; inFlight: number; applied: number },
     proposedMs: number,
   ): boolean {
     if (inFlight > 0) {
@@ -48,7 +48,7 @@ export class Gathering {
       // least as many commands are queued as are in flight.
       return queued >= inFlight && this.#clock.nowMs() - proposedMs > limits.entryAloneMs
     }
-    if (landed > 0 && this.#targetCommands === 0) this.#pause(landed, queued)
+    if (applied > 0 && this.#targetCommands === 0) this.#pause(applied, queued)
     if (this.#targetCommands > 0) {
       if (queued < this.#targetCommands && !this.#isOver) return false
       this.#endPauseAndAdjustBackoff(queued)
@@ -61,8 +61,8 @@ export class Gathering {
     this.#end(0)
   }
 
-  #pause(landed: number, queued: number): void {
-    const active = landed + queued
+  #pause(applied: number, queued: number): void {
+    const active = applied + queued
     if (active < limits.gatherMin) return
     if (this.#backoffEntriesLeft > 0) {
       this.#backoffEntriesLeft--
@@ -81,9 +81,10 @@ export class Gathering {
    * entries without a pause doubles; otherwise it is halved.
    */
   #endPauseAndAdjustBackoff(queued: number): void {
-    const isInVain = 2 * (queued - this.#queuedAtPauseStart) < this.#targetCommands - this.#queuedAtPauseStart
+    const wasUseless =
+      2 * (queued - this.#queuedAtPauseStart) < this.#targetCommands - this.#queuedAtPauseStart
     this.#end(
-      isInVain ? Math.min(2 * this.#backoffEntries + 1, limits.gatherSparedMax) : this.#backoffEntries >> 1,
+      wasUseless ? Math.min(2 * this.#backoffEntries + 1, limits.gatherSparedMax) : this.#backoffEntries >> 1,
     )
   }
 

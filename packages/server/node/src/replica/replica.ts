@@ -431,10 +431,10 @@ export class Replica {
     const commands = {
       queued: this.#queue.length,
       inFlight: this.#inFlight,
-      landed: this.#appliedSinceProposal,
+      applied: this.#appliedSinceProposal,
     }
     this.#appliedSinceProposal = 0
-    return this.#gathering.mayLeave(commands, oldest?.proposedMs ?? 0)
+    return this.#gathering.mayPropose(commands, oldest?.proposedMs ?? 0)
   }
 
   /** Proposes the queued commands as Raft entries, each within the limits `entrySizeMax` and `entryWorkMax`. */

@@ -334,7 +334,7 @@ export const mutants: readonly Mutant[] = [
     id: 'pause-never-spared',
     bug: 'where users think between requests, every entry waits for nothing',
     file: `${src}/replica/gathering.ts`,
-    find: 'isInVain ? Math.min(2 * this.#backoffEntries + 1, limits.gatherSparedMax) : this.#backoffEntries >> 1',
+    find: 'wasUseless ? Math.min(2 * this.#backoffEntries + 1, limits.gatherSparedMax) : this.#backoffEntries >> 1',
     replace: 'this.#backoffEntries >> 1',
     catchers: ['table:node/gathering'],
   },

@@ -55,7 +55,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'silence-unnoticed',
     bug: 'a connection over which nothing comes any more is kept',
-    file: `${src}/peers/lifeline.ts`,
+    file: `${src}/peers/keep-alive.ts`,
     find: 'this.#rounds * this.#beatMs <= this.#silenceMs',
     replace: 'true',
     catchers: ['table:node/hostile-peers', 'simulator'],
@@ -63,7 +63,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'standstill-taken-for-silence',
     bug: 'a process that stood still counts the time as silence of the others',
-    file: `${src}/peers/lifeline.ts`,
+    file: `${src}/peers/keep-alive.ts`,
     find: '  #round(): void {\n',
     replace:
       '  #round(): void {\n    this.#rounds += (this.#clock.nowMs() - this.#roundMs) / this.#beatMs - 1\n',

@@ -9,7 +9,7 @@ import { FrameKind, peerFrame } from './frames.ts'
  * is silent for longer is closed. Silence is counted in beats of the local end, so a paused process does not blame the
  * other end.
  */
-export class Lifeline {
+export class KeepAlive {
   readonly #clock: Clock
   readonly #beatMs: number
   readonly #beat: () => void
@@ -105,7 +105,7 @@ export class Lifeline {
  * The keep-alive settings of this member: the interval between its keep-alive frames (beats), and the idle timeout that
  * it asks other members to apply.
  */
-export interface Rhythm {
+export interface KeepAliveTiming {
   readonly beatMs: number
   readonly silenceMs: number
 }
@@ -119,14 +119,14 @@ export interface Rhythm {
  * @param hasPaths true if members have several network paths; keep-alives are then more frequent, to detect in time
  *   which path works
  */
-export function rhythmOf(electionMs: number, hasPaths = false): Rhythm {
+export function keepAliveTimingOf(electionMs: number, hasPaths = false): KeepAliveTiming {
   const usualBeatMs = Math.max(electionMs / 2, limits.beatMsMin)
   const silenceMs = Math.min(limits.beatsPerSilence * usualBeatMs, limits.silenceMsMax)
   return { beatMs: hasPaths ? electionMs / limits.beatsPerElection : usualBeatMs, silenceMs }
 }
 
 /** Encodes a keep-alive frame (beat). Its body has 4 bytes: the requested idle timeout in milliseconds. */
-export function beatFrame({ silenceMs }: Rhythm): Buffer {
+export function beatFrame({ silenceMs }: KeepAliveTiming): Buffer {
   const body = Buffer.alloc(4)
   body.writeUInt32BE(Math.ceil(silenceMs))
   return peerFrame(FrameKind.beat, body)
