@@ -17,7 +17,7 @@ import { type Lock, LockClaim } from './lock.ts'
 import type { Belonging, Locks } from './locks.ts'
 import { Passing } from './passing.ts'
 
-// `lock.acquire` takes all requested locks or none. Each lock has a strict first come, first served queue.
+// `lock.acquire` takes all requested locks or none. Each lock has a first come, first served queue.
 //
 // - A lock that the owner already holds in a sufficient mode is granted again (re-entrance).
 // - Any other lock is free if no holder, waiting request or lock-delay (the pause after a holder's session expires)
