@@ -28,8 +28,8 @@ export class Answers {
   }
 
   /**
-   * Sends the current mark (the signed record of how far the cluster has come), and then the result. The mark is sent
-   * first, so that a client that has received the result can prove that the cluster got that far.
+   * Sends the result. A client that stores marks (signed records of how far the cluster has come) first gets the
+   * current mark, so that it can prove that the cluster got as far as that result.
    */
   sendWithMark(connection: Connection, operation: OperationName, id: number, result: Result): void {
     if (connection.keepsMarks) connection.sendMark(this.#hub.services.marks?.mark())

@@ -328,7 +328,7 @@ export class Connection implements Worker {
   }
 
   /**
-   * Records that an administrative request has started. Notifications of a leader change are held back until the
+   * Records that an administrative request has started. This connection is not notified of a leader change until the
    * request is answered.
    */
   adminBegan(): void {
@@ -486,8 +486,8 @@ export class Connection implements Worker {
   }
 
   /**
-   * Writes the buffered responses and events to the socket. A client that does not read them is disconnected; its
-   * session can be resumed.
+   * Writes the buffered responses and events to the socket, unless the socket still has too many unsent bytes. A client
+   * that falls too far behind in reading is disconnected; its session can be resumed.
    */
   flush(): void {
     this.#flushWanted = false

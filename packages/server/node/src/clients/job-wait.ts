@@ -4,9 +4,9 @@ import { limits } from '../limits.ts'
 import type { Connection } from './connection.ts'
 import type { HubState } from './hub-state.ts'
 
-// The longest time that a read, or the response to `session.close`, is delayed until a long job of the ledger (work
-// done in steps) has finished. Because of the delay, client programs do not see a half-finished job. Commands are not
-// delayed by this timer, because they wait in the ledger.
+// The longest time that a session's read, or the response to `session.close`, is delayed until a long job of the ledger
+// (work done in steps) has finished. Because of the delay, client programs do not see a half-finished job. Commands are
+// not delayed by this timer, because they wait in the ledger.
 
 const WAIT_MS = limitTable.jobWaitSeconds.max * 1_000
 

@@ -29,7 +29,7 @@ export class SessionQuota {
     return true
   }
 
-  /** Stops counting a pending request to open a session, because the request was answered or will never be answered. */
+  /** Stops counting a pending request to open a session, because the ledger has granted or refused the request. */
   end({ principal }: Opener): void {
     this.#add(principal?.name ?? '', -1)
   }

@@ -18,8 +18,8 @@ export function withStuckHolders({ examination }: ResultOf<'node.examine'>): Res
 }
 
 /**
- * Returns the first lock of each holder, with the count and names of the holder's further locks attached. So a holder
- * of many locks takes only one entry in a list.
+ * Returns the first lock of each holder, with the count of the holder's further locks, and their names if these fit a
+ * size limit. So a holder of many locks takes only one entry in a list.
  */
 function oneForEachHolder(locks: readonly StuckLock[]): StuckLock[] {
   const byHolder = new Map<string, { readonly first: StuckLock; readonly names: string[] }>()

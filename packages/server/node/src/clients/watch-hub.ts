@@ -11,7 +11,7 @@ export interface WatchedEvent {
 export interface WatchFilter {
   readonly namespace: string
   readonly prefix: string
-  /** The event kinds that the watch receives. If absent, the watch receives all kinds. */
+  /** The event kinds that the watch receives. If the list is absent or empty, the watch receives all kinds. */
   readonly kinds?: readonly string[]
 }
 

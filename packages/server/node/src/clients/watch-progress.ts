@@ -10,8 +10,9 @@ export interface QuietWatch {
 }
 
 /**
- * Reports to the client of each watch up to which revision the node has examined events. Without these reports, a watch
- * whose filter matches nothing would resume after a disconnect from an old revision that no member still buffers.
+ * Reports up to which revision the node has examined events, to each watch (event subscription) whose client has asked
+ * for progress reports. Without these reports, a watch whose filter matches nothing would resume after a disconnect
+ * from an old revision that no member still buffers.
  */
 export class WatchProgress {
   readonly #clock: Pick<Clock, 'after'>

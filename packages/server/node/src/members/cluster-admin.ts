@@ -116,7 +116,10 @@ export class ClusterAdmin implements Part {
     return this.#handOvers.successor()
   }
 
-  /** Proposes a command to the Raft log, and resolves with its result when the command has been applied. */
+  /**
+   * Proposes a command to the Raft log, and resolves with its result when the command has been applied. Resolves with
+   * the refusal `uncertain` after a timeout or a loss of leadership.
+   */
   propose(command: DutyRequest): Promise<Result> {
     return this.#outcomes.propose(command)
   }

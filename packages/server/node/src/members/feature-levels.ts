@@ -40,10 +40,11 @@ export class FeatureLevels implements Part {
   }
 
   /**
-   * Returns the command that raises the cluster's feature level to the highest level that all members support. Returns
-   * undefined if the cluster already uses that level.
+   * Returns the command that raises the cluster's feature level to the highest level that all members support, or
+   * undefined if the level cannot rise. A member that has not reported its level counts as supporting only level 1.
    *
-   * @param optional the ids of members that are ignored if they have never started in this cluster
+   * @param optional the ids of members that are ignored if they have neither reported a level nor ever started in this
+   *   cluster
    */
   due(optional: readonly number[] = []): RequestOf<'level.raised'> | undefined {
     const { ledger, members } = this.#context

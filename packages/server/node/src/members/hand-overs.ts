@@ -193,8 +193,8 @@ export class HandOvers {
   }
 
   /**
-   * Transfers leadership for an administrator who waits for the result. Retries a failed transfer while the target is
-   * connected, because the target may only have been too busy to take over in time.
+   * Transfers leadership for an administrator who waits for the result. Retries a failed transfer a limited number of
+   * times while the target is connected, because the target may only have been too busy to take over in time.
    */
   insist(wanted: number | undefined, why: Why): Promise<Result> {
     const running = this.#transferWithRetries(wanted, why)

@@ -39,7 +39,7 @@ export class HungDisks implements Part {
   }
 
   /**
-   * Returns how long the oldest unfinished disk write of a member has waited, or undefined if the member's disk is not
+   * Returns for how long a member's disk has completed none of its pending writes, or undefined if the disk is not
    * known to hang.
    */
   hungMs(id: number): number | undefined {

@@ -162,8 +162,8 @@ export class LicenseAdmin {
 
   /**
    * Returns the ids of the members that have a hardlock (USB or TPM key) that the new license key accepts. Returns
-   * undefined if the key requires no hardlock, or if it uses software hardlocks, which no member can open before the
-   * key is installed.
+   * undefined if the key requires no hardlock, if the members have not yet reported their devices, or if the key uses
+   * software hardlocks, which no member can open before the key is installed.
    */
   #proversOf({ body }: KeyInstallCommand): readonly number[] | undefined {
     const key = JSON.parse(body) as KeyBody

@@ -432,8 +432,8 @@ export class Membership implements Part {
   }
 
   /**
-   * True while another member refuses this process, for example because another process runs as this member. That
-   * problem is reported instead of the list of members for which this node waits.
+   * True while another member refuses this process because it distrusts the process, or because another process runs as
+   * this member. That problem is reported instead of the list of members for which this node waits.
    */
   get isRefused(): boolean {
     return this.#place.complaints.length > 0
@@ -456,9 +456,10 @@ export class Membership implements Part {
 
   /**
    * Stops this node because the cluster was restored from a backup, and this node's data is from before the restore.
-   * The id of the restored cluster (`by`) is stored on disk, because its members may be down at this node's next start.
-   * The stop is delayed by one heartbeat, so that the node still answers the restored member's handshake and reports
-   * when it last served clients. The stop does not wait for a slow disk.
+   * Without `by` (the id of the restored cluster), the node stops at once.
+   * With `by`, the id is stored on disk, because the restored members may be down at this node's next start. The stop
+   * is then delayed by one heartbeat, so that the node still answers the restored member's handshake and reports when
+   * it last served clients. The stop does not wait for a slow disk.
    */
   #superseded(error: Error, by: string | undefined): void {
     const { config, environment, fail, logger, storage } = this.#context

@@ -62,7 +62,10 @@ export class Outcomes {
     }
   }
 
-  /** Proposes a command to the Raft log, and resolves with its result when the command has been applied. */
+  /**
+   * Proposes a command to the Raft log, and resolves with its result when the command has been applied. Resolves with
+   * the refusal `uncertain` after a timeout or a loss of leadership.
+   */
   async propose(command: DutyRequest): Promise<Result> {
     const replica = this.#replica()
     if (replica?.isServing !== true) return refuse('uncertain')

@@ -20,8 +20,8 @@ export class OwnIdentityCheck {
   readonly #recorded: () => string | undefined
   readonly #stop: (error: Error | undefined) => void
   /**
-   * The members that refuse this process's handshake, with their reasons, by member id. An entry is deleted when that
-   * member accepts the process again.
+   * The members that refuse this process's handshake because they distrust it or see another process under its id, with
+   * their reasons, by member id. An entry is deleted when that member accepts the process again.
    */
   readonly #refusals = new Map<number, { readonly by: string; readonly words: string }>()
   /** True if another process has been reported to run under this member's id since this process started. */
@@ -56,7 +56,10 @@ export class OwnIdentityCheck {
     this.#refusals.delete(by)
   }
 
-  /** The health problems to report: one for each member that refuses this process's handshake. */
+  /**
+   * The health problems to report: one for each member that refuses this process because it distrusts the process or
+   * sees another process under the same member id.
+   */
   get complaints(): Sentence[] {
     return [...this.#refusals.values()].map(({ by, words }) => say('processRefused', { by, words }))
   }

@@ -120,7 +120,10 @@ export class RaftTraffic {
     }
   }
 
-  /** Sends a candidate the log entries that it lacks to get this node's vote. */
+  /**
+   * Sends a candidate the log entries that it lacks to get this node's vote, if this node's log extends the candidate's
+   * log.
+   */
   sendTail(request: VoteRequest): void {
     const tail = this.#replica()?.raft.tailFor(request)
     if (tail !== undefined) this.send(tail.to, [tail], FrameKind.logTail)

@@ -24,7 +24,10 @@ export interface OwnState extends LogEnd {
 export type RollCallVerdict =
   /** Too few members have answered so far, so the starting node does not take part in the cluster yet. */
   | { readonly kind: 'wait' }
-  /** A quorum of members has no evidence that this node has lost data, so the node may vote and become a candidate. */
+  /**
+   * The starting node takes part in the cluster in the role that it had before. Normally this means that a quorum of
+   * members has no evidence that the node has lost data. A node that was already rejoining continues without a vote.
+   */
   | { readonly kind: 'vouched' }
   /**
    * All founding members have empty data directories, so they create a new cluster. `founding` has their directory ids,

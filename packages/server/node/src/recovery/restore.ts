@@ -28,13 +28,14 @@ export interface RestorePlan {
   readonly dropped?: readonly string[]
   readonly incarnation: string
   /**
-   * The time of the restore, in seconds since 2020. The restored cluster derives its incarnation number (which
-   * identifies this restore) and its first fencing token from this value.
+   * The time of the restore, in seconds since 2020, or a later value if a known state of the cluster is ahead of the
+   * clock. The restored cluster derives its incarnation number (which identifies this restore) and its first fencing
+   * token from this value.
    */
   readonly second?: number
   /**
-   * True if this machine's clock is earlier than the time of the last log entry of the state to be restored. One of the
-   * two times must be wrong.
+   * True if this machine's clock is earlier, by more than the tolerated skew, than the time of the last log entry of
+   * the state to be restored. One of the two times must be wrong.
    */
   readonly isClockBehind?: boolean
   /**

@@ -55,7 +55,7 @@ export class SetBack implements Part {
 
   /**
    * Returns the mark (the signed record of how far the cluster has come) for the responses of the entry that is being
-   * applied. Returns undefined below feature level 6.
+   * applied. Returns undefined until the ledger has a key for signing marks, which requires feature level 6.
    */
   mark(): Uint8Array | undefined {
     const ledger = this.#context.ledger()

@@ -7,11 +7,11 @@ import { createHash, type X509Certificate } from 'node:crypto'
 export interface Credential {
   readonly serial: string
   /**
-   * The id (hash) of the certificate's public key. Empty for a token, and if an HTTP gateway of an earlier version
-   * reported the certificate.
+   * The id (hash) of the certificate's public key. Empty for a token, or if the key is not known, as when an HTTP
+   * gateway of an earlier version reported the certificate.
    */
   readonly keyId: string
-  /** The expiry time of the certificate, in epoch milliseconds. It is 0 for a token. */
+  /** The expiry time of the certificate, in epoch milliseconds. It is 0 for a token, or if the time is not known. */
   readonly endMs: number
   /**
    * The fingerprint of the accepted certificate authority that signed the certificate. Absent for a token, or if an

@@ -11,7 +11,7 @@ import { Credentials } from './credentials.ts'
 import type { Arrival, RefusalReason } from './refused-clients.ts'
 
 // This module gives the HTTP gateway that runs beside a member its settings from that member's configuration. The
-// module is loaded in a separate thread, without the rest of the member's code.
+// gateway loads the module in a separate thread, without the rest of the member's code.
 
 export { PROBE_NAME }
 

@@ -18,7 +18,7 @@ export type RefusalReason =
  * far.
  */
 export interface Arrival {
-  /** The client's name in its certificate. Undefined if the client presented no such name. */
+  /** The client's name according to its credential, usually a certificate. Undefined if no such name is known. */
   readonly certified: string | undefined
   /** The program name that the client reports for itself. It is not verified. */
   readonly client: string
@@ -49,8 +49,8 @@ const SHORT_MEMORY_MS = 120_000
 export const GATEWAY = 'gateway'
 const COMMAND_LINE = 'tranca@'
 /**
- * The reasons for refusal that apply only to a certificate or token that this cluster has really issued. So a client
- * that is refused for one of these reasons is a genuine client, and not a stranger.
+ * The reasons for refusal that apply only to a genuine certificate or token of this cluster, which is revoked or
+ * outside its period of validity. So a client that is refused for one of these reasons is not a stranger.
  */
 const OWN_CREDENTIAL_REASONS: ReadonlySet<RefusalReason> = new Set([
   'certificateEnded',
