@@ -371,8 +371,8 @@ export class ActivationHandler {
   }
 
   /**
-   * Applies a response of the vendor's service. The license key is installed first, and only then is the request for
-   * that key marked as answered. If this leader fails between the two steps, the next leader repeats the request and
+   * Applies a response of the vendor's service. For a refresh, the license key is installed first, and only then is the
+   * request marked as answered. If this leader fails between the two steps, the next leader repeats the request and
    * gets the same response.
    */
   async #accept(

@@ -32,7 +32,7 @@ export interface Misses {
   refusedMs: number
   /** The most recent series of waits for the lock, or undefined if no request has waited. */
   series: WaitSeries | undefined
-  /** The distinct requesters that failed to get the lock, with the most recently added first. */
+  /** The last few distinct requesters that failed to get the lock, with the most recently added first. */
   senders: readonly Pick<LockMiss, 'client' | 'owner'>[]
 }
 

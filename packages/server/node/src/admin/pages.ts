@@ -13,7 +13,7 @@ function json(value: object, status = 200): AdminPage {
  * - `/livez` returns 200 if the process responds.
  * - `/readyz` returns 200 if the member can do its work.
  * - `/leader` returns 200 only on the leader, for load balancers.
- * - `/status` and `/metrics` have more details, and need credentials.
+ * - `/status` and `/metrics` have more details, and need credentials if the cluster requires authentication.
  */
 export function adminPages(sources: {
   health: (restriction?: Restriction) => { readonly ok: boolean; readonly leader: boolean }

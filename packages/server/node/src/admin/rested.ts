@@ -2,8 +2,9 @@ import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
 /**
- * Wraps a scan over all namespaces with an adaptive cache. While the scan is fast, every call runs it. After a slow
- * scan, calls return the cached result for a while, so that scanning takes only a small share of the member's time.
+ * Wraps a scan over all namespaces with an adaptive cache. While the scan is fast, every call runs it. After two slow
+ * scans in a row, calls return the cached result for a while, so that scanning takes only a small share of the member's
+ * time.
  */
 export function cachedWhenSlow<T>(clock: Pick<Clock, 'nowMs'>, walk: () => T): () => T {
   let last: { readonly value: T; readonly tookMs: number; readonly untilMs: number } | undefined

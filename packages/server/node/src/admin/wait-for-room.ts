@@ -18,9 +18,9 @@ const SEGMENTS_NEEDED = 4
 const FILES_NEEDED = 100
 
 /**
- * Waits until a member that stopped because of a full disk has enough free space to start again, or until `signal` is
- * aborted. Meanwhile, the client port refuses all clients with the reason `diskFull`, so that `tranca doctor` can show
- * that reason from any machine.
+ * Waits until a member that stopped because of a full disk has enough free space to start again. The wait also ends if
+ * `signal` is aborted, or if the free space cannot be read. Meanwhile, the client port refuses all clients with the
+ * reason `diskFull`, so that `tranca doctor` can show that reason from any machine.
  */
 export async function waitForRoom(
   config: Config,

@@ -30,8 +30,8 @@ interface ClockSamples {
 /**
  * Exchanges wall clock times between the members.
  *
- * License validity and the dates in the ledger rely on the median of the voters' clocks. So a single wrong clock cannot
- * expire a license, or give an invoice a number from another month.
+ * License validity and the dates in the ledger rely on the median of the voters' clocks. So with three or more voters,
+ * a single wrong clock does not expire a license, or give an invoice a number from another month.
  *
  * Differences between the clocks also cause warnings, because each machine checks certificates with its own clock, and
  * people rarely notice a wrong clock before it is off by hours.

@@ -39,8 +39,8 @@ export const directorySchema = (path: z.ZodString) =>
        */
       bindDn: z.string().min(1).max(512),
       /**
-       * The file with the password of the LDAP service account. Only the system user that runs the member may have read
-       * access to it.
+       * The file with the password of the LDAP service account. The file is refused if it is open to users other than
+       * its owner and the groups of the member's process.
        */
       bindPasswordFile: path,
       /** The base DN under which users are searched in the LDAP directory. */

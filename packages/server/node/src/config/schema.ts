@@ -98,9 +98,15 @@ const validation = z
      * installation id fetches a new key.
      */
     hour: z.int().min(0).max(23).default(3),
-    /** The interval between two online validations of the license key. */
+    /**
+     * The interval between two online validations of the license key. It does not apply to a cluster that was activated
+     * with an installation id, which fetches a new key daily.
+     */
     everyHours: z.int().min(1).max(168).default(24),
-    /** The delay before a failed online validation of the license key is retried. */
+    /**
+     * The delay before a failed online validation of the license key is retried. It does not apply to a cluster that
+     * was activated with an installation id, which has fixed delays.
+     */
     retryMinutes: z.int().min(1).max(1_440).default(60),
     timeoutMs: z.int().min(100).max(60_000).default(10_000),
     /** The HTTP proxy as `http://host:port`, without credentials, for members that cannot reach the vendor directly. */
@@ -111,8 +117,8 @@ const validation = z
      */
     proxyCa: path.optional(),
     /**
-     * The file with `user:password` for the proxy. Only the system user that runs the member may have read access to
-     * it. The path is relative to the configuration file.
+     * The file with `user:password` for the proxy. The file is refused if it is open to users other than its owner and
+     * the groups of the member's process. The path is relative to the configuration file.
      */
     proxyLoginFile: path.optional(),
     /**
@@ -167,7 +173,10 @@ const credentials = {
   ca: path,
   /** The PEM file with this member's own certificate. */
   cert: path,
-  /** The PEM file with the private key of this member's certificate. The file must have mode 0600. */
+  /**
+   * The PEM file with the private key of this member's certificate. The file must be protected from other users, for
+   * example with mode 0600.
+   */
   key: path,
 }
 
@@ -240,7 +249,10 @@ export const configSchema = z.strictObject({
   members: z.array(member).min(1).max(limits.membersMax),
   listen: z
     .strictObject({
-      /** The listen address for clients. This field and `peer` default to this member's own addresses in `members`. */
+      /**
+       * The listen address for clients. This field and `peer` default to this member's own addresses in `members`. With
+       * a virtual IP address, the default host for clients is the wildcard address.
+       */
       client: listenAddress.optional(),
       peer: listenAddress.optional(),
       /** The listen address for health checks and metrics over HTTP. If absent, they are not served. */
@@ -315,8 +327,9 @@ export const configSchema = z.strictObject({
     .strictObject({
       tokens: z.array(token).max(limits.tokensMax).default([]),
       /**
-       * The installation type of each client, by the name in its token or certificate. If this map has any entry, all
-       * clients that are not listed are `production`, whatever type they declare.
+       * The installation type of each client, by the name in its token or certificate. If this map has any entry,
+       * clients that are not listed are `production`, whatever type they declare. The map does not apply to
+       * administrators.
        */
       installations: z.record(name, z.enum(['production', 'homologation', 'development'])).default({}),
       /** The serial numbers of revoked certificates, in hexadecimal. */
@@ -325,8 +338,8 @@ export const configSchema = z.strictObject({
         .max(limits.revokedMax)
         .default([]),
       /**
-       * The rules that limit clients to certain namespaces and names. The first rule that matches a client applies. A
-       * client that matches no rule may use all namespaces.
+       * The rules that limit clients to certain namespaces and names. The first rule that matches a client applies.
+       * Administrators, and clients that match no rule, may use all namespaces.
        */
       rights: z.array(right).max(limits.rightsMax).default([]),
     })
@@ -336,8 +349,8 @@ export const configSchema = z.strictObject({
       /** The interval between the leader's heartbeats to its followers. */
       heartbeatMs: z.int().min(5).max(10_000).default(50),
       /**
-       * The election timeout. A follower becomes a candidate when the leader has been silent for a time between this
-       * value and twice this value.
+       * The election timeout. A follower normally becomes a candidate when the leader has been silent for a time
+       * between this value and twice this value.
        */
       electionMs: z.int().min(25).max(60_000).default(500),
     })
@@ -419,7 +432,7 @@ export const configSchema = z.strictObject({
     .optional(),
   /**
    * The settings for this member's hardlocks (USB or TPM keys). If the license key requires a hardlock, a member must
-   * prove that it has one to become the leader.
+   * prove that it has one to become the leader, unless no such member can lead.
    */
   hardlock: z
     .strictObject({

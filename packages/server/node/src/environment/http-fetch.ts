@@ -29,8 +29,8 @@ export const httpFetch: Fetch = async (url, asked) => {
     },
     signal,
     agent: false,
-    // Only HTTPS requests use the proxy and TLS options. A plain HTTP URL points to this machine or its local network,
-    // so it needs no proxy.
+    // Only HTTPS requests use the proxy and TLS options. A plain HTTP URL is assumed to point to this machine or its
+    // local network, and so to need no proxy.
     ...(isSecure && tlsOptions(target, asked)),
   })
   // Turn a refusal by the proxy into an error. The proxy agent would return the refusal as if it were the response of

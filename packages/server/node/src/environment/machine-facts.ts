@@ -20,8 +20,8 @@ export interface DiskFacts {
 }
 
 /**
- * Returns the free and total space of the file system that contains a folder. Returns undefined if the folder does not
- * exist.
+ * Returns the free and total space of the file system that contains a folder. Returns undefined if the query fails, for
+ * example because the folder does not exist.
  */
 export async function diskFacts(path: string): Promise<DiskFacts | undefined> {
   const found = await statfs(path).catch(() => undefined)

@@ -43,8 +43,9 @@ interface Consent {
 export type OpenHardlock = (device: DeviceConfig, consent: Consent) => Promise<Hardlock>
 
 /**
- * Opens a configured hardlock (USB or TPM key). If the configuration gives no serial number and several devices of that
- * kind are present, it returns the first one that the license key lists and that can be opened.
+ * Opens a configured hardlock (USB or TPM key). For a device other than a TPM whose serial number is not configured, it
+ * opens the first one that the license key lists and that can be opened. If the key lists none of those present, it
+ * opens the first one found.
  */
 export const openHardlock: OpenHardlock = async (device, consent) => {
   if (device.driver === 'tpm') return openTpmHardlock({ ...device, licensedClone: consent.tpmClone })

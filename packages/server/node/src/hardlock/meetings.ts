@@ -26,7 +26,8 @@ interface Peer {
 /**
  * Lets members with hardlocks (USB or TPM keys) challenge each other periodically. A member verifies the response with
  * its own device, which has the same secret. This is a fallback for elections: a voter that cannot verify a candidate's
- * signed hardlock proof still accepts a candidate that has recently answered its challenge.
+ * signed hardlock proof still accepts the candidate if it has recently answered a challenge, and the ledger records the
+ * device as that candidate's.
  */
 export class Meetings {
   readonly #self: number

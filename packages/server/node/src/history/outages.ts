@@ -6,7 +6,10 @@ import { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import { ticksOf } from '../replica/ticks.ts'
 
-/** The minimum time without a leader that counts as an outage. A shorter time is an ordinary election. */
+/**
+ * The lower bound for the time without a leader that counts as an outage. A shorter time is an ordinary election,
+ * unless a member reports that it could not reach a majority.
+ */
 const OUTAGE_MS = 3_000
 /**
  * The time, in election timeouts, after which a member has certainly detected that it has no leader or cannot reach a

@@ -16,7 +16,8 @@ export interface BorrowKey {
  * Reads the private key that signs the tokens for borrowed license units. Returns undefined if the configuration names
  * no such key.
  *
- * @throws {NodeError} CONFIG_INVALID if the file is unusable, or if users other than its owner may read it
+ * @throws {NodeError} CONFIG_INVALID if the file is unusable, or is open to users other than its owner and the groups
+ *   of this process
  */
 export function readBorrowKey(license: Config['license']): BorrowKey | undefined {
   const file = license?.borrowKey

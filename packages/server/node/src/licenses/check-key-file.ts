@@ -19,8 +19,9 @@ const causeOf: Readonly<Record<KeyCause, Cause>> = {
 }
 
 /**
- * Checks that the vendor signed exactly this license key file, and for this installation. The check does not use the
- * ledger. Only the ledger can decide whether the new key is compatible with the installed key.
+ * Checks that the vendor signed exactly this license key file, and that the file names the configured installation id,
+ * if there is one. The check does not use the ledger. Only the ledger can decide whether the new key is compatible with
+ * the installed key.
  *
  * @param pause yields to the event loop. With thousands of products the check takes long, and the other members must
  *   still get the leader's heartbeats meanwhile.

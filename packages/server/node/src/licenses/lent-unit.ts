@@ -22,9 +22,9 @@ export type ReadLentUnit =
 
 /**
  * Verifies a borrow token from the central cluster, and returns the license unit that it lends to this site (a branch's
- * cluster). The remaining time is the token's duration minus `ageMs` (the time since the site requested the token),
- * because the clocks of the two clusters may differ. So the loan ends at the site before it ends at the central
- * cluster.
+ * cluster). The remaining time is at most the token's duration minus `ageMs` (the time since the site requested the
+ * token) and a safety margin. So the loan ends at the site before it ends at the central cluster, even if their clocks
+ * differ.
  */
 export function lentUnit(
   token: string,

@@ -26,9 +26,10 @@ interface ReportOptions {
 
 /**
  * Builds the report of license use that is sent to the vendor with an online validation, if the configuration or the
- * vendor's terms ask for it. The report has totals by product for whole days (UTC), from the first unsent day until
- * yesterday. Days that do not fit are sent with the next validation. The use by homologation (test) installations is
- * listed separately, as if it were a feature. Users and companies are never sent.
+ * vendor's terms ask for it. The report has totals by product for whole days (UTC), from the first unsent day (at most
+ * `USAGE_DAYS_SENT_MAX` days ago) until yesterday. Days that do not fit are sent with the next validation. A report
+ * that includes features lists the use by homologation (test) installations as one more feature. Users and companies
+ * are never sent.
  */
 export function usageReport(
   ledger: Pick<Ledger, 'usageOf' | 'hourlyUse'>,

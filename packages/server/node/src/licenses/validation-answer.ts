@@ -4,10 +4,10 @@ import type { FetchAnswer } from '../environment/fetch.ts'
 
 /**
  * The reasons why the online validation of a license key can fail:
- * - `unreachable`, `timeout`: the vendor did not respond;
+ * - `unreachable`, `timeout`: the vendor did not respond, or reported a temporary problem;
  * - `refused`: the vendor refused the validation, and `reason` says why;
  * - `badAnswer`: the response is malformed, or has an unexpected HTTP status;
- * - `badSignature`: the response is not signed by the vendor whose public key is configured;
+ * - `badSignature`: the response is not signed with a vendor key that this member trusts;
  * - `otherRequest`: the response is signed, but for another installation, license key or nonce.
  */
 export const validationFailures = [

@@ -18,7 +18,7 @@ const RECENT_STEPS = 10
 /**
  * Tracks which namespaces and kinds of data have recently grown in memory. "Recently" is measured in bytes of growth
  * and not in time, so a leak over months is detected as well as a burst. Every member tracks the growth, so a new
- * leader has the same information as the previous one.
+ * leader already has the samples that it took as a follower.
  */
 export class Growth {
   now: Sizes

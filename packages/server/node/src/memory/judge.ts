@@ -48,9 +48,9 @@ const RELIEF_STEPS = 5
 const NAMED_MAX = 200
 
 /**
- * Returns the memory limits to add; each limit stops one kind of data from growing. A namespace gets a limit if it has
- * recently taken more memory than is still free. When no memory is free, a kind of data that still grows gets a limit
- * for all namespaces.
+ * Returns the memory limits to add; each limit stops one kind of data from growing. A namespace can get a limit if it
+ * has recently taken more memory than is left of the memory budget. When the budget is used up, a kind of data that
+ * still grows can get a limit for all namespaces.
  */
 export function newLimits(growth: Growth, room: Room, limits: readonly MemoryLimit[]): MemoryLimit[] {
   const { budgetBytes, reserveBytes, safeBytes, stepBytes } = room
