@@ -226,7 +226,10 @@ export class Core implements Row {
     return this.token
   }
 
-  /** Runs the callback `step` so that everything granted during the callback gets the same new fencing token. */
+  /**
+   * Runs the callback `step` with one new fencing token. Every grant in the callback that needs a new token gets this
+   * one.
+   */
   withOneToken<T>(step: (token: number) => T): T {
     this.#sharedToken = this.nextToken()
     try {

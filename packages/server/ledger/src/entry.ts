@@ -13,7 +13,10 @@ export interface Stamp {
    * it has applied.
    */
   readonly timeMs: number
-  /** The leader's wall clock time, in ms since the epoch. It is only data, and never decides a timeout. */
+  /**
+   * The leader's wall clock time, in ms since the epoch, or 0 if the log entry carries none. Timers use the cluster
+   * time instead.
+   */
   readonly wallMs: number
 }
 

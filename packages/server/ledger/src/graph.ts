@@ -542,7 +542,8 @@ export abstract class Waiter implements Row, Timed {
   deadlineMs: number
   /**
    * True if this lock request has no time limit and has waited for long. The deadlock search then assumes that the
-   * owner cannot release its older locks until this request ends, even if other tasks took them. See `wait/overdue.ts`.
+   * owner cannot release its older locks until this request ends, except locks whose task the client tracks exactly.
+   * See `wait/overdue.ts`.
    */
   isOverdue = false
   /**
@@ -563,7 +564,10 @@ export abstract class Waiter implements Row, Timed {
    * `ClientCommand.body`.
    */
   body: number
-  /** The idempotency key that the caller chose for the request. It is '' if the session belongs to a connection. */
+  /**
+   * The idempotency key that the caller chose for the request. It is '' if the request has none, as in a session with a
+   * connection.
+   */
   request: string
   /** True while this request is in the heap of waiting requests that must be checked for a grant. */
   isCandidate = false
@@ -595,10 +599,7 @@ export abstract class Waiter implements Row, Timed {
    * it has been removed from their queues.
    */
   abstract take(): Result
-  /**
-   * Returns the refusal for a wait that has timed out. The refusal names the holders of the resource that blocked the
-   * request.
-   */
+  /** Returns the refusal for a wait that has timed out. For a lock or semaphore, the refusal names the holders. */
   abstract timeout(): Refusal
   /** Returns what the request waits for, in the form that its stored row has. */
   abstract rowClaims(): ClaimsRow

@@ -195,13 +195,14 @@ export class Ledger {
 
   /**
    * Compares a log position that a client has seen with this ledger's log. Returns `reached` if the log includes the
-   * position, `lost` if it does not, or `past` if the position is too old to check.
+   * position, or `lost` if it does not. Returns `past` if the position is too old to check, such as one from before the
+   * last restore.
    */
   verdictOn(position: Position): PositionVerdict {
     return verdictOnPosition(this.#core, position)
   }
 
-  /** The periods in which this cluster did not serve, oldest first. Empty below feature level 7. */
+  /** The most recent periods in which this cluster did not serve, oldest first. Empty below feature level 7. */
   get interruptions(): OtherHistory['interruptions'] {
     return this.#core.lineage?.service?.interruptions ?? []
   }
@@ -308,7 +309,10 @@ export class Ledger {
     return result
   }
 
-  /** Applies a command of a session without a connection, exactly once for each pair of session and idempotency key. */
+  /**
+   * Applies a command of a session without a connection. If the command has an idempotency key, a retry is not executed
+   * again while the answer is stored.
+   */
   #applyCall(command: ClientCommand, { request, leaseMs }: Call): Result | undefined {
     const { sessions, waiters } = this.#state
     const core = this.#core
@@ -658,8 +662,8 @@ export class Ledger {
   }
 
   /**
-   * The identity of the cluster at the vendor's service, including its private key. Only the leader may use it, to sign
-   * its requests.
+   * The identity of the cluster at the vendor's service. It includes the private key with which the leader signs its
+   * requests to that service.
    */
   get identity(): ActivationRow | undefined {
     return this.#state.activation.identity
@@ -719,7 +723,10 @@ export class Ledger {
     return this.#core.memberId
   }
 
-  /** Returns when a member was removed, or undefined if the member is still in the cluster or never existed. */
+  /**
+   * Returns when a member was removed, or undefined if the member is still in the cluster or never existed. `wallMs` is
+   * 0 if the time is not stored.
+   */
   removedMember(id: number): { readonly wallMs: number } | undefined {
     return this.#state.members.removed(id)
   }

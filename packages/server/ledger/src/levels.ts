@@ -76,7 +76,7 @@ export const TASK_LEVEL = 6
 /**
  * From this feature level on, the deadlock search uses a stricter rule for a lock request that has no time limit and
  * has waited for long. It assumes that the owner cannot release its older locks until the request ends, even if other
- * tasks took them. See `wait/overdue.ts`.
+ * tasks may have taken them. See `wait/overdue.ts`.
  */
 export const OVERDUE_LEVEL = 7
 
@@ -99,8 +99,8 @@ export const OVERLAP_LEVEL = 8
 export const DECLARED_LEVEL = 8
 
 /**
- * From this feature level on, a lock request overtakes the queue if requests in that queue wait for a lock that its own
- * task holds. See `lock/passing.ts` and `wait/passers.ts`.
+ * From this feature level on, a lock request may overtake the queue if requests in that queue wait for a lock that its
+ * own task holds. See `lock/passing.ts` and `wait/passers.ts`.
  */
 export const PASSING_LEVEL = 8
 
@@ -112,7 +112,8 @@ export const LONGEST_LEASE_LEVEL = 8
 
 /**
  * From this feature level on, a license check-out that asks for more units than the product has in total is refused
- * instead of waiting.
+ * instead of waiting. A site (a cluster that leases units from a central cluster) is an exception, because it can lease
+ * more.
  */
 export const BEYOND_TOTAL_LEVEL = 8
 
@@ -122,7 +123,7 @@ export const BEYOND_TOTAL_LEVEL = 8
 export const DAILY_USE_LEVEL = 8
 
 /**
- * From this feature level on, a request that a background job blocks waits for the job instead of being refused, and
+ * From this feature level on, a command that a background job blocks may wait for the job instead of being refused, and
  * the jobs of different namespaces take turns.
  */
 export const JOB_WAIT_LEVEL = 8
@@ -257,8 +258,8 @@ export const GAP_DATE_LEVEL = 7
 export const SHARED_DRAW_LEVEL = 7
 
 /**
- * From this feature level on, limits apply to each namespace separately, the available memory limits all growth, and
- * long work is done in steps over several log entries.
+ * From this feature level on, limits such as those on sessions and names apply to each namespace separately. Also, the
+ * available memory limits the growth of the data, and long work is done in steps over several log entries.
  */
 export const CAPACITY_LEVEL = 7
 
@@ -313,8 +314,8 @@ export const LEFT_OUT_LEVEL = 8
 export const LONE_TABLE_LEVEL = 8
 
 /**
- * From this feature level on, tables are sorted before a command iterates over them, so that a member that was restored
- * from its rows gets the same results as the other members.
+ * From this feature level on, ERP databases, test copies and leased license units are processed in a fixed order. So a
+ * member that was restored from its rows gets the same results as the other members.
  */
 export const ORDER_LEVEL = 8
 

@@ -1,23 +1,32 @@
 import type { limits as wireLimits } from '@tranca/protocol'
 
 /**
- * The limits on everything in the ledger that could grow. They decide the results of commands, so every member of a
- * cluster must use the same values.
+ * The limits on the ledger's data, and on the size of requests and answers. They decide the results of commands, so
+ * every member of a cluster must use the same values.
  */
 export interface Limits {
   readonly sessionsMax: number
   /** The maximum number of stored answers plus waiting requests of one session. */
   readonly answersPerSessionMax: number
-  /** The maximum number of names of each kind: locks, codes, semaphores, sequence definitions and counters. */
+  /**
+   * The maximum number of names of each kind (locks, codes, semaphores, sequence definitions and counters) in one
+   * namespace. Below feature level 7, it applies to the whole cluster.
+   */
   readonly namesMax: number
   readonly locksPerRequestMax: number
   /** The maximum number of requests that wait in one queue, such as that of a lock. */
   readonly queueLengthMax: number
   /** The maximum number of edges of the wait-for graph that one deadlock search follows. */
   readonly deadlockStepsMax: number
-  /** The maximum number of holders that one refusal or read lists. */
+  /**
+   * The maximum number of holders of a lock or semaphore that one refusal or read lists. A read that filters the
+   * holders or pages through them has the limit `entriesShownMax` instead.
+   */
   readonly holdersShownMax: number
-  /** The maximum number of waiting requests or reservations that one read lists. */
+  /**
+   * The maximum number of waiting requests or reservations that one read lists. It also limits one page of a lock's or
+   * semaphore's holders.
+   */
   readonly entriesShownMax: number
   /** The maximum number of items on one page of a list. */
   readonly listMax: number
@@ -30,7 +39,10 @@ export interface Limits {
   readonly usageRowsMax: number
   /** The maximum number of refused license check-outs that are stored. Beyond it, the oldest are deleted first. */
   readonly denialsMax: number
-  /** The maximum number of lines in the cluster's audit history. Beyond it, the oldest are deleted first. */
+  /**
+   * The number of most recent lines that the cluster's audit history keeps. Older lines are deleted, unless they wait
+   * to be exported, or their class of lines (such as incidents) is within a separate limit of the same size.
+   */
   readonly historyMax: number
   /**
    * The maximum number of audit history lines that are kept while they wait to be exported. Beyond it, the oldest are
@@ -39,7 +51,10 @@ export interface Limits {
   readonly unsentMax: number
   /** The maximum number of client names in the list of certificates and tokens. */
   readonly clientsMax: number
-  /** The maximum count of numbers in doubt: numbers whose document was sent, and whose outcome is not known. */
+  /**
+   * The limit on numbers in doubt (those that may or may not be on a document) in one namespace. Below feature level 7,
+   * it applies to the whole cluster.
+   */
   readonly doubtsMax: number
   /**
    * The maximum number of confirmed or rolled-back reservations whose outcome is stored. Beyond it, the oldest are
@@ -52,8 +67,8 @@ export interface Limits {
    */
   readonly jumpMax: number
   /**
-   * The maximum number of counters or holdings that one log entry works on. Larger work becomes a job that continues in
-   * later entries.
+   * The maximum number of counters or holdings that one step of a background job processes. Some commands, such as the
+   * end of a session, leave their work to such a job if they have more items than this.
    */
   readonly stepMax: number
 }

@@ -40,8 +40,9 @@ import { requestGet, sessionGet, sessionList } from './session/reads.ts'
 import { policyGet, userList, userPassword } from './user/reads.ts'
 
 /**
- * The handlers of all reads, by operation name. A read changes nothing. Lists are sorted by the code units of the name,
- * and are paged: if the answer has `next`, pass it as `after` in the following read. `limit` is at most `listMax`.
+ * The handlers of all reads, by operation name. A read changes nothing. Lists of names, such as that of locks, are
+ * sorted by UTF-16 code unit and paged: if the answer has `next`, pass it as `after` in the following read. Such a page
+ * has at most `listMax` items.
  */
 export const reads: Reads = {
   'session.get': sessionGet,

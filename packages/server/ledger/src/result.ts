@@ -30,8 +30,8 @@ export interface Found {
 export const READY: Found = Object.freeze({ ok: true })
 
 /**
- * Returns the refusal for a field value that would break the ledger. The protocol already refuses such values when a
- * request arrives, so this is a second check.
+ * Returns the refusal for a request with an invalid field value. The refusal names the field, its value, and what was
+ * expected.
  */
 export function invalid(field: string, value: unknown, expected: Sentence | string): Refusal {
   return { ok: false, cause: 'invalid', detail: { field, value, ...expecting(expected) } }

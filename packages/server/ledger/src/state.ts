@@ -25,9 +25,9 @@ export type Counts = {
   readonly semaphores: number
   readonly sequences: number
   readonly counters: number
-  /** The number of counters that issue no numbers since a restore, until an administrator releases them. */
+  /** The number of counters that issue no numbers until an administrator releases them, for example after a restore. */
   readonly held: number
-  /** The count of numbers in doubt: their document was sent, and the outcome is not known. */
+  /** The count of numbers in doubt: those that may or may not be on a document. */
   readonly inDoubt: number
   /**
    * The number of counters that issue no numbers, because a number that a client issued in emergency mode (without the

@@ -11,8 +11,8 @@ import { type Growth, Namespace, type Totals } from './namespace.ts'
 export type Budget = { readonly heapBytes: number; readonly bytes: number }
 
 /**
- * The leader's decision that a namespace may add no more data of one kind, to protect the members' memory. It is stored
- * in row `x`.
+ * The leader's decision that a namespace may add no more data of one kind, to protect the members' memory. A limit that
+ * names no namespace applies to all. It is stored in row `x`.
  */
 export type MemoryLimit = RequestOf<'memory.limited'>['limits'][number]
 

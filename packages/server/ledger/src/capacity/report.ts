@@ -56,7 +56,7 @@ export interface Capacity {
    */
   readonly largest: readonly Consumer[]
   readonly nearLimits: readonly NearLimit[]
-  /** The removals of sequences or counters that have begun and are not finished. Absent if there are none. */
+  /** The first few removals of sequences or counters that have begun and are not finished. Absent if there are none. */
   readonly removals?: readonly { readonly namespace: string; readonly name: string }[]
 }
 
@@ -65,7 +65,7 @@ const NEAR_SHARE = 0.8
 const LISTED_MAX = 5
 /**
  * A kind of data in a namespace is left out of the memory report if it has less than this share of the used memory,
- * unless it is the largest or a limit refuses it.
+ * unless it is the largest, it is growing, or a limit refuses it.
  */
 const LISTED_SHARE = 0.1
 const SAMPLE_SIZE = 200

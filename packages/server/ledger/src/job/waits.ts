@@ -45,8 +45,8 @@ export class JobWaits {
   }
 
   /**
-   * Returns whether this refusal may only be temporary because of a background job, so that the command should wait for
-   * the job.
+   * Returns true if a background job may be the only reason for this refusal, so that the command should wait for the
+   * job instead. Always false below feature level 8.
    */
   isTooEarly({ namespace }: Session, { cause }: Refusal): boolean {
     const { jobs, level } = this.#core

@@ -6,7 +6,7 @@ import { type OwnHolds, ownHolds } from './own-holds.ts'
 
 // `lock.downgrade` turns an exclusive grant of a lock into a shared one. The lock becomes shared when its owner has no
 // exclusive grant left. The hold is never released, so no other owner can get exclusive access in between. Waiting
-// requests for shared access are granted in the same command.
+// requests that this unblocks are granted in the same command.
 
 export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
   look: ({ locks }, session, request) => ownHolds(locks, session, request),

@@ -32,7 +32,8 @@ export interface Position {
  *
  * - `reached`: this cluster's log includes the position.
  * - `lost`: the log does not include it. So entries are lost, unless a copy of the cluster has made them (`copies.ts`).
- * - `past`: the position is from before the last restore, or older than the terms that the ledger keeps.
+ * - `past`: the position is from before the last restore or detected data loss, or older than the terms that the ledger
+ *   keeps.
  */
 export type PositionVerdict = 'reached' | 'lost' | 'past'
 
@@ -74,7 +75,8 @@ export function positionOf(core: Core): Position | undefined {
 }
 
 /**
- * Returns whether this cluster's log includes a position that a client has seen. The result is reliable only if the
+ * Compares a log position that a client has seen with this cluster's log. Returns `reached` if the log includes the
+ * position, `lost` if it does not, or `past` if the position is too old to check. The result is reliable only if the
  * ledger has applied all committed entries.
  */
 export function verdictOnPosition(core: Core, position: Position): PositionVerdict {

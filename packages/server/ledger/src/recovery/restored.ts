@@ -71,10 +71,10 @@ export interface Restored {
  * - All sessions end, and release everything that they hold.
  * - Fencing tokens, session ids, order numbers, revisions, member ids and the version of the license rules jump above
  *   every value that the lost entries may have given out.
- * - Each counter is held (stopped) until an administrator states its last number in use. This also applies to counters
- *   that do not exist yet, because they may have begun in the lost entries.
+ * - Each counter is held (stopped) until an administrator releases it. This also applies to counters that do not exist
+ *   yet, because they may have begun in the lost entries.
  * - Numbers that were reserved or rolled back are not issued again, because a lost entry may have confirmed them. They
- *   become gaps of kind `lost`.
+ *   become gaps of kind `lost`, or numbers in doubt if they were reserved for a database transaction.
  * - Numbers in doubt stay in doubt, but never become free, for the same reason.
  * - License units that another cluster has lent are given up. They were lent to the cluster from before the restore,
  *   which may still run.

@@ -10,7 +10,10 @@ import { withExpectedText } from '../stored-result.ts'
  */
 const ANSWER_BYTES = 200
 
-/** The stored answer to a request, kept for retries until the client acknowledges it. Its row is `a/<session>/<id>`. */
+/**
+ * The stored answer to a request, kept for retries until the client acknowledges it. In a session without a connection,
+ * it expires instead. Its row is `a/<session>/<id>`.
+ */
 export class StoredAnswer implements Row {
   readonly session: number
   readonly id: number

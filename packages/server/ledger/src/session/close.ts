@@ -5,8 +5,8 @@ import type { State } from '../state.ts'
 import { endSession } from './give-up.ts'
 import { recordLoss } from './lost.ts'
 
-// `session.close` ends the session and releases everything that it holds. Its locks are free at once, without the
-// lock-delay (the safety pause after an expiry), because the client process itself reports that it is done.
+// `session.close` ends the session and releases everything that it holds. Its locks get no lock-delay (the safety pause
+// after an expiry), because the client process itself reports that it is done.
 
 export const sessionClose: SessionCommand<'session.close'> = {
   look: () => READY,

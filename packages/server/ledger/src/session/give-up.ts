@@ -25,8 +25,7 @@ interface Ending {
 }
 
 /**
- * Ends a session, because its client process is gone or has closed it. If the session holds very much, a background job
- * releases the holdings.
+ * Ends a session and releases what it holds. If the session holds very much, a background job releases the holdings.
  */
 export function endSession(state: State, session: Session, ending: Ending): void {
   const { level, limits, jobs } = state.core

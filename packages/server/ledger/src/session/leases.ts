@@ -11,8 +11,8 @@ const LEASE_BYTES = 250
  * Starts or renews the lease of an owner. An owner whose lease runs out is released. The function does nothing if the
  * owner has no lease and asks for none.
  *
- * @param asked.leaseMs the duration of the lease; 0 keeps the previous duration. A lease is not shortened while the
- *   owner holds or waits for something.
+ * @param asked.leaseMs the duration of the lease; 0 keeps the previous duration. From feature level 8 on, a lease is
+ *   not shortened while the owner holds or waits for something.
  * @param asked.waitMs how long the owner's request may wait, which is added to the lease; -1 if the wait has no time
  *   limit
  */
@@ -29,8 +29,8 @@ export function renewLease(
   if (leaseMs === 0) return
   const againMs = core.timeMs + REPEAT_WAIT_WITHIN_MS
   let silentMs = asked.waitMs < 0 ? againMs : core.timeMs + asked.waitMs
-  // Start the owner's lease when the last of its waiting requests times out, so that the lease cannot expire during a
-  // wait.
+  // Count the owner's lease from the time at which the last of its waiting requests times out. For a request without a
+  // time limit, count it from the time by which the caller must repeat that request.
   for (const { waitMs, deadlineMs } of waitersOf(session.owners.get(owner))) {
     silentMs = Math.max(silentMs, waitMs < 0 ? againMs : deadlineMs)
   }

@@ -7,8 +7,8 @@ import { BLOCK_SIZE } from '../id-map.ts'
 import { type Refusal, refuse } from '../result.ts'
 
 /**
- * The commands with which a session keeps or finishes what it already has. A session that holds something may send them
- * even when the memory for requests is full.
+ * The commands with which a session keeps or finishes what it already has. From feature level 8 on, a session that
+ * holds or waits for something may send them even when the memory for requests is full.
  */
 const finishingCommands: ReadonlySet<string> = new Set<CommandName>([
   'code.release',

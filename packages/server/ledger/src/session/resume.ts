@@ -5,9 +5,9 @@ import { invalid, refuse } from '../result.ts'
 import { hexOf, openedAnswer } from './open.ts'
 
 // `session.resume` continues a session on a new connection, because a broken connection does not end a session
-// (invariant O5). It raises the session's generation, so commands from the old connection and any expiry proposed
-// earlier are ignored. Waiting requests keep waiting. The client sends its outstanding requests again, and gets the
-// stored answers.
+// (invariant O5). It raises the session's generation, so commands from the old connection are refused, and any expiry
+// proposed earlier is ignored. Waiting requests keep waiting. The client sends its outstanding requests again, and gets
+// the stored answers.
 
 export const sessionResume: OpeningCommand<'session.resume'> = ({ sessions }, operation) => {
   const { core } = sessions

@@ -4,14 +4,15 @@ import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 
 /**
  * Searches for a deadlock in which some requests wait for a license unit, which any of several owners could release.
- * Such a request is stuck only if all these owners are stuck too. So the search first collects all waiting requests
- * that may be stuck together with the new one. Then it repeatedly removes those that can continue. An owner that waits
- * for nothing is expected to release everything that it holds. The remaining requests wait for each other permanently.
- * The reported cycle is a shortest path among them, from the new request back to its owner.
+ * Such a request is stuck only if the owners that are not stuck cannot release enough units. So the search first
+ * collects all waiting requests that may be stuck together with the new one. Then it repeatedly removes those that can
+ * continue. An owner that waits for nothing is expected to release everything that it holds. The remaining requests
+ * wait for each other permanently. The reported cycle is a shortest path among them, from the new request back to its
+ * owner.
  *
  * An owner that asks for locks is assumed to be one thread, because locks are re-entrant for their owner. But an owner
- * of licenses may represent all requests of a web service. So an owner that waits for a unit while it holds others is
- * assumed to be working with them, and blocks no request.
+ * of licenses may represent all requests of a web service. So an owner that waits only for license units is assumed to
+ * keep working, and to release the units that it holds. Its locks and permits can still block other requests.
  *
  * Positions in a license queue are ignored. So every cycle that is found is real, but a cycle that exists only through
  * the order of such a queue ends only by timeout. The same is true if the search exceeds its step limit.

@@ -12,8 +12,8 @@ import { DeadlockSearch } from './deadlock.ts'
 import { Passers, withEarlierOwnWaiters } from './passers.ts'
 
 /**
- * Returns true for the refusal `namespaceBusy`. That answer must not be stored, because the caller retries the request
- * under the same idempotency key.
+ * Returns true for the refusal `namespaceBusy`. If the request has an idempotency key, that refusal must not be stored,
+ * because the caller retries the request under the same key.
  */
 export function isBusyRefusal(result: Result): boolean {
   return !result.ok && result.cause === 'namespaceBusy'
@@ -141,14 +141,17 @@ export class Waiters {
 
   /**
    * Returns true if the request must get no grant because the cluster has been without a hardlock (USB or TPM key) for
-   * too long. The request keeps its place in the queue until a hardlock is back. License check-outs have a separate
-   * rule.
+   * too long. The request keeps its place in the queue until a hardlock is back or the wait times out. License
+   * check-outs have a separate rule.
    */
   #isBlockedByHardlock(waiter: Waiter): boolean {
     return this.#hardlocks.isOverForWaiters && !waiter.hasChoice
   }
 
-  /** Stores the answer of a request, so that a retry gets it again until the client acknowledges it. */
+  /**
+   * Stores the answer of a request, so that a retry gets the same answer. The answer is kept until the client
+   * acknowledges it or, if the request has an idempotency key, until it expires.
+   */
   remember(session: Session, id: number, body: number, result: Result, request = ''): void {
     const stored = resultToStore(result, this.#core.level)
     const answer = new StoredAnswer(session.id, id, {
