@@ -132,8 +132,9 @@ export interface Dialect {
   /** A query for the id of the reservation that has committed a given number. It never reads uncommitted rows. */
   readonly readUsed: string
   /**
-   * The INSERT of a tombstone, the row that records that a reservation was not committed. It fails quickly if the
-   * transaction of the reservation's holder is still open, and may fail if the reservation already has a row.
+   * The INSERT of a tombstone, the row that records that a reservation was not committed. It cannot succeed while an
+   * open transaction has inserted the reservation's row; where the engine allows, it then fails quickly instead of
+   * waiting. It may also fail if the reservation already has a committed row.
    */
   readonly tombstone: string
   readonly deleteRow: string
@@ -229,8 +230,8 @@ interface Engine {
   /** The FROM clause that the engine requires in a SELECT that needs no table, such as ` FROM dual`. */
   readonly from?: string
   /**
-   * A table hint that makes a read see only committed rows, without waiting for locks. `hint` goes after the table's
-   * name. `locking` has the same purpose, and goes at the end of the statement.
+   * A table hint that makes a read see only committed rows and, if the engine supports that, not wait for locks. `hint`
+   * goes after the table's name. `locking` has the same purpose, and goes at the end of the statement.
    */
   readonly hint?: string
   readonly locking?: string
@@ -656,9 +657,9 @@ export const dialects: readonly Dialect[] = [
 
 /**
  * Returns true if the database is an SQLite file. On a database server, the library sometimes writes a row to get a
- * reliable result; on SQLite, it only reads. Reading is enough, because the file has no replica that could return stale
- * data. Writing would do harm, because it makes every transaction on another connection fail if that transaction has
- * already read.
+ * reliable result; on SQLite, it avoids those writes where it can. Reading is enough, because the file has no replica
+ * that could return stale data. Writing would do harm, because it makes every transaction on another connection fail if
+ * that transaction has already read.
  */
 export function isSqlite({ name }: Dialect): boolean {
   return name === 'sqlite'

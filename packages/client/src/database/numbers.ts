@@ -33,8 +33,8 @@ export interface NumbersOptions {
    */
   readonly query: Query
   /**
-   * Called with the error when a number could not be settled (confirmed or returned) yet. The library retries by
-   * itself, so the callback is only for logging.
+   * Called with each error of the background work, for example when a number could not be settled (confirmed or
+   * returned) yet. The library retries by itself, so the callback is only for logging.
    */
   readonly onError?: (error: unknown) => void
 }
@@ -56,8 +56,8 @@ export interface DrawnNumber extends SequenceNumber {
   verify(): Promise<void>
   /**
    * Confirms the number if its transaction has committed, and otherwise returns it to the cluster. Call this after
-   * COMMIT or ROLLBACK, even if that statement failed. The call waits at most five seconds, and never rejects. Without
-   * this call, the number is settled in the background about ten seconds after the draw.
+   * COMMIT or ROLLBACK, even if that statement failed. The call stops waiting after about five seconds, and never
+   * rejects. Without this call, the number is settled in the background about ten seconds after the draw.
    */
   settle(options?: SettleOptions): Promise<Settlement>
   /**
@@ -184,13 +184,13 @@ export class Numbers<Handle = unknown> {
   /**
    * Runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws, with any database driver. `query` must run each
    * statement on the same connection, which nothing else may use meanwhile. Unlike the overload for a pool, this one
-   * waits until the cluster has confirmed the drawn numbers.
+   * always waits, with a timeout, for the cluster to confirm the drawn numbers.
    */
   transaction<T>(query: Query, work: (draw: Draws) => Promise<T>): Promise<T>
   /**
    * Takes a connection from the pool, runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws, and then settles
-   * (confirms or returns) the numbers that `work` drew. The call does not wait for the cluster to confirm the numbers,
-   * but later requests of the session are processed after that confirmation.
+   * (confirms or returns) the numbers that `work` drew. The call usually does not wait for the cluster to confirm the
+   * numbers, but later requests of the session are processed after that confirmation.
    *
    * @param options the options for the transaction, if a framework such as Knex, Sequelize or Prisma begins it
    * @throws TrancaError `transactionLost`, `nestedTransaction`, `wrongDatabase`

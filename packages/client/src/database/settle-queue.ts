@@ -55,7 +55,8 @@ const SUSPICIOUS_MAX = 3
 const GATHER_MS = 100
 /**
  * The timeout for one database step of the background queue that confirms and returns numbers. After the timeout, the
- * connection is discarded.
+ * connection is discarded. The timeout applies only if the queue has borrowed a connection, and not if a framework or
+ * callback chooses one for each statement.
  */
 const STATEMENT_MS = 15_000
 /**
@@ -165,7 +166,7 @@ export class SettleQueue {
 
   /**
    * Returns a number to the cluster after the application has reported a rollback. The next draw from the same counter
-   * waits for that, to reuse the number. Never rejects.
+   * waits briefly for that, to reuse the number, unless the number has failed repeatedly. Never rejects.
    *
    * @param isRowGone checks on the application's own connection that the number's row is missing. It must never reject,
    *   and is called either at once or not at all.
@@ -236,8 +237,8 @@ export class SettleQueue {
   }
 
   /**
-   * Confirms a committed number to the cluster. Returns the string `confirmed` instead of a promise if the confirmation
-   * will be sent together with the session's next request.
+   * Confirms a committed number to the cluster. Returns the string `confirmed` instead of a promise if the session has
+   * queued the confirmation, to send it in the background.
    */
   confirmSoon(number: Reservation): Promise<Settlement> | 'confirmed' {
     const report = () => this.report(number, 'used')

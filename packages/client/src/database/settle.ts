@@ -29,8 +29,9 @@ const LOST = 'transactionLost'
  *
  * - `confirmed`: the caller's transaction has committed the number.
  * - `returned`: the caller's transaction has not committed the number.
- * - `pending`: the database or the cluster did not respond in time. Any running client settles the number later. After
- *   a database failover, the number may also have to wait for an administrator.
+ * - `pending`: the outcome is not final yet, for example because the database or the cluster did not respond in time.
+ *   Normally a running client settles the number later. After a database failover, or a transaction that ended early,
+ *   the number may have to wait for an administrator.
  */
 export type Settlement = 'confirmed' | 'returned' | 'pending'
 

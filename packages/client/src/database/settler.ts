@@ -50,7 +50,7 @@ export interface SettlerParts {
 
 /**
  * The periodic background task for one database. It confirms or returns the numbers whose holders were lost, checks the
- * table `tranca_numbers` for lost rows, and deletes old rows. Every running client has one.
+ * table `tranca_numbers` for lost rows, and deletes old rows. Each `Numbers` object runs one such task.
  */
 export class Settler {
   readonly #parts: SettlerParts
@@ -135,7 +135,8 @@ export class Settler {
         isDue: () => (blocked.get(holder) ?? 0) < BLOCKED_MAX,
         onError: (error) => {
           tried.set(found.id, round)
-          // Report only the first error of each round to the application.
+          // Of the errors in settling numbers in doubt, report only the first of each background round to the
+          // application.
           if (blocked.size === 0) this.#fail(error)
           blocked.set(holder, (blocked.get(holder) ?? 0) + 1)
         },

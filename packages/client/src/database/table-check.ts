@@ -15,8 +15,8 @@ const FAILURE_MS = 10_000
 const TEXT_BYTES_MAX = 200
 /**
  * The key of the row in `tranca_numbers` that holds the database id. When a client checks that table for lost rows, its
- * counting queries must find a marker row that the client has just inserted. On SQLite no marker is inserted, and the
- * queries look for this row instead.
+ * counting queries must find a marker row that the client has just inserted. On SQLite, from feature level 7, no marker
+ * is inserted, and the queries look for the row of the database id instead.
  */
 const ID_ROW = { counter: '#database', mark: '#' }
 

@@ -44,7 +44,10 @@ export type RowOutcome = 'used' | 'taken' | 'aborted'
 
 /** The result of inserting the row that records a number as used. */
 export interface Use {
-  /** The id of the database transaction that has inserted the number's row. */
+  /**
+   * The id of the database transaction that has inserted the number's row, or `open` or `unknown` on an engine without
+   * transaction ids.
+   */
   readonly id: string
   /**
    * True if the number's row is known to have been inserted outside any savepoint, so that the row commits if its
@@ -106,8 +109,8 @@ export function randomId(random: Random): number {
  * Both rows have the same primary key. So the database refuses the tombstone while the document's transaction is open,
  * and refuses the document's row once the tombstone exists.
  *
- * Only a committed row decides the outcome of a reservation. A missing row never does, because the read may be stale,
- * or come from a replica.
+ * A client that does not hold a reservation decides its outcome only from a committed row. A missing row is no proof,
+ * because the read may be stale, or come from a replica.
  */
 export class NumberTable {
   readonly dialect: Dialect
@@ -283,8 +286,8 @@ export class NumberTable {
 
   /**
    * Records numbers as used like {@link useMany}, in a transaction that the application has begun. Also returns the
-   * epoch (the state of the database server, used to detect a later restart or failover). On most servers, one
-   * statement does both.
+   * epoch (the state of the database server, used to detect a later restart or failover). On PostgreSQL and MariaDB,
+   * one statement usually does both.
    */
   async useInEpoch(connection: Connection, rows: readonly NumberRow[]): Promise<WrittenInEpoch> {
     if (!this.#hasEpoch) return this.useMany(connection, rows)
@@ -446,7 +449,8 @@ export class NumberTable {
    * Determines whether a reservation was committed. If the reservation has no row, inserts a tombstone row, which stops
    * the holder from committing the number later. The connection must have passed {@link guard}.
    *
-   * @param hasEnded true if the caller is the reservation's holder, and will never commit the row
+   * @param hasEnded true if the caller is the reservation's holder, and will never commit the row. On SQLite, no
+   *   tombstone is then inserted.
    * @throws the database's error if the holder's transaction is still open, or if the database is unreachable
    */
   async decide(connection: Connection, row: NumberRow, hasEnded = false): Promise<RowOutcome> {

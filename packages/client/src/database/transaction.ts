@@ -32,7 +32,7 @@ export interface TransactionOutcome {
    */
   readonly isLost: boolean
   /**
-   * True for the overload `transaction(query, work)`, which returns only after the cluster has confirmed the drawn
+   * True for the overload `transaction(query, work)`, which waits, with a timeout, for the cluster to confirm the drawn
    * numbers.
    */
   readonly waitsForCluster: boolean

@@ -36,7 +36,10 @@ export interface Rules {
   /** The cluster time at which the ERP's documents were read. */
   readonly readMs: number
   readonly graceMs: number
-  /** True if the counter's period is earlier than the first period in which Tranca numbered this sequence. */
+  /**
+   * True if the counter's period is earlier than the first period in which Tranca numbered this sequence for the same
+   * company and branch (or for any, if those have no counter).
+   */
   readonly isEarlier: boolean
 }
 

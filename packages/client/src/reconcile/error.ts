@@ -24,8 +24,8 @@ const problems = {
 } as const
 
 /**
- * The error for documents that cannot be compared with their sequence. When it is thrown, nothing was changed or
- * recorded in the cluster.
+ * The error for documents that cannot be compared with their sequence. A comparison that throws it has made no repair,
+ * and has stored no result in the cluster.
  */
 export class ReconcileError extends TrancaError {
   readonly problem: keyof typeof problems

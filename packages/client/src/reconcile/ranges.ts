@@ -7,8 +7,8 @@ type Digits = Spec['digits']
 
 /**
  * The largest distance from the sequence's start at which a counter's first document still shows that the counter began
- * at the start. That many numbers may have been reserved at the same time, and left unused. A larger distance means
- * that the application gave the counter a seed (a last used number to continue from).
+ * at the start. That many numbers may have been reserved at the same time, and left unused. At a larger distance, the
+ * application is assumed to have given the counter a seed (a last used number to continue from).
  */
 export const OPEN_AT_START_MAX = 100n
 

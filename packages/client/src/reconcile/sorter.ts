@@ -57,12 +57,13 @@ export class Sorter {
   readonly #periods: ReadonlySet<string>
   readonly #spec: Spec
   readonly #prefixes: readonly string[]
-  /** The sequence's prefixes that have a placeholder for the period, such as `INV/{year}/`. */
+  /** The sequence's prefixes that have a placeholder for the year, month or day, such as `INV/{year}/`. */
   readonly #periodPrefixes: readonly { readonly prefix: string; readonly hasPeriodPrefix: true }[]
   /**
-   * True if the digits after a prefix that ends in the period must have exactly the sequence's width. That is needed if
-   * the sequence has had several prefixes, one with a two-digit year: only the length distinguishes a number with the
-   * prefix `F{yy}` from one with `F` or `F{year}`.
+   * True if a prefix that ends in a period placeholder, such as `{yy}`, matches a document number only when the digits
+   * after the prefix have exactly the sequence's width. That is needed if the sequence has had several prefixes, one
+   * with a two-digit year: only the length distinguishes a number with the prefix `F{yy}` from one with `F` or
+   * `F{year}`.
    */
   readonly #needsWidth: boolean
   readonly #documentsMax = documentsMax()
@@ -178,15 +179,15 @@ export class Sorter {
   }
 
   /**
-   * Splits a document number into the period that its prefix names, and the rest. Returns undefined if the text has no
-   * prefix with a period. `period` is undefined if the prefix names only a part of the period, such as the year of a
-   * monthly sequence.
+   * Splits a document number into the period (year, month or day) that its prefix names, and the rest. Returns
+   * undefined if the text has no such prefix. `period` is undefined if the prefix names only a part of the period, such
+   * as the year of a monthly sequence.
    */
   #split(text: string): { readonly period: string | undefined; readonly rest: string } | undefined {
     for (const form of this.#periodPrefixes) {
       const found = splitPeriodPrefix(form, text)
-      // A text of only digits has a period prefix only if exactly the sequence's width remains after the prefix.
-      // Otherwise it is a number without a prefix.
+      // A document number of only digits counts as having a prefix with a year or date only if exactly the sequence's
+      // width remains after that prefix. Otherwise skip this prefix.
       if (found === undefined || (/^\d+$/.test(text) && found.rest.length !== this.#spec.width)) continue
       if (
         this.#needsWidth &&

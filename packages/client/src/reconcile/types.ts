@@ -11,8 +11,8 @@ export type Scope = ResultOf<'sequence.list'>['sequences'][number]['scope']
 export const REPAIR_OWNER = 'reconcile'
 
 /**
- * The `document` value of a number that the cluster keeps in doubt because the ERP's database went back in time, for
- * example by a restore.
+ * The `document` value of a number that the cluster keeps in doubt because the ERP's database may have lost its commit,
+ * as after a restore or a failover.
  */
 export const DATABASE_BEHIND = 'databaseBehind'
 
@@ -54,8 +54,9 @@ export type DocumentSource = () => Documents | Promise<Documents>
 
 export interface ReconcileOptions {
   /**
-   * The options `company`, `branch` and `period` limit the comparison to the matching counters. Each also supplies the
-   * value for documents that lack that field. A period that is a year includes its months.
+   * The options `company`, `branch` and `period` limit the comparison to the matching counters. A period that is a year
+   * includes its months. Each option also supplies the value for documents that lack that field, provided that it names
+   * a single company, branch or period.
    */
   readonly company?: string | undefined
   readonly branch?: string | undefined
@@ -129,7 +130,8 @@ export interface MissingRows {
    * - `onDocument`: the numbers are confirmed and on documents. The cluster stops reporting them as missing.
    * - `lost`: the numbers are confirmed, but on no document.
    * - `held`: the numbers were open when the database's server or table changed, and are on no document.
-   * - `undecided`: the documents were read before the loss or too long ago, or the cluster is below feature level 7.
+   * - `undecided`: any other case, such as documents read before the loss or too long ago, or a cluster below feature
+   *   level 7.
    */
   readonly state: 'onDocument' | 'lost' | 'held' | 'undecided'
   readonly database: number
@@ -140,8 +142,8 @@ export interface MissingRows {
 }
 
 /**
- * A number that has been in doubt (it is unknown whether a document has it) for more than an hour, or that is kept in
- * doubt because the ERP's database went back in time.
+ * A number that has been in doubt (it is unknown whether a document has it) for a long time, by default an hour, or
+ * that is kept in doubt because the ERP's database may have lost its commit.
  */
 export interface OldDoubt {
   readonly id: number
@@ -208,8 +210,7 @@ export interface Reconciliation {
   /** How many documents were skipped because they have no number. */
   readonly drafts: number
   /**
-   * How many documents were skipped as amendments, because they have the number of another document plus a suffix, such
-   * as `00001-1`.
+   * How many documents were skipped as amendments, because they have a valid number plus a suffix, such as `00001-1`.
    */
   readonly amendments: number
   /** How many documents were not compared because their period is closed. It is absent if there are none. */

@@ -269,8 +269,9 @@ export class SiteAgent {
   }
 
   /**
-   * Returns how many units of a product the site should lease, within the center's `min` and `max`. The goal is one
-   * unit more than were in use or requested at the busiest moment of the last hour.
+   * Returns how many license units of a product the site should lease, within the center's `min` and `max`. The goal is
+   * that the leased units and the site's own add up to one more than were in use or requested at the busiest moment of
+   * the last hour.
    */
   #countFor({ product, min, max }: Share, pool: Pool | undefined, alive: number, refused: number): number {
     const nowMs = this.#options.nowMs()

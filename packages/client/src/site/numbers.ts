@@ -10,8 +10,8 @@ export interface TakenNumbers {
    */
   readonly taken: readonly string[]
   /**
-   * The number ranges from the center that the site's cluster has refused because they do not fit its sequence, each
-   * with the reason. An administrator must resolve the conflict.
+   * The number ranges from the center that the site's cluster has refused, for example because they do not fit its
+   * sequence, each with the reason. An administrator must resolve the conflict.
    */
   readonly refused: readonly string[]
 }

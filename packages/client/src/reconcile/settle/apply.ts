@@ -12,7 +12,8 @@ import type { Answers, SettlementFacts, SettlementPlan, Step } from './types.ts'
 export interface Applied {
   readonly done: readonly Step[]
   /**
-   * The steps of the plan that were shown to the user but not executed, because they had become wrong or unnecessary.
+   * The steps of the plan that were shown to the user but not executed, because the cluster's state had changed since
+   * the plan was made.
    */
   readonly skipped: readonly Step[]
   /** A new plan, made after the steps were executed. It shows what still needs correction. */

@@ -178,7 +178,8 @@ export function startingAt(ranges: readonly Range[], from: string): Range[] {
 
 /**
  * Returns true if the counter's oldest numbers, which are absent from the document list, count as archived. Archiving
- * is common, so a person is asked only if an unresolved problem depends on the answer.
+ * is common, so a person is asked only if there is a sign of another cause, such as a data loss, or if an unresolved
+ * problem depends on the answer.
  */
 function areArchived(
   draft: Draft,

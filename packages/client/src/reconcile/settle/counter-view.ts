@@ -53,8 +53,8 @@ export class CounterView {
    */
   readonly unknown: readonly Range[]
   /**
-   * The id of a database whose documents seem to be missing from the list: several databases draw from this counter,
-   * and the list has none of this database's oldest known numbers.
+   * The id of a database whose documents seem to be missing from the ERP's document list. Several databases draw from
+   * this counter, and the list has some of the oldest known numbers of another database, but none of this one's.
    */
   readonly absentDatabase: number | undefined
   /**

@@ -182,8 +182,9 @@ async function collectorOf(
   // True if the option `since` (the first period to compare) applies to this sequence. One document list may mix
   // sequences with and without periods.
   const hasPeriods = options.name !== undefined || (await reader.definition()).spec.reset !== 'never'
-  // Ignore the option `since` while counters are held (stopped after a restore). A held counter needs its largest
-  // document number, even if the user says that its period is archived.
+  // Ignore the option `since` (the first period to compare) while the correction after a restore is unfinished. A
+  // counter that the restore has stopped needs its largest document number, even if the user says that its period is
+  // archived.
   return (
     await openSorter(reader, hasPeriods && !isClosed ? options : { ...options, since: undefined }, asked)
   ).sorter

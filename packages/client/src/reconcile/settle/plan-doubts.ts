@@ -37,9 +37,9 @@ const COMMIT_UNPROVEN = 'commitUnproven'
 
 /**
  * Returns `confirm` or `rollback` for a number that has long been in doubt, or undefined if the document list alone
- * cannot decide. The list cannot decide if the number's document was sent out, because only the receiver knows the
- * outcome. A number that was drawn with a table `tranca_numbers` is never rolled back, because its database transaction
- * may still be open.
+ * cannot decide. For example, when the number's document was sent out, only the receiver knows the outcome. A number
+ * that was drawn with a table `tranca_numbers` is never rolled back, because its database transaction may still be
+ * open.
  *
  * @param isComplete true if no documents of the counter seem to be left out of the list, or lost since the doubt began
  */

@@ -114,10 +114,7 @@ function needDefinition({ open, facts }: Draft, name: string): void {
   open.push({ code: facts.evidence.level < EVIDENCE_LEVEL ? 'undefinedAt6' : 'undefined', name })
 }
 
-/**
- * Plans the steps that update the cluster's stored result of the daily comparison between the sequences and the ERP's
- * documents.
- */
+/** Plans the steps that update the cluster's stored results of comparing the sequences with the ERP's documents. */
 export function planResults(draft: Draft): void {
   const { documents: list, selection, reconciliations, evidence } = draft.facts
   const changed = new Set(draft.steps.map(({ name }) => name))

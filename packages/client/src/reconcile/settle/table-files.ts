@@ -70,8 +70,8 @@ export async function countersIn(reader: Reader, tables: NumberTables, namespace
 
 /**
  * Returns the facts with each counter's rows from the exported tables `tranca_numbers` added. A counter is listed in
- * `remaining` instead if the rows do not fit its sequence, or if the files lack some of its rows. It is a pure
- * function.
+ * `remaining` instead if the rows do not fit its sequence, or if it is held (stopped after a restore) and the files
+ * seem to lack some of its rows. It is a pure function.
  */
 export function withTables(
   facts: SettlementFacts,

@@ -84,7 +84,10 @@ export interface CounterFacts extends CounterState {
    * If false, the counter occurs only in the ERP's documents.
    */
   readonly isKnown: boolean
-  /** True if the counter's period is earlier than the first period in which Tranca numbered this sequence. */
+  /**
+   * True if the counter's period is earlier than the first period in which Tranca numbered this sequence for the same
+   * company and branch (or for any, if those have no counter).
+   */
   readonly isEarlier: boolean
   /**
    * True if the counter has free numbers that stay unused: they can no longer be issued, or the transactions that draw
@@ -101,7 +104,10 @@ export interface CounterFacts extends CounterState {
    * was issued in emergency mode.
    */
   readonly file?: { readonly used: readonly Range[]; readonly emergency: readonly Range[] }
-  /** The counter's numbers in doubt. `isAbandoned` is true if the session that reserved the number has ended. */
+  /**
+   * The counter's numbers in doubt. `isAbandoned` is true if the session that reserved the number has ended, or if the
+   * doubt began before the cluster's last restore.
+   */
   readonly doubts: readonly (Doubt & { readonly isAbandoned: boolean })[]
 }
 
@@ -169,7 +175,10 @@ export type Step = Line &
     | { readonly code: 'open' }
   )
 
-/** A reason why the list of the ERP's documents cannot be used to correct the numbers. */
+/**
+ * A reason why a plan that corrects numbers cannot be executed. Most reasons are defects of the list of the ERP's
+ * documents.
+ */
 export type Refusal = Line<
   | 'uncounted'
   | 'cut'
@@ -295,8 +304,8 @@ export interface HeldCounter extends OfCounter {
 export interface SettlementPlan {
   readonly namespace: string
   /**
-   * The reasons why the document list cannot be used. If there is any, the plan has no steps. The answer to a question
-   * may remove a refusal.
+   * The reasons why this plan cannot be executed, such as an incomplete document list. If there is any, the plan has no
+   * steps. The answer to a question may remove a refusal.
    */
   readonly refusals: readonly Refusal[]
   /**
