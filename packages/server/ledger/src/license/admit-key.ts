@@ -19,7 +19,10 @@ interface Admitted extends Found {
   readonly plan?: KeyPlan
 }
 
-/** Decides whether a license key may be installed. A key is accepted if it will be in force today or on a later day. */
+/**
+ * Decides whether a license key may be installed. A key is accepted only if it will be in force today or on a later
+ * day.
+ */
 export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusal {
   const { serial, validUntil } = key
   const stored = validity.licenseKeys(key.installationId)

@@ -9,7 +9,7 @@ import { subjectOf } from './rules.ts'
 import { noteServed } from './unmet-demand.ts'
 
 // `license.assign` gives a unit of a named-user product to a user before that user's first check-out. Without this
-// operation, the first check-out assigns a unit if one is free.
+// operation, the first check-out assigns a free unit, unless the requested feature is only for assigned users.
 
 export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
   look({ licenses }, session, request) {

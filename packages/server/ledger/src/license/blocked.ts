@@ -126,7 +126,10 @@ function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): Licen
   )
 }
 
-/** Returns the latest refusal since `fromMs` for each combination of user and requested module, feature or product. */
+/**
+ * Returns the latest refusal since `fromMs` for each combination of user and requested module, feature or product. The
+ * result has at most `REEVALUATED_MAX` refusals.
+ */
 function lastAttempts({ denials }: Licenses, fromMs: number, mayUse: MayUse): Iterable<DenialView> {
   const attempts = new Map<string, DenialView>()
   for (const denial of denials.list(undefined, denials.size, mayUse).denials) {

@@ -66,9 +66,10 @@ export class Calendar {
   }
 
   /**
-   * Updates the calendar with the wall-clock time that the members report.
+   * Updates the calendar with the wall-clock time that the members report. Once a license key is installed, an earlier
+   * time does not move the calendar back.
    *
-   * @returns false if the time is a large forward jump that is not confirmed yet, and true if it was accepted
+   * @returns false if the time is a large forward jump that is not confirmed yet, and true in all other cases
    */
   tell(wallMs: number, hasKey: boolean): boolean {
     const { level, timeMs } = this.#core

@@ -109,8 +109,8 @@ export class Catalog {
   }
 
   /**
-   * Returns the pools of the requested feature or product, without the products that the customer does not have.
-   * Returns undefined if the license key has no such feature.
+   * Returns the existing pools of the requested feature or product, for one installation type. Returns undefined if the
+   * license key has no such feature.
    */
   poolsOf(installation: Installation, feature: string, product: number): readonly Pool[] | undefined {
     const { byFeature, byProduct } = this.#lists[installation]

@@ -85,7 +85,7 @@ function checkPool(pool: Pool): { readonly timers: number; readonly grants: numb
   assert.equal(count.borrowed, pool.borrowed, `${where} lent as many units as counted`)
   assert.equal(count.keyed, pool.seats.size, `each consumer of ${where} has one seat`)
   // The main invariant: the units in use, plus those kept for reuse, never exceed the licensed number. The exception is
-  // a pool that a new key has reduced below its use, where `ceiling` is the limit.
+  // a pool that was reduced below its use, for example by a new license key. Its limit is then `ceiling`.
   assert(
     pool.used + pool.resting <= Math.max(pool.inForce, pool.ceiling),
     `${where}: ${pool.used} in use and ${pool.resting} resting, ${pool.inForce} in force`,

@@ -8,15 +8,16 @@ import { LicenseRequest } from './asked.ts'
 import type { Licenses } from './licenses.ts'
 import { requestFieldsOf } from './rules.ts'
 
-// This file determines which consumer a check-out counts for, and which pools can serve it. The license key takes
-// precedence over the fields that the application sends. So an application cannot merge two consumers, or change a
-// business group, by omitting or altering a field.
+// This file determines which consumer a check-out counts for, and which pools can serve it. If the license key defines
+// the business groups, they take precedence over the group that the application sends. So the application cannot save
+// license units by omitting or altering the group.
 
 type CheckoutFields = Omit<RequestOf<'license.checkout'>, 'op' | 'mode' | 'waitMs'>
 
 /**
- * Resolves a check-out request against the license key, into its consumer and its pools. Returns a refusal if there is
- * no license key, or if the key lacks the requested feature or module.
+ * Resolves a check-out request against the license key, into its consumer and its pools. Returns a refusal if the
+ * request names a feature or module that no license key in force has. A request for an unknown product gets an empty
+ * list of pools.
  */
 export function resolveRequest(
   licenses: Licenses,

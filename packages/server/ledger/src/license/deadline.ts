@@ -18,14 +18,14 @@ export class Deadline implements Timed {
   }
 }
 
-/** The part of a pool that timers need: its list of the timers that will free units. */
+/** The part of a pool that timers need: its list of the timers that may free license units. */
 interface DuePool {
   readonly dues: Timers
 }
 
 /**
- * Sets a timer that will free units of the pool. The timer is also added to the pool's own list, so that a refusal can
- * say when a unit may become free.
+ * Sets a timer that may free license units of the pool. The timer is also added to the pool's own list, so that a
+ * refusal can say when a unit may become free.
  */
 export function arm(
   core: Core,

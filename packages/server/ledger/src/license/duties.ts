@@ -9,7 +9,7 @@ import { waitingFor } from './waiting.ts'
 
 /**
  * Updates the ledger's calendar, which decides whether license keys are valid, with the time of the members' clocks.
- * The leader proposes this command every hour, and when it becomes the leader.
+ * The leader proposes this command every hour, after its election, and when the clocks have been changed.
  */
 export const licenseCalendar: Duty<'license.calendar'> = ({ licenses }, { wallMs }) => {
   const { validity } = licenses

@@ -12,7 +12,10 @@ const NO_FILE: KeyFile = { body: '', signature: '', keyId: '' }
 export class KeyRecord implements Row {
   readonly order: number
   readonly view: KeyView
-  /** The signed content of the key file. Its fields are empty once a later license key has replaced this key. */
+  /**
+   * The signed content of the license key file. Its fields are emptied when another license key is installed and this
+   * key is no longer needed.
+   */
   file: KeyFile
   /** The parsed license key. Undefined for an emergency key, and after the content of a replaced key was dropped. */
   license: LicenseKey | undefined

@@ -12,8 +12,9 @@ import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import { noteServed } from './unmet-demand.ts'
 
-// `license.lease` takes all free units of a product, up to `max`, in one check-out. The master of DBAccess (the ERP's
-// database gateway) uses it. The owner of the lease decides who gets each unit, and the ledger only counts them.
+// `license.lease` takes all free units of a product in one check-out, but at most `max` units unless `max` is 0. The
+// master of DBAccess (the ERP's database gateway) uses it. The owner of the lease decides who gets each unit, and the
+// ledger only counts them.
 
 interface Looked extends Found {
   readonly pool: Pool

@@ -31,8 +31,8 @@ import { Validity } from './validity.ts'
 
 /**
  * The root object of all license state. `catalog` has the products of the license key. `seats` are the units that
- * consumers use, and `tally` counts them. `grants` are the check-outs that owners hold. Each operation is implemented
- * in a separate file.
+ * consumers use, and `tally` counts them. `grants` are the check-outs that owners hold. The operations are implemented
+ * in other files.
  */
 export class Licenses {
   readonly core: Core

@@ -3,8 +3,8 @@ import { type Found, refuse } from '../result.ts'
 import type { Grant } from './grant.ts'
 import { namespaceField } from './tenants.ts'
 
-// `license.message` sends a text to the user of a license grant. The ledger only forwards the text as an event. The
-// user's application watches the events and shows the text.
+// `license.message` sends a text to the user of a license grant. The ledger emits the text as an event. The user's
+// application must watch the events and show the text.
 
 interface Looked extends Found {
   readonly grant: Grant

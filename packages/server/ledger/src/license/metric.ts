@@ -11,9 +11,9 @@ import type { Pool } from './pool.ts'
 
 // `license.metric` reports the metric (such as the number of employees) of an on-demand product. Such a product allows
 // any number of users, but the contract limits the metric. Each company reports its own value, and the limit applies to
-// the sum. A report that would raise the sum above the limit is refused. A report that lowers the sum is always
-// accepted, even if the sum stays above the limit. Each value has the time of its measurement, so a late or repeated
-// report changes nothing.
+// the sum. A report that would raise the sum above the limit is refused. A report that lowers the sum is accepted even
+// if the sum stays above the limit. Each value has the time of its measurement, so a late or repeated report does not
+// change the sum.
 
 /**
  * The limit on how far the time of a metric report may be ahead of the leader's clock. The latest report counts, so a

@@ -8,8 +8,8 @@ import type { Licenses } from './licenses.ts'
 import { INSTALLATIONS, type Pool } from './pool.ts'
 import { namespacesOfSeat, type Seat } from './seat.ts'
 
-// `license.named` lists the users who have a unit of a named-user product. The list is sorted by product, and then by
-// the order in which the users got their units.
+// `license.named` lists the users who have a unit of a named-user product. The list is sorted by product, by
+// installation type, and then by the order in which the users got their units.
 
 type View = ResultOf<'license.named'>['named'][number]
 

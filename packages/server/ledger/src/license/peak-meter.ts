@@ -19,7 +19,10 @@ export class PeakMeter {
   connections = 0
   connectionsMs = 0
   hour = -1
-  /** The number of license units in use at the latest measurement. */
+  /**
+   * The number of license units in use at the latest measurement. For an on-demand product, it is the value of the
+   * product's metric, such as the number of employees.
+   */
   nowUnits = 0
   nowConnections = 0
   row: UsageRow | undefined = undefined

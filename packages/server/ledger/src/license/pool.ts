@@ -51,7 +51,7 @@ export interface PoolQueue {
 export interface Reported {
   readonly value: number
   readonly atMs: number
-  /** The name of the client that sent the report. It is only for display. */
+  /** The sender of the metric report, only for display: its authenticated identity, or else the client's name. */
   readonly by: string
   readonly namespace?: string | undefined
   /** The latest report for the same company from another namespace, if its value differs. */
@@ -61,8 +61,8 @@ export interface Reported {
 /**
  * The license units of one product in one installation type (production, homologation or development). Stored as row
  * `p/<product>/<installation>`.
- * Invariant: `used + resting <= inForce`. The exception is a new license key with fewer units than are in use; then no
- * further unit is granted until the use fits.
+ * Invariant: `used + resting <= inForce`. The exception is a pool that was reduced below its use, for example by a new
+ * license key; then no further unit is granted until the use fits.
  */
 export class Pool implements Row, WaitQueue {
   readonly product: number
@@ -81,7 +81,10 @@ export class Pool implements Row, WaitQueue {
   delegated = 0
   total = 0
   overdraft = 0
-  /** The number of units that may be in use: `total + overdraft`, or Infinity for a product that counts no units. */
+  /**
+   * The number of license units that may be in use: `total + overdraft`, or 0 if the license key no longer has the
+   * product. It is Infinity for a product that counts no units.
+   */
   inForce = 0
   /** Only for an on-demand product: the largest allowed value of its metric, such as the number of employees. */
   metricMax = 0
@@ -124,7 +127,7 @@ export class Pool implements Row, WaitQueue {
   /** The number of units in use on each host. It is filled only if the product has a limit per host. */
   readonly hosts = new Map<string, number>()
   readonly coolDowns = new Map<string, CoolDown>()
-  /** The timers that will free units of this pool. A refusal reports the earliest one as `earliestFreeMs`. */
+  /** The timers that may free license units of this pool. A refusal reports the earliest one as `earliestFreeMs`. */
   readonly dues = new Timers()
   readonly accounts = new HashTable<Account>()
   touched = false

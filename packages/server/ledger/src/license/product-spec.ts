@@ -21,7 +21,10 @@ export interface ProductSpec {
    */
   readonly quantity: number
   readonly consumerKey: readonly ConsumerPart[]
-  /** The time for which a returned unit is kept for reuse by the next request, or 0 if units are not kept. */
+  /**
+   * The length of the time window in which a returned license unit is kept for reuse, or 0 if units are not kept. The
+   * window begins when the unit is taken or when it is returned, as `reuseFrom` says.
+   */
   readonly reuseMs: number
   readonly reuseFrom: 'acquire' | 'release'
   /** The most units that one host may use, or 0 for no limit. */

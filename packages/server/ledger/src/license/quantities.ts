@@ -7,7 +7,10 @@ import type { KeyView } from '../contract.ts'
  */
 const QUANTITIES_MAX = 50
 
-/** Returns the products whose number of units differs between two license keys, sorted by product number. */
+/**
+ * Returns the products whose number of units differs between two license keys, sorted by product number. The list has
+ * at most `QUANTITIES_MAX` products.
+ */
 export function quantityChanges(
   before: LicenseKey | undefined,
   after: LicenseKey,

@@ -73,8 +73,9 @@ class PriorityList {
 
 /**
  * The queue of the license check-outs that wait for a pool. Higher priorities go first, and equal priorities go in
- * order of arrival. A request that waits for more units than are free cannot be overtaken. A request blocks no others
- * if it waits because of a rule about its own consumer, or for more units than the pool has in total.
+ * order of arrival. A request that waits for more units than are free blocks the requests behind it that need free
+ * units. A request blocks no others if it waits because of a rule about its own consumer, or for more units than the
+ * pool has in total.
  */
 export class WaitQueue implements PoolQueue {
   /**

@@ -3,8 +3,8 @@ import { type Found, refuse } from '../result.ts'
 import type { Borrow } from './borrowed.ts'
 import { giveBack, loanByTicket } from './lend.ts'
 
-// `license.returnBorrowed` returns a borrowed unit before the loan ends. Any client that has the loan's ticket may do
-// this.
+// `license.returnBorrowed` returns a borrowed license unit before the loan ends. The client must have the loan's
+// ticket, but need not be the one that borrowed the unit.
 
 interface Looked extends Found {
   readonly entry: Borrow

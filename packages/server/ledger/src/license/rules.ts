@@ -9,18 +9,15 @@ import type { RulesRow } from './row-shapes.ts'
 import { fitsPattern, unmapped } from './rule-subjects.ts'
 import { RuleVersions } from './rule-versions.ts'
 
-/**
- * The identity for which a license unit is requested: user, business group, company and host. All objects that belong
- * to one request share the same instance.
- */
+/** The identity for which a license unit is requested: user, business group, company and host. */
 export interface Subject {
   readonly user: string
   readonly group: string
   readonly company: string
   readonly host: string
   /**
-   * True if the unit is for one call to a service, such as an HTTP request, and not for a person. Such a call never
-   * shares a unit, and cannot use a named-user unit.
+   * True if the license unit is for one call to a service, such as an HTTP request, and not for a person. Each such
+   * call is counted separately, and cannot use a named-user unit.
    */
   readonly isRequest?: boolean
   /**

@@ -43,8 +43,8 @@ export class Seat implements Row {
   /** True while the unit is assigned to a named user. */
   assigned = false
   /**
-   * The name of the client that assigned the unit to its named user, for display. Empty if the unit was never assigned,
-   * or was assigned below feature level 3.
+   * The identity or client name of the session that assigned the license unit to its named user, for display. Empty if
+   * the unit was never assigned, or was assigned below feature level 3.
    */
   assignedBy = ''
   /**

@@ -220,8 +220,8 @@ export class Seats {
   }
 
   /**
-   * Removes the assignment of a unit to its named user. The unit becomes free once it is no longer in use and the
-   * waiting time from the license key (`reassignMs`) has passed.
+   * Removes the assignment of a license unit to its named user. The unit becomes free once it is no longer in use and
+   * the waiting time from the license key (`reassignMs`) has passed. A unit that was never used has no waiting time.
    */
   unassign(seat: Seat): void {
     const { pool, subject } = seat
@@ -384,9 +384,9 @@ export class Seats {
   }
 
   /**
-   * Applies new rules to the lingering units of a pool (released units still kept for their consumer). A unit is kept
-   * no longer than the new rules allow, and is freed at once if they exclude its consumer (rule O22 in
-   * docs/internals/invariants.md).
+   * Applies new rules to the lingering units of a pool (released units still kept for their consumer). A time that came
+   * from a `linger` rule is shortened if the new rules give less. A unit is freed at once if the new rules exclude its
+   * consumer (rule O22 in docs/internals/invariants.md).
    */
   obeyRules(pool: Pool): void {
     const { rules, spec } = pool

@@ -46,8 +46,9 @@ export function dividedSequences({ authorized }: Sequences): Terms['sequences'] 
 }
 
 /**
- * Returns the numbers that this cluster has issued, by counter, for its report to the central cluster. If there are too
- * many counters, only the most recently used ones are reported.
+ * Returns the numbers that this cluster has issued in the sequences that it shares with the central cluster, by
+ * counter, for its report to that cluster. If there are too many counters, only the most recently used ones are
+ * reported.
  */
 export function issuedAtSite(sequences: Sequences, terms: Pick<Terms, 'ranges' | 'sequences'>): Reported[] {
   const { ranges } = terms

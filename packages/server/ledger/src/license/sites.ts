@@ -82,7 +82,7 @@ export class Site implements Row<'S', SiteRow> {
 
 /**
  * Identifies one license unit that is lent to a site (a remote cluster). The unit is stored as a loan whose user name
- * has the form `site:NAME/CLUSTER/1`.
+ * has the form `site:<site>/<cluster>/<unit number>`.
  */
 interface SiteUnit {
   readonly site: string

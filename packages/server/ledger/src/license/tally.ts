@@ -48,7 +48,7 @@ export class Tally {
   readonly #grants: GrantTable
   readonly #days: DayLog
   readonly overall = new Overall()
-  /** The number of license units in use, summed over all pools. */
+  /** The number of license units in use, summed over the pools of all products that limit a number of units. */
   units = 0
 
   constructor(

@@ -50,8 +50,8 @@ type Naming = RequestOf<
 >
 
 /**
- * Returns the namespaces of the grant, loan, named-user unit or site that a request refers to. `''` stands for all
- * namespaces.
+ * Returns the namespaces that the caller must be allowed to use, because its request refers to a license grant, loan,
+ * named-user unit or site of these namespaces. `''` stands for all namespaces.
  */
 export function namespacesOfLicense(
   state: State,

@@ -6,7 +6,7 @@ const letters = '0123456789ABCDEFGHJKMNPQRSTVWXYZ'
 
 /**
  * Returns the ticket of a refused check-out, such as `K7Q2-M4PX`. Anyone who has the ticket can see why the user was
- * refused, so it must not be guessable. It is derived from the session's key, which only the session's client has.
+ * refused, so it must not be guessable. It is derived from the session's secret key, which no other client has.
  */
 export function ticketOf(session: Session, denial: number): string {
   const digest = createHash('sha256').update(`ticket ${session.key} ${denial}`).digest()

@@ -5,8 +5,8 @@ import { checkRules, PoolRules } from './rules.ts'
 const shownMax = 20
 
 /**
- * `license.rulesTry` is a dry run of `license.rules`. It returns the grants that the proposed rules would end, and
- * changes nothing.
+ * `license.rulesTry` is a dry run of `license.rules`, and changes nothing. It returns the number of license grants that
+ * the proposed rules would end, and the ids of the first 20.
  */
 export const licenseRulesTry: Read<'license.rulesTry'> = ({ licenses }, { rules }) => {
   const bad = checkRules(rules)

@@ -141,8 +141,8 @@ export class Validity implements Row {
   }
 
   /**
-   * The time at which the license ends, including the keys that follow the current one without a gap. It is 0 if no key
-   * is installed.
+   * The time at which the license ends, including the keys that follow the current one without a gap. While the license
+   * runs on an emergency key, it is the end of that key's day. It is 0 if no key is installed.
    */
   get endMs(): number {
     return this.#endMs
@@ -206,7 +206,7 @@ export class Validity implements Row {
 
   /**
    * Updates the calendar with the time of the members' clocks, and re-evaluates the validity of the license. Returns
-   * true if the calendar accepted the time.
+   * false only if the time is a large forward jump that is not confirmed yet.
    */
   tell(wallMs: number): boolean {
     const isBelieved = this.#calendar.tell(wallMs, this.key !== undefined)

@@ -87,8 +87,8 @@ export function signInOfGrant(grant: Grant): SignIn {
     const request = { op: 'license.lease', owner, product: pool.product, max: units, host } as const
     return { kind: 'lease', id, subject, session, request }
   }
-  // The group that the application named in its check-out is stored only in the seat's consumer key, so read it from
-  // there.
+  // If the product counts by `callerGroup` (the business group that the application named in its check-out), read that
+  // group from the key that identifies the consumer. The grant itself does not store it.
   const at = pool.spec.consumerKey.indexOf('callerGroup')
   const group = (at < 0 ? undefined : seat?.key?.split('\0')[at]) ?? subject.group
   const request: RequestOf<'license.checkout'> = {

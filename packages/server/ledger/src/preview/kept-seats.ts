@@ -20,8 +20,8 @@ export function keepSeat(state: State, kept: KeptSeat, effects: Effects): void {
   const { licenses, core } = state
   const { pool, subject } = kept.seat
   const share = licenses.sites.share(subject.user, pool.product)
-  // Select the loans that still exist at the simulated time. A user's loan ends at its deadline. A site (a remote
-  // cluster) renews its loans, so they last unless the site is allowed no units at all.
+  // Select the loans of a license unit that still exist at the simulated time. A user's loan ends at its deadline. A
+  // site (a remote cluster) renews its loans, so they last as long as the site's share still includes this unit.
   const loans = kept.loans.filter(({ deadlineMs }) => (share ? share.max > 0 : deadlineMs > core.timeMs))
   const before = loans.some(({ isReturned }) => !isReturned) ? askLoan(state, pool, subject) : undefined
   copySeat(state, { ...kept, loans })

@@ -54,8 +54,8 @@ export function* notesOn(licenses: Licenses, holders: Holders, change: LicenseCh
 }
 
 /**
- * Returns a warning for each license rule that matches no known group. The groups come from the license key. If the key
- * has none, the applications name the groups, and only those in use are known.
+ * Returns a warning for each license rule about a business group that matches no known group. The groups come from the
+ * license key. If the key has none, the applications name the groups, and only those in use are known.
  */
 function* groupNotes(licenses: Licenses, { grants, waiters }: Holders): Steps<Note[]> {
   const { catalog, book, core } = licenses

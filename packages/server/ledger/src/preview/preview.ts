@@ -26,7 +26,10 @@ export interface PreviewOptions {
 
 export interface PreviewRun {
   readonly ok: true
-  /** The response that the previewed command would give if no license unit were in use. */
+  /**
+   * The response that the previewed command would give if no license unit were in use. It is empty for a change of the
+   * license rules.
+   */
   readonly answer: Value
   /** The generator that computes the preview in small steps. The real ledger may apply entries between two steps. */
   readonly steps: Steps

@@ -90,8 +90,8 @@ export class Scratch {
   }
 
   /**
-   * Applies a license change to the temporary ledger, and returns the command's result. New rules take effect only
-   * after {@link applyRules}.
+   * Applies a license change to the temporary ledger, and returns the command's result. New license rules are only
+   * validated and stored; they take effect after {@link applyRules}.
    */
   apply(change: LicenseChange): Result {
     const { state } = this

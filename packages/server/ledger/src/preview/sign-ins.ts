@@ -110,9 +110,9 @@ export class SignIns {
   }
 
   /**
-   * Sorts the license grants into the order of sign-ins that causes the most refusals. Queries come first, because they
-   * take no unit. Holders with a choice of products come next, because they may take the only product of another
-   * holder. Leases come last, and take the remaining units.
+   * Sorts the license grants into an order of sign-ins that is likely to cause the most refusals. Queries come first,
+   * because they take no unit. Holders with more products to choose from come earlier, because they may take the only
+   * product of another holder. Leases come last, and take the remaining units.
    */
   *#inWorstOrder(grants: readonly Grant[], ruled: SignInOrder['ruled']): Steps<Grant[][]> {
     const { catalog } = this.#state.licenses

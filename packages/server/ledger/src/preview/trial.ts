@@ -87,8 +87,8 @@ function* simulateOrder(
 }
 
 /**
- * Copies into the preview's temporary ledger the license units that stay in use while their users are signed out: those
- * of loans, of named users and of sites.
+ * Copies into the preview's temporary ledger the license units that stay in use while their users are signed out. These
+ * units are borrowed, assigned to a named user, lent to a site, or still kept for their last user (lingering).
  */
 function* keepSeats(
   state: State,
@@ -129,8 +129,8 @@ function* occupy(licenses: Licenses, { grants, kept }: Holders, effects: Effects
 }
 
 /**
- * Records whether a holder would lose the license unit that it has. Only rules take a unit away: a new rule that
- * excludes the holder, or an `idle` rule.
+ * Records whether a holder would lose the license unit that it has. In a preview, only rules take a unit away: a new
+ * rule that excludes the holder, or an `idle` rule.
  */
 function checkLoss(
   { catalog, grants }: Licenses,
