@@ -18,8 +18,8 @@ import type { RangeToCount } from './task.ts'
 // has counted in that database's table `tranca_numbers`.
 
 /**
- * The limit on the size of the sample of a table's oldest numbers. The sample is small, because every check of the
- * table counts its rows.
+ * The sample of a table's oldest numbers ends at most this many numbers after its first one, so it has up to 101. A
+ * range with letters is not cut. The sample is small, because every check of the table counts its rows.
  */
 const OLDEST_MAX = 100n
 
@@ -120,8 +120,8 @@ function oldestOf({ core }: State, { value: { oldest } }: Database, report: Repo
     confirmed: { counter, generation },
     from,
   } = first
-  // Only a range of digits is cut to `OLDEST_MAX` numbers. A part of a range with letters could match no row, because
-  // the table's collation may order letters differently.
+  // Shorten the sample of the table's oldest numbers only if its range consists of digits. A part of a range with
+  // letters could match no row, because the table's collation may order letters differently.
   const limit = (hasSureOrder(first) && advance(from, OLDEST_MAX, counter.sequence.spec.digits)) || first.to
   return { counter: counter.tableKey, from, to: limit < first.to ? limit : first.to, generation }
 }

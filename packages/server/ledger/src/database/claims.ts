@@ -112,8 +112,8 @@ export class Claims {
   }
 
   /**
-   * Returns the counters whose largest claim (a number that a client reported as committed) comes from the given
-   * database, sorted by key.
+   * Returns the claims (numbers that clients reported as committed) of each counter whose largest undismissed claim
+   * comes from the given database, sorted by key.
    */
   of(namespace: string, database: number): Claimed[] {
     return [...this.table.in(namespace).values()]

@@ -44,8 +44,8 @@ export const databaseShape = rowOf({
   namespace: text,
   id: count,
   /**
-   * The ledger's order number when this database was first seen. Of two databases, the earlier one has the smaller
-   * number.
+   * The ledger's order number (a value that only grows) when this database was first seen. It shows which of two
+   * databases came first.
    */
   order: count,
   client: text,
@@ -84,7 +84,9 @@ export const databaseShape = rowOf({
   isEmptied: flag,
   twinMs: optional(ms),
   aheadMs: optional(ms),
-  /** The id of an earlier database that has drawn numbers from the same counter as this database. */
+  /**
+   * The id of an earlier database that has drawn numbers for the same sequence, company and branch as this database.
+   */
   first: optional(count),
   isAccepted: flag,
 

@@ -125,7 +125,10 @@ export class Databases {
     for (const alias of [former, ...this.#aliasesOf(former)]) this.change(alias, { aliasOf: to.id })
   }
 
-  /** Clears the warnings about a database, because an administrator has read and accepted them. */
+  /**
+   * Clears the warnings that a database shares a counter, was emptied, or has marker rows of unknown origin, because an
+   * administrator has read and accepted them.
+   */
   accept(database: Database): void {
     const { first, emptied } = database.value
     this.change(database, {

@@ -81,11 +81,14 @@ export interface Report {
     | { readonly counter: string; readonly value: string; readonly isNew: boolean; readonly isFound: boolean }
     | undefined
   /**
-   * True if the table has rows of the oldest numbers that earlier checks found. Undefined if no check has found a
-   * number yet.
+   * True if the table has rows of the oldest numbers that earlier checks found. Undefined if the check had no sample of
+   * these numbers, and no other sign that the table was emptied again.
    */
   readonly hasOldest: boolean | undefined
-  /** True if the table has the row of a number that an earlier check recorded as lost. */
+  /**
+   * True if the table has the row of a number that an earlier check recorded as lost. Each step of a check samples only
+   * one of the lost numbers.
+   */
   readonly hasLost: boolean
   readonly numbers: readonly Counted[]
 }

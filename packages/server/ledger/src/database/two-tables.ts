@@ -70,8 +70,8 @@ export function isDatabase(state: State, database: Database, report: Report, sta
   // the client itself committed the latest number and cannot find it any more.
   if (latest && (latest.isFound ? latest.isNew || hasLost : database.latest?.session === observer.session))
     return true
-  // If the checked table is on a database server that no check has reported before, assume a failover to that server.
-  // Its table then counts as the real database.
+  // If the checked table is on a database server that no recent accepted check has reported, assume a failover to that
+  // server. Its table then counts as the real database.
   if (!servers.includes(observer.timeline)) return true
   // If the same session made the last check and cannot find the mark (marker row) that it inserted then, its table is
   // the real database, which has lost rows, and not a copy.

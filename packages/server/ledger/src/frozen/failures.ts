@@ -7,8 +7,8 @@ import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from './rollbacks.ts'
 /** A free number is skipped after it has failed this many times, if a larger number has been used in the meantime. */
 const FAILURES = 5
 /**
- * The lower count of failures after which a free number is skipped, if other evidence, such as a duplicate key, also
- * suggests that a document has the number.
+ * The lower count of failures after which a free number may be skipped, if other evidence, such as a duplicate key,
+ * also suggests that a document has the number.
  */
 const FAILURES_OF_SUSPECT = 2
 /**
@@ -19,13 +19,13 @@ const SEARCH_CYCLE = 256
 
 export const failuresField = record({
   /**
-   * The count of failures since the counter's last confirmation. Failures of numbers that are already being skipped are
-   * not counted.
+   * The count of failures since the counter's last confirmation or jump. Failures of numbers that are already being
+   * skipped are not counted, and neither are most rollbacks of batches and most losses of a holder.
    */
   inARow: count,
   /**
-   * The count of rounds of failures since the counter's last confirmation. Failures with no new reservation between
-   * them count as one round, because their numbers were reserved at the same time.
+   * The count of rounds of failures since the counter's last confirmation or jump. Failures with no new reservation
+   * between them count as one round, because their numbers were reserved at the same time.
    */
   rounds: optional(count),
   /** True if a number has been reserved since the counter's last counted failure. */

@@ -15,15 +15,18 @@ const HEAP_SHARE = 0.4
  */
 const HEADROOM = 1.1
 /**
- * A namespace may use at most this factor times the memory that is still free. So the first namespace that grows
- * without limit is stopped at 80% of the memory budget.
+ * A namespace with one kind of data may use at most this factor times the memory that is still free. So the first
+ * namespace that grows without limit is stopped at about 80% of the memory budget.
  */
 const FREE_MEMORY_FACTOR = 4
-/** The share of the memory budget that is reserved for existing namespaces. New namespaces may not use it. */
+/**
+ * The share of the memory budget that is kept for existing namespaces when many small namespaces fill the rest. New
+ * namespaces are then refused.
+ */
 const RESERVE_SHARE = 0.05
 /**
- * The kinds of data that are freed when their session ends. They get extra memory when the budget is nearly full,
- * because existing counters and administrative commands need them.
+ * The kinds of data that are normally freed when their session ends. They get extra memory when the budget is nearly
+ * full, because existing counters and administrative commands need them.
  */
 const workKinds: ReadonlySet<Kind> = new Set([
   'sessions',
@@ -34,8 +37,8 @@ const workKinds: ReadonlySet<Kind> = new Set([
   'numbers',
 ])
 /**
- * For data that is freed with its session (`workKinds`), at least this share of the memory budget always counts as
- * free.
+ * For data that is freed with its session (`workKinds`), at least this share of the memory budget counts as free, until
+ * the ledger's size reaches `WORK_BUDGET` times the budget.
  */
 const WORK_FREE_SHARE = 0.01
 /**

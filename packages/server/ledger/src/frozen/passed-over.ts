@@ -33,8 +33,8 @@ export const runField = record({
    */
   offered: text,
   /**
-   * True if a number from this run of skipped numbers has been confirmed. The run's other numbers are then issued again
-   * without a wait, until one fails.
+   * True after a number from this run of skipped numbers was confirmed, went into doubt or became a gap. The run's
+   * other numbers are then issued again without a wait, until one fails.
    */
   isCleared: flag,
 })

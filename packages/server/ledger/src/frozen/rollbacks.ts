@@ -15,10 +15,7 @@ const ROUNDS = 7
  * of use). Fewer rounds are enough, because an import of documents uses consecutive numbers.
  */
 const ROUNDS_OF_SUCCESSOR = 3
-/**
- * The maximum count of failing numbers that are tracked for one counter, and therefore the most numbers that a
- * reservation skips.
- */
+/** The limit on the failing numbers whose failures are counted for one counter. */
 export const NUMBERS_MAX = 32
 /**
  * After this many rollbacks without a confirmation, the counter counts as failing, because no number seems to work. At
@@ -32,7 +29,7 @@ export const FAILING_AFTER = TRIAL_AFTER + NUMBERS_MAX
 const CYCLE = 200
 
 export const rollbacksField = record({
-  /** The count of rollbacks since the counter's last confirmation. */
+  /** The count of rollbacks since the counter's last confirmation or jump. */
   inARow: count,
   /**
    * The tracked numbers with their counts of rollbacks, in ascending order. `isInUse` means that the counter jumped

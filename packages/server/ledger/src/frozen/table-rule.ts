@@ -23,8 +23,8 @@ export function isDatabaseAtLevel7(
   // since the last check. It is also the real database if the client itself committed the latest number and cannot find
   // it any more: the database has then lost that row.
   if (latest && (latest.isFound ? latest.isNew : database.latest?.session === observer.session)) return true
-  // The table is on a database server that no check has seen before. Assume that this server has taken over as the real
-  // database.
+  // The checked table is on a database server that no recent accepted check has reported. Assume that this server has
+  // taken over as the real database.
   if (!servers.includes(observer.timeline)) return true
   // The same session made the previous check of the table, and cannot find the marker row of that check any more. So
   // the table is the real database, which has lost data, and not a copy.

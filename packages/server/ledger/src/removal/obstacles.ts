@@ -88,8 +88,8 @@ function checkOpenNumbers({ sequences }: State, counter: Counter): Refusal | und
     const { value, owner } = [...reserved.values()].reduce((first, one) =>
       one.order < first.order ? one : first,
     )
-    // The session that reserved this number has ended, and the number is about to go into doubt. So report the obstacle
-    // as `inDoubt`.
+    // The session that reserved this number has ended, and the number may be about to go into doubt. So report the
+    // obstacle as `inDoubt`.
     if (owner.session.isEnding) return obstacleAt(key, 'inDoubt')
     return obstacleAt(key, 'reserved', {
       from: value,

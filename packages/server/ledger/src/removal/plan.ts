@@ -15,8 +15,8 @@ import {
   willBeRemoved,
 } from './selection.ts'
 
-// The read `sequence.removal` shows what a removal would delete, and exports the records of it, page by page. One page
-// covers at most `stepMax` rows or records, or one counter that has more.
+// The read `sequence.removal` shows what a removal would delete, and exports the records of it, page by page. A page
+// ends at the latest when it has covered `stepMax` or more rows or records.
 
 const NAMES_MAX = 5
 /**

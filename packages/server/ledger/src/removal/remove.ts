@@ -23,8 +23,9 @@ import {
   willBeRemoved,
 } from './selection.ts'
 
-// The operation `sequence.remove` deletes one batch of at most `stepMax` rows or records of closed sequences. Each row
-// is checked for obstacles again, because unsettled numbers and gaps may have changed while the records were exported.
+// The operation `sequence.remove` deletes one batch of rows of closed sequences. A batch has at most `stepMax` rows or
+// records, unless a single row is larger. Each row is checked for obstacles again, because unsettled numbers and gaps
+// may have changed while the records were exported.
 
 type Request = RequestOf<'sequence.remove'>
 

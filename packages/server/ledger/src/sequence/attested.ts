@@ -90,8 +90,8 @@ export class Attestations {
   }
 
   /**
-   * Stores the digest of an audit report, unless it is already stored. Then deletes the oldest digest if it has expired
-   * or, below feature level 7, if there are too many.
+   * Stores the digest of an audit report, unless it is already stored. After adding one, deletes the oldest digest if
+   * it has expired (from feature level 7 on), or if there are too many (below that level).
    */
   add(
     digest: string,

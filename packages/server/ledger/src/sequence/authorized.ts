@@ -136,8 +136,8 @@ export interface NoAuthorizedNumber {
 }
 
 /**
- * Chooses the next number of a counter that has authorized ranges: the smallest free (returned) number of a valid
- * range, or else a new number. Returns the cause if no number can be issued.
+ * Chooses the next number of a counter that has authorized ranges: a free (returned) number of a valid range, by
+ * default the smallest, or else a new number. Returns the cause if no number can be issued.
  *
  * @param next the first number that the counter has not issued yet; undefined if the counter has run out of numbers
  */
@@ -205,9 +205,9 @@ function expiredFree(ranges: readonly AuthorizedRange[], free: FreeNumbers, day:
 }
 
 /**
- * Returns the smallest free (returned) number that lies in an authorized range that is valid on `day`. A free number
- * outside all ranges stays free, because the tax authority may still turn out to have authorized it, or an
- * administrator may declare it as a gap.
+ * Returns the first free (returned) number that `choose` picks from the local cluster's authorized ranges that are
+ * valid on `day`; undefined if there is none. A free number outside all ranges stays free, because the tax authority
+ * may still turn out to have authorized it, or an administrator may declare it as a gap.
  */
 function firstUsable(
   ranges: readonly AuthorizedRange[],

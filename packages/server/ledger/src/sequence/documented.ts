@@ -60,8 +60,8 @@ export const sequenceDocumented: SessionCommand<'sequence.documented', Looked> =
 
 /**
  * Removes the numbers of `range` from the counter's open gap records, because documents have these numbers. A record is
- * open if it was never filed with the tax authority, or was rejected or reopened. Returns the parts that it has
- * removed.
+ * open if it was never filed with the tax authority, or was rejected or reopened. Records of unauthorized numbers are
+ * not changed. Returns the removed parts.
  */
 function removeFromOpenGaps(state: State, { client }: Session, counter: Counter, range: Range): Range[] {
   const { core } = state

@@ -27,14 +27,14 @@ export class Doubt implements Row {
   /** The wall-clock time at which the number went into doubt, in milliseconds since the epoch. */
   readonly sinceMs: number
   /**
-   * True if the number was in doubt when the cluster was restored to an earlier state. Lost log entries may have
-   * settled the number and issued it again, so the number must never become free.
+   * True if the number was in doubt when its counter was put on hold because the cluster had lost log entries, as in a
+   * restore. These entries may have settled the number and issued it again, so the number must never become free.
    */
   isRestored = false
   readonly prefix: string | undefined
   /**
-   * The application database whose table shows whether this number was committed. It is undefined after the document
-   * was sent out, because then the database is not enough evidence.
+   * The application database whose table shows whether this number was committed. It is undefined if no database can
+   * settle the number, for example because the number was reserved without one or its document was sent out.
    */
   binding: Binding | undefined
   /**

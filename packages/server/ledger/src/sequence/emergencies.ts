@@ -200,8 +200,8 @@ export class Emergencies {
   }
 
   /**
-   * Counts the counters that are stopped by an unresolved emergency report (`unsettled`), and the numbers that may be
-   * on two documents (`issuedTwice`).
+   * Counts the unresolved reports of invalid emergency numbers (`unsettled`), and the numbers that may be on two
+   * documents (`issuedTwice`). Each unresolved report stops a sequence for one company and branch.
    */
   counts(): { readonly unsettled: number; readonly issuedTwice: number } {
     const counts = { unsettled: 0, issuedTwice: 0 }

@@ -6,8 +6,8 @@ import type { Counter, Reservation } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { FAILURES_MAX } from './suspects.ts'
 
-// This file counts how often the next number of a counter has been rolled back. The counts do not change the order in
-// which numbers are issued. `stops/failing-counters.ts` uses them to report a failing counter.
+// This file counts how often the next number of a counter has been rolled back. `stops/failing-counters.ts` uses the
+// counts to report a failing counter.
 
 export type RollbackCause = RequestOf<'sequence.rollback'>['cause']
 
@@ -24,8 +24,9 @@ export function setFailing({ core, withFailing }: Sequences, counter: Counter, f
 }
 
 /**
- * Counts one more failure (rollback or lost holder) of a reserved number. Call it after the number has been added to
- * the free numbers again.
+ * Handles a failure (rollback or lost holder) of a reserved number. The counter keeps counts only for its smallest
+ * failing number, and does not count rollbacks of a batch. Call it after the number has been added to the free numbers
+ * again.
  */
 export function countFailure(
   sequences: Sequences,
@@ -60,8 +61,9 @@ export function countFailure(
 }
 
 /**
- * Makes the counter skip its failing number if that number is below `largest` and has failed more than once. Clients of
- * earlier releases report their largest used number in order to get past a smaller number that keeps failing.
+ * Makes the counter skip its failing number if that number is below `largest`, and has failed more than once with a
+ * violated unique key or without a stated cause. Clients of earlier releases report their largest used number in order
+ * to get past a smaller number that keeps failing.
  */
 export function passOverBelow(sequences: Sequences, counter: Counter, largest: string): void {
   const failing = failingOf(counter)

@@ -36,8 +36,7 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     ) {
       return refuse('notFree', { name, from, to })
     }
-    // Skip the memory check for a number in doubt, because deleting the doubt frees as much memory as the new gap
-    // record needs.
+    // Skip the memory check for a number in doubt, because the new gap record replaces the record of the doubt.
     const full = doubt === undefined ? sequences.core.namespaces.check(session.namespace, 'gaps') : undefined
     return full ?? { ok: true, counter, doubt }
   },

@@ -23,9 +23,9 @@ const REPORTED_MS = 7 * 24 * HOUR_MS
 const UTC_OFFSET_DEFAULT = -180
 
 /**
- * Records the settings in a client's definition (`want`) that differ from the existing sequence and are therefore
- * ignored. An empty prefix or the default UTC offset is no difference, because the program then leaves that setting to
- * the administrator.
+ * Records a warning if the prefix in a client's definition (`want`) differs from the existing sequence and is therefore
+ * ignored. In a sequence with periods, the start value and UTC offset are compared too. An empty prefix or the default
+ * UTC offset is no difference, because the program then leaves that setting to the administrator.
  */
 export function noteIgnoredSettings(
   core: Core,

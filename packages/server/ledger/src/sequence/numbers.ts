@@ -8,8 +8,8 @@ import { holesOf } from './stranded.ts'
 type Run = ResultOf<'sequence.numbers'>['runs'][number]
 
 /**
- * The number of runs (ranges of numbers with the same state) in one page of the response. A page of this size fits into
- * one protocol frame.
+ * The count of runs (ranges of numbers with the same state) at which a page of the response ends. A page of this size
+ * fits into one protocol frame.
  */
 const RUNS_MAX = 5_000
 

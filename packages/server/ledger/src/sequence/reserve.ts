@@ -21,10 +21,10 @@ import { Reservation } from './sequence.ts'
 import { type CounterLookup, nextFree, nextFreeIn } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
-// The operation `sequence.reserve` reserves the smallest free (returned) number of a counter, or else a new number. The
-// owner holds the number until it is confirmed or rolled back, its document is sent out, the owner ends, or the TTL
-// expires (rule O18 in docs/internals/invariants.md). If the counter has authorized ranges, the number comes from one
-// of them.
+// The operation `sequence.reserve` reserves a free (returned) number of a counter, normally the smallest, or else a new
+// number. The owner holds the number until it is confirmed or rolled back, its document is sent out, the owner ends, or
+// the TTL expires (rule O18 in docs/internals/invariants.md). If the counter has authorized ranges, the number comes
+// from one of them.
 
 interface Looked extends Found {
   readonly place: CounterLookup

@@ -12,8 +12,8 @@ import { Doubt } from './doubts.ts'
 import { lostReason } from './jump.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 
-// The operation `sequence.rollback` gives back a reserved number that was not used, so that the next reservation gets
-// it. A number in doubt is given back only with evidence that no document has it (rule O25 in
+// The operation `sequence.rollback` gives back a reserved number that was not used. Normally, the number becomes free
+// and is issued again. A number in doubt is given back only with evidence that no document has it (rule O25 in
 // docs/internals/invariants.md), or on a report from the database for which it was reserved.
 
 export const sequenceRollback: SessionCommand<'sequence.rollback', SettlementTarget> = {

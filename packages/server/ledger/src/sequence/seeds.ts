@@ -7,10 +7,10 @@ import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
 import { type CounterLookup, placeOf, type Sequences, scopeOf } from './sequences.ts'
 
-// A seed is a program's last used number, after which a new counter begins. Programs send their seed with every
+// A seed is a program's last used number, after which a new counter begins. A program may send its seed with every
 // request, and each period has a new counter. So a seed that is known from an earlier period of the same company and
 // branch is ignored, unless the request names the period. Any other seed may be on a document of the new period, so it
-// is applied, and the administrator is warned.
+// is applied. The administrator is warned if an applied seed may come from an earlier period.
 
 const SEEDS_MAX = 16
 

@@ -110,8 +110,8 @@ function lowAfter({ warnBelow, width, digits }: SequenceSpec): string {
 
 /**
  * The counter of one sequence for one company, branch and period. The row key is `c/<key>`.
- * Invariant: each number up to `last` is confirmed, unless it is reserved, free, in a gap record or in doubt, or was in
- * use before the counter began. So confirmed numbers need no memory.
+ * Invariant: in a gapless sequence, each number up to `last` is confirmed, unless it is reserved, free, in a gap record
+ * or in doubt, or was in use before the counter began. So confirmed numbers need no memory.
  */
 export class Counter implements Row {
   readonly sequence: Sequence
@@ -136,7 +136,10 @@ export class Counter implements Row {
    * seeds.
    */
   seeds: Seeds | undefined
-  /** The wall-clock time at which the counter's last number most recently increased. */
+  /**
+   * The wall-clock time at which the counter's last number most recently increased. It is recorded only for gapless
+   * sequences, from feature level 7 on.
+   */
   movedMs: number | undefined
   monthEnds: MonthEnds | undefined
   /**
@@ -313,8 +316,8 @@ export type Filing = NonNullable<GapRecord['filing']>
 /**
  * A gap record: a range of numbers that the counter will not issue, with the reason. The row key is
  * `g/<counter>\0<id>`.
- * The record is deleted if the jump that caused it is undone, or if a report of emergency numbers replaces it. It is
- * also deleted with its counter, by `sequence.remove` or, in a test namespace, by `sequence.copy`.
+ * A record can be split, replaced or deleted later, for example if the jump that caused it is undone, or if documents
+ * turn out to have its numbers.
  */
 export class Gap implements Row {
   readonly counterKey: string

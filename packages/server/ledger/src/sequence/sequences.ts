@@ -674,7 +674,7 @@ export function nextNew(counter: Counter | undefined, spec: SequenceSpec): strin
 
 /**
  * Returns the free (returned) number that the next reservation gets; undefined if it should get a new number. Free
- * numbers that keep failing are skipped, unless the counter has run out of new numbers.
+ * numbers that keep failing are skipped between their retries, unless the counter has run out of new numbers.
  */
 export function nextFree(counter: Counter | undefined): string | undefined {
   if (counter === undefined || (counter.failures ?? counter.rollbacks) === undefined)
@@ -686,7 +686,8 @@ export function nextFree(counter: Counter | undefined): string | undefined {
 
 /**
  * Returns the free (returned) number in `from`..`to` that the next reservation gets; undefined if it should get a
- * larger number. Free numbers that keep failing are skipped, except in a chained sequence, which must keep its order.
+ * larger number. Free numbers that keep failing are skipped between their retries. From feature level 7 on, a chained
+ * sequence skips none, because it must keep its order.
  */
 export function nextFreeIn(
   { free, failures, rollbacks, sequence }: Counter,

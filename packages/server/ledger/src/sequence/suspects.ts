@@ -6,7 +6,7 @@ import { namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 
 /**
- * A free number whose holder was lost is skipped after this many later holders have failed to use it. Below feature
+ * A free number whose holder was lost may be skipped after this many later holders have failed to use it. Below feature
  * level 7, the number is set aside (put in doubt) instead.
  */
 export const FAILURES_MAX = 3

@@ -10,8 +10,8 @@ import type { Sequences } from './sequences.ts'
 // This file migrates the counters when the cluster's feature level rises.
 
 /**
- * Migrates all counters, partly in a background job. Call it when the feature level has risen from `before` to its
- * current value.
+ * Migrates the counters, partly in a background job. Call it when the feature level has risen from `before` to its
+ * current value. From level 7 on, the counters need no further migration.
  */
 export function upgradeCounters(state: State, before: number): void {
   const { core, sequences } = state

@@ -72,8 +72,9 @@ export class RefusedRequests {
   }
 
   /**
-   * Stores a refused request if only an administrator can fix the cause. Returns true if the refusal was stored and
-   * does not repeat a known one.
+   * Stores a refused request for a number or license if only an administrator can fix the cause. Requests from test
+   * installations and test namespaces are ignored. Returns true if the refusal was stored and does not repeat a known
+   * one.
    */
   note(sessionId: number, command: CommandRequest, refusal: Refusal): boolean {
     if (RETENTION_MS_BY_CAUSE[refusal.cause] === undefined) return false
@@ -100,7 +101,8 @@ export class RefusedRequests {
 
   /**
    * Returns the stored refused requests that would be refused again now for the same cause. Deletes the requests that
-   * would not, and those that have expired.
+   * would not, and those that have expired. A refusal because a chained sequence has an unfinished document is returned
+   * only after it has been repeated for `CHAIN_STUCK_MS`.
    */
   lasting(wallMs: number): RefusedRequest[] {
     for (const [key, refused] of this.#all) {
