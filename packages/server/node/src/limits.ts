@@ -1,8 +1,8 @@
 import { limits as wireLimits } from '@tranca/protocol'
 
 /**
- * The limits of one cluster member. Each limit on a queue, frame, retry or list has a name in this object. Sizes are in
- * bytes, and times are in milliseconds.
+ * The named limits of one cluster member, such as those on queues, frames, retries and lists. Sizes are in bytes, and
+ * times are in milliseconds.
  */
 export const limits = {
   /** The maximum number of hardlocks (USB or TPM keys) of one member. */
@@ -19,7 +19,7 @@ export const limits = {
   hardlockOtherMs: 10_000,
   /**
    * The minimum time between two challenges to one hardlock (USB or TPM key), so that other members cannot keep the
-   * device busy.
+   * device busy. The first challenges, which this member needs to become eligible as leader, do not wait.
    */
   hardlockPauseMs: 200,
   /**
@@ -54,8 +54,8 @@ export const limits = {
   hardlockMessageSizeMax: 1_024,
   hardlockQuestionsPerMinute: 10,
   /**
-   * The number of wrong responses after which another member's hardlock (USB or TPM key) is not challenged for
-   * `hardlockQuarantineMs`.
+   * The number of consecutive wrong responses after which another member's hardlock (USB or TPM key) is not challenged
+   * for `hardlockQuarantineMs`.
    */
   hardlockFailuresMax: 5,
   hardlockQuarantineMs: 600_000,
@@ -67,8 +67,8 @@ export const limits = {
    */
   handOverNoteIntervalMs: 3_600_000,
   /**
-   * The maximum size of a Raft entry that batches the commands of one event loop turn (docs/internals/requests.md, "How
-   * a request flows").
+   * The maximum total size of the commands that are batched into one Raft entry. A larger command gets an entry to
+   * itself (docs/internals/requests.md, "How a request flows").
    */
   entrySizeMax: 1024 * 1024,
   /**
@@ -176,7 +176,8 @@ export const limits = {
     namedMax: 100,
     /**
      * The maximum total size of the lock names that a report of stuck locks lists for one holder, after the holder's
-     * first lock. The names must fit into a command line that people paste.
+     * first lock. Above it, the report gives only their number. The names must fit into a command line that people
+     * paste.
      */
     namesSizeMax: 3_000,
   },
@@ -284,13 +285,13 @@ export const limits = {
   distrustMsMin: 1_000,
   distrustMsMax: 60_000,
   /**
-   * The maximum number of connections to the port for members. Each other member needs one connection, and one more for
-   * a snapshot.
+   * The maximum number of connections to the port for members, not counting those of relayed clients. Each other member
+   * needs one connection, and one more for a snapshot.
    */
   peerConnectionsMax: 256,
   /**
    * The minimum time between two queries about the logs of the other members. A member repeats the query while it
-   * suspects that another member has lost entries, because until then it accepts nothing from a leader.
+   * rejects a leader that may lack some of the member's entries.
    */
   historyAskMs: 1_000,
   /**
@@ -600,8 +601,8 @@ export const limits = {
   /** The maximum number of events kept in memory, so that a client can resume a watch (subscription to events). */
   watchEventsMax: 65_536,
   /**
-   * The maximum number of retries on one connection that may wait for the result of the same `session.call` (a command
-   * sent for an HTTP client's session).
+   * The maximum number of requests on one connection that may wait for the result of the same `session.call` (a command
+   * sent for an HTTP client's session). A further retry drops the oldest request.
    */
   callsPerWaitMax: 16,
   /**

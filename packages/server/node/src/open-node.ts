@@ -81,8 +81,8 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
   try {
     node = new Node(parts)
   } catch (error) {
-    // The data directory is damaged or was written by a newer version. Close the storage, so that a repair tool can
-    // open the directory.
+    // The member could not be constructed, for example because its data is damaged or was written by a newer version.
+    // Close the storage, so that a repair tool can open the data directory.
     await storage.close()
     throw error
   }

@@ -12,13 +12,13 @@ const entryShape = record({
   atMs: ms,
   isRevoked: flag,
   /**
-   * The number of times that an administrator has changed `isRevoked`. A restore uses it to decide which of two states
-   * of a credential is newer.
+   * The number of times that an administrator has changed `isRevoked`, not counting revocations of the whole client
+   * name. A restore uses it to decide which of two states of a credential is newer.
    */
   changes: count,
   /**
-   * The key id of the certificate authority that signed this certificate. Absent until a client has presented the
-   * certificate.
+   * The key id of the certificate authority that signed this certificate. Absent for a token, and until a client has
+   * presented the certificate.
    */
   issuer: optional(text),
 })

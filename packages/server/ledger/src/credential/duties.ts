@@ -6,9 +6,9 @@ import { hexOf } from '../session/open.ts'
 import { withEntry } from './client.ts'
 
 /**
- * Records the certificate or token that a client has presented, and links it to the client's session. This never lifts
- * a revocation: the leader may have accepted the client just before the revocation was applied, and the session is then
- * ended.
+ * Records the certificate or token that a client has presented, if there is space, and links it to the client's
+ * session. This never lifts a revocation: the leader may have accepted the client just before the revocation was
+ * applied, and the session is then ended.
  */
 export const credentialSeen: Duty<'credential.seen'> = (state, request) => {
   const { core, credentials, sessions } = state

@@ -4,8 +4,8 @@ import type { Read } from '../operation.ts'
 import { hasEnded } from './client.ts'
 
 /**
- * The limit on the credentials in one page of the list. It keeps the response within one frame, however many
- * credentials each client name has.
+ * A page of the list of clients ends once it has at least this many credentials. That keeps the response within one
+ * frame, however many credentials each client name has.
  */
 const CREDENTIALS_MAX = 2_000
 const NAMES_MAX = 250

@@ -89,7 +89,7 @@ export const hardlockStruck: Duty<'hardlock.struck'> = (
 
 /**
  * Records whether the current leader has a hardlock (USB or TPM key). If the license key requires one, the leader must
- * prove it with a signature.
+ * prove it with a signature, from feature level 3 on.
  */
 export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, proof }) => {
   const { hardlocks, licenses, sessions, waiters } = state

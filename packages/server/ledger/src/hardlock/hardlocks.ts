@@ -50,8 +50,9 @@ export class Hardlocks implements Row {
    */
   readonly struck = new Set<string>()
   /**
-   * The cluster time since which the leader has had no hardlock (USB or TPM key). At `missingEndsMs`, the cluster stops
-   * granting anything. Both are 0 while the hardlock is not missing.
+   * The cluster time since which the leader has had no hardlock (USB or TPM key). At `missingEndsMs`, the grace period
+   * ends, and the cluster stops granting locks, codes, permits and numbers. Both are 0 while the hardlock is not
+   * missing.
    */
   missingSinceMs = 0
   missingEndsMs = 0
@@ -136,7 +137,7 @@ export class Hardlocks implements Row {
 
   /**
    * True if the leader of the current term has not proved its hardlock (USB or TPM key) yet. That matters only if the
-   * license key requires one.
+   * license key requires one. Always false below feature level 3, which has no proofs.
    */
   get isUnproved(): boolean {
     return this.needsProofs && this.provedTerm !== this.#term
@@ -182,16 +183,16 @@ export class Hardlocks implements Row {
   }
 
   /**
-   * True if the hardlock (USB or TPM key) has been missing for longer than the grace period. The cluster then grants
-   * nothing, not even locks or numbers.
+   * True if the hardlock (USB or TPM key) has been missing for the whole grace period. The cluster then also refuses
+   * new requests for locks, codes, permits and numbers.
    */
   get isOver(): boolean {
     return this.isMissing && this.#core.timeMs >= this.missingEndsMs
   }
 
   /**
-   * True if waiting requests get no grants either, because the hardlock (USB or TPM key) has been missing beyond the
-   * grace period. They keep their places in the queues until a leader has a hardlock.
+   * True if waiting requests get no grants, because the hardlock (USB or TPM key) has been missing beyond the grace
+   * period. They keep their places in the queues until a leader has a hardlock. Always false below feature level 3.
    */
   get isOverForWaiters(): boolean {
     return this.isOver && this.needsProofs

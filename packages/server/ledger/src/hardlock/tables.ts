@@ -15,8 +15,8 @@ const shape = rowOf({
   /** The serial numbers of the hardlocks that an administrator has declared lost. Absent if there are none. */
   struck: optional(list(text)),
   /**
-   * The challenges and public keys with which the next leader's hardlock is checked. Absent if no leader has stored
-   * one.
+   * The challenges and public keys with which the next leader's hardlock (USB or TPM key) is checked. Absent if no
+   * leader has stored one since the license key last changed.
    */
   verifiers: optional(list(record({ challenge: text, publicKey: text }))),
   /**

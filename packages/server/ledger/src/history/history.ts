@@ -10,8 +10,8 @@ import { type Target, Trail, type TrailRow } from './trail.ts'
 /** The largest share of the stored history lines that lines about refused requests may take. */
 const REFUSALS_SHARE = 1 / 4
 /**
- * Refusals that exceed their share of the history are only counted. A line with their total is written after this
- * interval, or as soon as there is space.
+ * Refused requests that exceed their share of the history are only counted. A line with their total is written as soon
+ * as there is space. Without an export server, the line is also due after this interval.
  */
 const REFUSAL_TOTAL_INTERVAL_MS = 86_400_000
 /**
@@ -25,8 +25,8 @@ const BATCHES_MAX = 32
  */
 const LATE_MS = 1_000
 /**
- * The limit on the characters in one page of history lines. At three bytes per character, a page still fits into one
- * frame.
+ * A page of history lines ends once it has at least this many characters. At three bytes per character, a page still
+ * fits into one frame.
  */
 const PAGE_LENGTH_MAX = 250_000
 
@@ -98,8 +98,8 @@ export type HistoryView = Pick<History, 'target' | 'delivery' | 'after' | 'list'
 /**
  * The audit trail: the events of the cluster, and who caused them. It keeps the last `historyMax` lines, and up to
  * `unsentMax` lines that the export server has not received yet. In addition, each of three classes keeps `historyMax`
- * lines, so that no class pushes another out: incidents, member starts and leader changes, and all other lines. Each
- * command writes its own line after it has succeeded:
+ * lines, so that no class pushes another out: incidents, member starts and leader changes, and all other lines. An
+ * audited command writes its own line after it has succeeded:
  *
  * @example
  * take({ history }, session, { reason }) {

@@ -13,7 +13,10 @@ import { limits } from '../limits.ts'
 export class ElectionDelay {
   readonly #electionTick: number
   readonly #logger: Pick<Logger, 'info'>
-  /** The term of the leader whose messages are overdue now, or undefined if the leader is on time. */
+  /**
+   * The term of the leader if it has been silent for at least `slowLeader.afterElections` election timeouts. Reset to
+   * undefined when a leader's message arrives.
+   */
   #lateTerm: number | undefined
   /** The number of remaining ticks during which the leader is treated as slow, and gets a longer election timeout. */
   #slowTicks = 0

@@ -54,8 +54,8 @@ export class Failover implements Part {
   }
 
   /**
-   * Handles the loss of a member's process or of its whole machine. If that member was the leader, starts an election
-   * at once.
+   * Handles the loss of a member's process or of its whole machine. If that member was the leader, this node becomes a
+   * candidate in its turn, if it may lead, without waiting for the election timeout.
    */
   gone(id: NodeId, what: 'process' | 'machine' = 'process'): void {
     const replica = this.#context.replica()

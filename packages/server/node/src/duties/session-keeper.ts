@@ -93,8 +93,8 @@ export class SessionKeeper {
   }
 
   /**
-   * Extends the deadline of every session by `ms`, the time for which this process was paused. The clients are not
-   * responsible for that silence (rule O1 in docs/internals/invariants.md).
+   * Gives every session up to `ms` more time before its TTL runs out, because this process was paused for that long.
+   * The clients are not responsible for that silence (rule O1 in docs/internals/invariants.md).
    */
   forgive(ms: number): void {
     const nowMs = this.#clock.nowMs()
@@ -104,8 +104,8 @@ export class SessionKeeper {
   }
 
   /**
-   * Returns the sessions whose clients have been silent for longer than the TTL. Each session is returned only once,
-   * unless it is resumed or renewed through `opened`.
+   * Returns the sessions whose clients have been silent for longer than the TTL, and whose minimum lifetime is over.
+   * Each session is returned only once, unless it is resumed or renewed through `opened`.
    */
   expired(): { session: number; generation: number }[] {
     const now = this.#clock.nowMs()

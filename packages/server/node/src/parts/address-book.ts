@@ -9,7 +9,10 @@ export interface MemberEntry {
   /** The address at which clients connect to this member. */
   readonly client: string
   readonly drained: boolean
-  /** The wall-clock time at which the member was drained (set to avoid leadership, for maintenance). */
+  /**
+   * The wall-clock time at which the member was drained (set to avoid leadership, for maintenance). 0 if the member is
+   * not drained.
+   */
   readonly drainedMs: number
   /**
    * The duration of the member's drain (the time in which it avoids leadership). 0 means until an administrator ends
@@ -103,7 +106,7 @@ export class AddressBook {
     return member && { node: leader, address: member.client, name: member.name }
   }
 
-  /** Returns the addresses of all members to which clients can connect. */
+  /** Returns the client address (where clients connect) of every member, whether or not the member is running. */
   clientAddresses(): readonly string[] {
     return this.all().map((member) => member.client)
   }

@@ -8,7 +8,7 @@ type Labelled = Iterable<readonly [labels: Readonly<Record<string, string>>, val
 
 /**
  * The Prometheus metrics of one member, named in the terms of the product. Each part (component) registers its own
- * metrics. Values are read only on a scrape, so monitoring does not slow down writes (rule O19 in
+ * metrics. Gauges are computed only on a scrape, so monitoring does not slow down writes (rule O19 in
  * docs/internals/invariants.md).
  */
 export class Metrics {

@@ -16,11 +16,11 @@ export type ListenWithRetry = <T>(address: string, open: () => Promise<T>) => Pr
 /**
  * A part is one component of a running member, such as sessions, clients, licenses or backups. A part implements the
  * hooks for the events that it needs. The member calls each hook on all parts, in the order of the list in
- * `assembly/assemble.ts`, and depends on nothing but these hooks.
+ * `assembly/assemble.ts`.
  *
- * Hooks are called synchronously, in the event loop turn of the event, and must not throw. Errors of asynchronous work
- * go to `context.fail`, which stops the member, or to the log. A part registers its metrics in its constructor, with
- * `context.metrics`.
+ * Hooks are called synchronously, in the event loop turn of the event. They must not throw, except where a hook's
+ * comment allows it. Errors of asynchronous work go to `context.fail`, which stops the member, or to the log. A part
+ * registers its metrics in its constructor, with `context.metrics`.
  *
  * @example
  * // A lamp that is lit at the leader, and never at two members at once. It goes out by itself after `lifeMs`, and is
@@ -99,7 +99,7 @@ export interface Part {
   event?(event: LedgerEvent): void
   /** Called when the ledger produces the result of a client's command that was waiting, for example for a lock. */
   answered?(session: number, id: number, result: Result): void
-  /** Called on every member when a lock request has ended without getting the lock. */
+  /** Called on every member when a lock request has ended without getting the lock, because another owner holds it. */
   lockMissed?(miss: LockMiss): void
   /** Called on every member after the ledger has applied a duty (a command that the leader itself proposed). */
   applied?(command: DutyRequest, result: Result): void

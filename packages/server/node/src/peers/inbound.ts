@@ -26,7 +26,10 @@ export interface InboundPorts {
   readonly runs: CurrentRuns
   readonly keepAliveTiming: KeepAliveTiming
   hello(): Hello
-  /** Throws unless the connection's TLS certificate belongs to the member `id`. */
+  /**
+   * Throws unless the connection's TLS certificate belongs to the member `id`. Does nothing if the members use no
+   * certificates.
+   */
   prove(stream: Stream, id: number): void
   /**
    * Registers the member id that a connecting process claims. Throws if the id is not in the list of members and too
@@ -76,8 +79,8 @@ interface InboundConnection {
 }
 
 /**
- * Handles the connections that other members opened to this member. Messages are only read from these connections. The
- * member writes only handshake responses and keep-alive frames to them.
+ * Handles the connections that other members opened to this member. This member receives Raft messages on these
+ * connections, but sends its own on its outgoing connections.
  */
 export class Inbound {
   readonly #ports: InboundPorts

@@ -1,8 +1,9 @@
 import type { Stream } from '../environment/transport.ts'
 
 /**
- * Combines the frames for one member within one event loop turn into one write, and keeps their order. Each write costs
- * a packet, its acknowledgment, and a wake-up of the other process.
+ * Holds back the frames for one member that are not urgent, and sends them in order with the next write, or at the end
+ * of the event loop turn. Each separate write would cost a packet, its acknowledgment, and a wake-up of the other
+ * process.
  */
 export class Outbox {
   readonly #stream: Pick<Stream, 'write'>

@@ -58,8 +58,8 @@ export class Paths {
   }
 
   /**
-   * True if the member has responded to recent pings on some network path. An open connection alone proves nothing,
-   * because it stays open for a while after a cable is pulled.
+   * True if the member is connected on some network path that has at most `lateBeats` unanswered pings. An open
+   * connection alone proves nothing, because it stays open for a while after a cable is pulled.
    */
   get answers(): boolean {
     return this.#links.some((link) => link.isAccepted && link.behind <= limits.lateBeats)

@@ -67,8 +67,8 @@ export class Peers implements Part {
   }
 
   /**
-   * Returns a warning for each redundant network path that does not work. The members are still connected, but the next
-   * cable failure would disconnect one.
+   * Returns a warning for each address on which this member cannot listen yet, and for each broken network path to a
+   * member that is still connected on another path. The next cable failure could disconnect a member.
    */
   warnings(): Sentence[] {
     const deaf = [...this.#missing].map(([address, reason]) =>

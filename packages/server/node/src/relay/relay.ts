@@ -6,8 +6,8 @@ import { FrameKind, peerFrames } from '../peers/frames.ts'
 export interface RelayPorts {
   readonly clock: Pick<Clock, 'after'>
   /**
-   * Called if the connection to the leader ends or times out before the leader has responded. This follower then
-   * responds to the client itself.
+   * Called if the connection to the leader ends or times out before the leader has responded, and before any further
+   * frame of the client was forwarded. This follower then responds to the client's `hello` itself.
    */
   failed(): void
   /**

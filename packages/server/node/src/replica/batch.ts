@@ -40,10 +40,7 @@ export function itemSize(item: BatchItem): number {
   return (item.kind === 'client' ? CLIENT_HEAD_SIZE : DUTY_HEAD_SIZE) + item.bytes.length
 }
 
-/**
- * Encodes the commands `items[from..to)` as the data of one Raft log entry. This is the only time that a request's
- * bytes are copied before they reach the log.
- */
+/** Encodes the commands `items[from..to)` as the data of one Raft log entry. */
 export function encodeBatch(
   items: readonly BatchItem[],
   range: { from: number; to: number },

@@ -3,8 +3,8 @@ import { asV2, type ChangeType, type ConfChange, type NodeId } from '@tranca/raf
 import { dutyBytes } from './duty-bytes.ts'
 
 /**
- * Builds a Raft membership change. Its `context` carries the matching ledger command, so that the ledger's list of
- * members and the Raft configuration change in the same step.
+ * Builds a Raft membership change. Its `context` carries the matching ledger command, if one is given, so that the
+ * ledger's list of members and the Raft configuration change in the same step.
  */
 function change(type: ChangeType, nodeId: NodeId, command?: DutyRequest): ConfChange {
   return {

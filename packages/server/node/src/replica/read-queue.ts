@@ -86,7 +86,7 @@ export class ReadQueue {
     return this.#ready.length === 0
   }
 
-  /** Fails all pending reads, because this member is not the leader any more. */
+  /** Fails all pending reads. Called when this member stops, or is not a serving leader. */
   fail(): void {
     if (this.#size === 0) return
     const confirmed = this.#ready

@@ -224,7 +224,7 @@ export class Replica {
     return this.#leadership
   }
 
-  /** True once this leader has applied the first entry of its own term. */
+  /** True while this member is the leader and has applied the first entry of its own term. */
   get isServing(): boolean {
     return this.#serving
   }
@@ -324,9 +324,8 @@ export class Replica {
 
   /**
    * Queues a duty (a command that the leader itself creates) for the Raft log. A duty that needs a higher feature level
-   * than the cluster has is rejected, because some members could not read it; the caller retries until the level allows
-   * it. A duty is also rejected if this member is not the leader, because it would stay queued and be executed whenever
-   * the member leads again.
+   * than the cluster has is rejected, because some members could not read it. A duty is also rejected if this member is
+   * not the leader, because it would stay queued and be executed whenever the member leads again.
    *
    * @returns whether the duty was queued
    */
@@ -380,8 +379,8 @@ export class Replica {
   }
 
   /**
-   * Schedules the Raft loop for the end of this event loop turn. Every external event that changes the Raft state ends
-   * by calling this.
+   * Schedules the Raft loop for the end of this event loop turn. Call this method after changing the Raft state, so
+   * that the resulting writes and messages are processed.
    */
   schedule(): void {
     if (this.#scheduled || this.#stopped) return

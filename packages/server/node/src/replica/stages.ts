@@ -64,8 +64,8 @@ export class Stages {
   }
 
   /**
-   * Records the replication time and the execution time of an applied entry with `count` commands. Raft returned the
-   * entry as committed at `startedMs`.
+   * Records the replication time and the execution time of an applied entry with `count` commands. The leader began to
+   * apply the entry at `startedMs`.
    */
   applied(count: number, proposedMs: number, startedMs: number): void {
     const nowMs = this.#clock.nowMs()
