@@ -30,7 +30,7 @@ import { traced } from './tracing.ts'
 import { Watch, type WatchHost, type WatchOptions, watchRequest } from './watch.ts'
 
 export interface AdminOptions extends ConnectOptions {
-  /** The time limit for each request that does not pass its own `deadlineMs`. Default: 10 s. */
+  /** The time limit for each request to the leader that does not pass its own `deadlineMs`. Default: 10 s. */
   readonly deadlineMs?: number
   /** The idle time after which the connection to the leader is checked with a ping. Default: 10 s. */
   readonly keepAliveMs?: number
@@ -48,7 +48,7 @@ export type NodeReport =
 export type NodeStatus = ResultOf<'status'>['status']
 export type NodeHealth = ResultOf<'health'>['health']
 
-/** The names of the operations that can be sent without a session. */
+/** The names of the operations that `Admin.request` can send. None of them needs a session. */
 export type AdminOperationName = Exclude<
   AdminName | ReadName | LocalName | 'session.begin',
   'hello' | 'watch.start' | 'watch.stop' | 'backup.read' | 'node.alarms' | 'node.password' | 'mark.show'
@@ -444,8 +444,8 @@ export class Admin {
           )
           return
         }
-        // The node is no longer the leader, and the request is safe to repeat: it was not executed, or it is a read.
-        // Mark the request as unsent, so that it is sent to the next leader.
+        // The node is no longer the leader. Mark the request as unsent, so that it is sent to the next leader. An
+        // administrative command reaches this line only if it was not executed.
         pending.sentMs = -1
         this.#maybeLeaveDeposedLeader()
         return

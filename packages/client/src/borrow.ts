@@ -9,13 +9,16 @@ export interface BorrowOptions extends CallOptions {
    * the license key assigns to the product.
    */
   readonly group?: string | undefined
-  /** The time at which the borrowing ends, as a Date or in epoch milliseconds. At most 90 days ahead. */
+  /**
+   * The time at which the borrowing ends, as a Date or in epoch milliseconds. At most 90 days ahead, and not after the
+   * end of the license.
+   */
   readonly until: Date | number
 }
 
 /**
  * A license unit that is lent to a user for offline work. The borrowing does not depend on an owner or a session, and
- * ends at the time that was requested.
+ * ends at the requested time at the latest.
  */
 export class Borrowed {
   /**

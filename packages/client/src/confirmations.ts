@@ -36,12 +36,12 @@ interface Ports {
 }
 
 /**
- * Sends a session's confirmations of committed numbers in the background. A confirmation is attached to the next
- * reservation request for the same counter, so each document costs only one command. If the process dies before that,
- * the table `tranca_numbers` still records the commit.
+ * Sends a session's confirmations of committed numbers in the background. While numbers are reserved in quick
+ * succession, a confirmation is attached to the next reservation request for the same counter, so each document costs
+ * only one command. If the process dies before that, the table `tranca_numbers` still records the commit.
  *
- * The session itself cannot observe the delay: its other commands are sent after the pending confirmations, and its
- * reads wait until these have been answered.
+ * Apart from such reservations, the session's commands are sent after the pending confirmations, and its reads wait
+ * until these have been answered.
  */
 export class Confirmations {
   readonly #ports: Ports

@@ -111,8 +111,8 @@ export class BadAnswerError extends TrancaError {
 }
 
 /**
- * The error for an administrative command whose connection broke after the command was sent. The command may or may not
- * have been executed.
+ * The error for an administrative command that may or may not have been executed. After the command was sent, the
+ * connection broke or the node stopped being the leader.
  */
 export class OutcomeUnknownError extends TrancaError {
   constructor(operation: string, cause: unknown) {

@@ -2,9 +2,9 @@
  * The client library for the sessions, locks, licenses, semaphores, code reservations and sequences of a Tranca
  * cluster. It handles failovers itself. A program starts by creating a {@link Connector}.
  *
- * Every error is a {@link TrancaError} with a stable `code`. For a refusal by the cluster, the code is the cause
- * (`held`, `timeout`, `deadlock`, ...). The client's own codes are `sessionLost`, `aborted`, `deadline`, `closed`,
- * `outstandingExceeded`, `invalid`, `unreachable`, `outcomeUnknown`, `badAnswer` and `compacted`.
+ * A failed request throws a {@link TrancaError} with a stable `code`. For a refusal by the cluster, the code is the
+ * cause (`held`, `timeout`, `deadlock`, ...). The client's own codes include `sessionLost`, `aborted`, `deadline`,
+ * `closed`, `outstandingExceeded`, `invalid`, `unreachable`, `outcomeUnknown`, `badAnswer` and `compacted`.
  */
 
 import './disposal.ts'

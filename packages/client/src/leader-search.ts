@@ -53,8 +53,9 @@ export interface SearchOwner {
    */
   isIdle?(): boolean
   /**
-   * Returns the time until which the search for a leader stays passive: it listens on its open connections to
-   * followers, but sends no pings and opens no connections. If the time changes, call the search's `start`.
+   * Returns the time until which the search for a leader stays passive, provided that a standby connection to a
+   * follower is open. A passive search only listens: it sends no pings and opens no connections. If the time changes,
+   * call the search's `start`.
    */
   passiveUntilMs?(): number | undefined
 }
@@ -392,8 +393,8 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Handles a node's report of which node is the leader. Dials the reported leader immediately if there is no
-   * connection to it yet.
+   * Handles a node's report of which node is the leader. If there is no connection to the reported leader yet, dials it
+   * immediately, unless too many attempts at its address have failed.
    */
   #follow(hint: LeaderHint): void {
     if (this.#leader !== undefined && this.#leader.node === hint.node) return

@@ -113,8 +113,8 @@ class HeldUnits extends Held {
   /** The id of this grant in the cluster, as the operation `license.grants` lists it. */
   readonly grant: number
   /**
-   * The number of the product whose units were granted. If a feature was requested, this is the first product in the
-   * feature's list that had a free unit.
+   * The number of the product whose units were granted. If a feature was requested, this is the product that the
+   * cluster chose from the feature's list.
    */
   readonly product: number
   /** The number of license units that the consumer uses after this grant. For a lease, the number of leased units. */

@@ -63,7 +63,10 @@ export interface Limits {
    * leader. After this time, the client reconnects to that node.
    */
   readonly hintGraceMs: number
-  /** The period after a planned leader hand-over in which the client dials only the announced new leader. */
+  /**
+   * How long the client postpones new connection attempts when an open connection will reveal the next leader. That is
+   * a connection to the successor announced in a hand-over, or a standby connection to a follower.
+   */
   readonly handOverMs: number
   /**
    * How long a client with standby connections waits for the members to report the next leader, before it pings them or

@@ -48,8 +48,8 @@ export interface AcquireLeaseOptions extends CallOptions {
 export class LockLease {
   readonly names: readonly string[]
   /**
-   * The key that identifies the holder of the lease. With this key and the same lock names, another process that has
-   * the same client name can renew or release the lease.
+   * The key that identifies the holder of the lease. With this key and the same lock names, another process can renew
+   * or release the lease. If the cluster requires credentials, both processes must authenticate under the same name.
    */
   readonly key: string
   readonly #caller: Caller
@@ -89,8 +89,7 @@ export class LockLease {
    * If the same key already holds the lease, the duration starts again. After an error other than a refusal, the lease
    * may be held; call {@link release} to end it.
    *
-   * @throws RefusedError `held`, `timeout`, `lockDelay`; `levelTooLow` while a member runs an older version than this
-   *   client
+   * @throws RefusedError `held`, `timeout`, `lockDelay`; `levelTooLow` if the cluster is below feature level 8
    */
   async acquire(durationMs: number, given: AcquireLeaseOptions = {}): Promise<void> {
     checkOptions('lock.acquire', given, '{ waitMs }')

@@ -154,9 +154,11 @@ export interface LockOptions extends CallOptions, NameScope {
    *
    * If false, the call also waits for other tasks of the same owner, such as a second request of one user. The lock
    * calls of those tasks, re-entrant or not, wait for this lock too. So a task that holds a non-reentrant lock and
-   * requests the same name again waits for itself. A deadlock that involves such a lock is detected if the lock was
-   * taken with `withLock`. If it was taken with `lock`, the wait ends after `waitMs`, or fails with `deadlock` after 10
-   * s if there is no `waitMs`.
+   * requests the same name again waits for itself, and gets no `deadlock` error.
+   *
+   * The cluster detects a deadlock between owners that involves such a lock if the lock was taken with `withLock`. If
+   * it was taken with `lock`, the deadlocked wait ends after `waitMs`, or fails with `deadlock` after 10 s if there is
+   * no `waitMs`.
    */
   readonly reentrant?: boolean
 }

@@ -24,7 +24,10 @@ interface Attempt {
  * session's resources.
  */
 export class LostSessionCloser {
-  /** True once the cluster has closed the lost session, or has reported that the session does not exist. */
+  /**
+   * True once the cluster has closed the lost session, or has given another final response, for example that the
+   * session does not exist.
+   */
   isDone = false
   readonly #settings: ConnectSettings
   readonly #session: Lost

@@ -81,7 +81,10 @@ export interface SessionOptions extends ConnectOptions {
   readonly riskMs?: number
   /** How long other clients must wait for this session's locks after the session has died. At most 60 s. Default: 0. */
   readonly lockDelayMs?: number
-  /** The limit on reservations of record codes (keys of new ERP records). At most 100,000. Default: 20. */
+  /**
+   * The limit on record codes (keys of new ERP records) that the session has reserved at one time. At most 100,000.
+   * Default: 20.
+   */
   readonly codesMax?: number
   /** How long `close` waits for the cluster's response. Default: 5 s. */
   readonly closeTimeoutMs?: number

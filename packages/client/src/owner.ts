@@ -70,8 +70,8 @@ export class Owner {
   }
 
   /**
-   * Acquires a lock without waiting. Returns undefined if another owner has the lock. To find out which owner that is,
-   * call `lock(name, { waitMs: 0 })` and read the error.
+   * Acquires a lock without waiting. Returns undefined if the lock is held, or is still blocked after its holder's
+   * session died (`lockDelay`). To find out which owner holds it, call `lock(name, { waitMs: 0 })` and read the error.
    */
   async tryLock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock | undefined> {
     try {
@@ -139,8 +139,8 @@ export class Owner {
 
   /**
    * Checks out a license unit for an ERP module (`{ module: 7 }`), a feature (by name) or a product (by number). For a
-   * feature, the products in its list are tried in order. If the same consumer already has a unit, the new grant shares
-   * that unit.
+   * feature, the products in its list are tried in order. If the product is counted per consumer (such as a user) and
+   * that consumer already has a unit, the new grant normally shares that unit.
    *
    * @throws RefusedError `exhausted`, another cause for refusing a license, or `timeout`. The detail explains the
    *   refusal with `tried` (the products, with used and total units), `rule`, `holders`, `queued`, `place` and

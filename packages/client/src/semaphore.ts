@@ -112,8 +112,8 @@ export class Semaphore {
   }
 
   /**
-   * Deletes a permanent semaphore as soon as none of its permits are in use. Returns false if the semaphore does not
-   * exist or was not permanent.
+   * Deletes a permanent semaphore as soon as it has no holder and no waiting request. Returns false if the semaphore
+   * does not exist or was not permanent.
    */
   delete(options: CallOptions = {}): Promise<boolean> {
     return this.#caller.call({ op: 'semaphore.delete', name: this.name }, options, (result) => result.deleted)

@@ -24,7 +24,7 @@ export interface SequenceOptions {
   /**
    * The largest number that is already in use, without its prefix. A new counter starts after this value, and an
    * existing counter ignores it. If `period` is not given, the counter of a new period (such as a new year) also
-   * ignores a value that belongs to an earlier period, so that the numbering restarts.
+   * ignores a value that the cluster recognizes as a number of an earlier period, so that the numbering restarts.
    */
   readonly seedIfAbsent?: string
 }
@@ -36,8 +36,10 @@ export interface SequenceOptions {
 export interface SequenceTerms extends Omit<SequenceOptions, 'spec'> {
   readonly spec?: Partial<SequenceSpec>
   /**
-   * A function that checks whether a stored document already has the given number. The client calls it after the
-   * database transaction that used the number has failed. If it returns true, the number is not issued again.
+   * A function that checks whether a stored document already has the given number. The client calls it when the
+   * number's database transaction did not commit, except for numbers that are rolled back together as a block. If it
+   * returns true, the client asks the cluster to set the number aside instead of issuing it again. The cluster does so
+   * from feature level 8 on, while the counter has fewer than 1,000 numbers in doubt.
    */
   readonly hasDocument?: (number: SequenceNumber) => boolean | PromiseLike<boolean>
 }
@@ -170,7 +172,7 @@ export class Reservation extends Held implements SequenceNumber {
   }
 
   /**
-   * Reports that the reserved number was not used, so that the next reservation gets it.
+   * Reports that the reserved number was not used. The cluster then normally frees the number for a later reservation.
    *
    * @param options.evidence a text that proves that no valid document has the number; required after {@link depart}
    * @param options.database the id of the database that has recorded the reservation as aborted
@@ -181,9 +183,9 @@ export class Reservation extends Held implements SequenceNumber {
       readonly evidence?: string
       readonly database?: number
       /**
-       * Why the document with this number failed. `numberStored`: you have found a stored document with this number, so
-       * the number is set aside instead of being issued again. `keyViolated`: a unique key was violated, perhaps by
-       * this number. `other`: the number is not the cause.
+       * Why the document with this number failed. `numberStored`: you have found a stored document with this number,
+       * and ask the cluster to set the number aside instead of issuing it again. `keyViolated`: a unique key was
+       * violated, perhaps by this number. `other`: the number is not the cause.
        */
       readonly cause?: 'numberStored' | 'keyViolated' | 'other'
     } = {},
@@ -222,11 +224,14 @@ export class Reservation extends Held implements SequenceNumber {
   }
 }
 
-/** A number in doubt: its document was sent, but whether the document was accepted has not been reported yet. */
+/**
+ * A number in doubt: the cluster counts it as neither used nor free. For example, its document was sent, but whether
+ * the document was accepted has not been reported yet.
+ */
 export class NumberInDoubt extends Reservation {
   /** The key of the document, as the sender passed it to `depart`. It may be empty. */
   readonly document: string
-  /** The name of the client that sent the document with this number. */
+  /** The name of the client that reserved this number or sent its document. */
   readonly client: string
   /**
    * The time since which the number has been in doubt (neither confirmed nor rolled back), in epoch milliseconds of the
@@ -352,9 +357,9 @@ export class Sequence {
   }
 
   /**
-   * Returns this sequence's numbers that are in doubt (sent on a document, with no outcome reported) for this company
-   * and branch. The list includes numbers of processes that have ended. Ask the receiver of each document for the
-   * outcome, and then confirm the number or roll it back.
+   * Returns this sequence's numbers that are in doubt (neither used nor free) for this company and branch, and for the
+   * period if one was given. The list includes numbers of processes that have ended. Find out whether a valid document
+   * has each number, and then confirm the number or roll it back.
    */
   async inDoubt(options: CallOptions = {}): Promise<NumberInDoubt[]> {
     const { company, branch, period } = this.scope
@@ -408,7 +413,7 @@ export class Sequence {
 
   /**
    * Advances the counter like {@link ensureAtLeast}, but is refused with `backwards` if the counter has already passed
-   * `value`.
+   * `value`, unless that number is free or still reserved.
    */
   set(value: string, reason: string, options: CallOptions = {}): Promise<ResultOf<'sequence.set'>> {
     const { spec } = this.#creationFields

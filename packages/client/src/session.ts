@@ -25,7 +25,7 @@ import { KeepRunning, unrefClock, unrefTransport } from './unref.ts'
 
 /**
  * The session of one client process with the cluster. The session keeps itself alive and reconnects to each new leader.
- * It ensures that every request is executed once and answered once, however often connections break.
+ * It sends unanswered requests again after a broken connection, and no command is executed twice.
  */
 export class Session extends EventEmitter<SessionEvents> implements Caller {
   readonly namespace: string

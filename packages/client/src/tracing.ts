@@ -49,7 +49,7 @@ export function inBackground(caller: Caller): Caller {
 /**
  * Starts a tracing span for a request, and returns `settle` wrapped so that it ends the span. The span lasts from the
  * call to the response, across all retries and leaders. A refusal is recorded as an attribute, not as an error. The
- * span contains no names of locks or users.
+ * span's attributes contain no names of locks or users.
  */
 export function traced(tracer: Tracer | undefined, op: string, settle: Settle): Settle {
   if (tracer === undefined) return settle

@@ -4,8 +4,8 @@ import type { Grant, GrantStatus, LicenseOptions, Wanted } from '../license.ts'
 import type { Session } from '../session.ts'
 
 /**
- * A license grant that stays held while the cluster is unreachable. After each outage, the license is checked out from
- * the cluster again.
+ * A license grant that stays held while the cluster is unreachable. If its session was lost, or the license was granted
+ * without the cluster, the license is checked out again when the cluster returns.
  */
 export class EmergencyAwareGrant {
   readonly owner: string
@@ -64,7 +64,7 @@ export class EmergencyAwareGrant {
 
   /**
    * The reason why the license was lost, or undefined if it was not lost. `expired` means that the day of the emergency
-   * key is over.
+   * key is over, or that the cluster refused a new check-out because its license key has expired.
    */
   get lossReason(): HeldLossReason | undefined {
     return this.#lossReason

@@ -25,8 +25,8 @@ export class EmergencyAwareSession extends EventEmitter<EmergencyEvents> {
   }
 
   /**
-   * The current session with the cluster, for the calls that emergency mode does not support. The session ends with the
-   * next outage, and is undefined while the cluster is unavailable.
+   * The current session with the cluster, for the calls that emergency mode does not support. Undefined unless `status`
+   * is `cluster`. Do not store the session, because a lost session is replaced by a new one.
    */
   get session(): Session | undefined {
     return this.status === 'cluster' ? this.#emergency.sessions.latest : undefined

@@ -117,8 +117,8 @@ export class EmergencyDatabase {
 
   /**
    * Binds a sequence to the application's database for emergency mode, once the given transaction has ended. Does
-   * nothing if this process has already bound it. A sequence can be bound only when it exists, and this transaction may
-   * have just created it by drawing its first number.
+   * nothing if the option `sequences` does not list the sequence, or if this process has already bound it. A sequence
+   * can be bound only when it exists, and this transaction may have just created it by drawing its first number.
    */
   afterDraw(session: Session, transaction: Transaction, name: string): void {
     const { table } = transaction

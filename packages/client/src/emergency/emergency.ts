@@ -66,13 +66,14 @@ export interface EmergencyOptions {
 
 export interface EmergencyEvents {
   /**
-   * Emitted when emergency mode begins. Licenses are then granted without the cluster, at most until the given time.
+   * Emitted when emergency mode begins, in which licenses are granted without the cluster. `until` is the time at which
+   * the current emergency key expires.
    */
   emergencyBegan: [until: Date]
   /**
-   * Emitted when emergency mode ends. The reason `cluster` means that the cluster responds again, the emergency numbers
-   * are reported, and the licenses were checked out again. The reason `midnight` means that the day of the emergency
-   * key is over.
+   * Emitted when emergency mode ends. The reason `cluster` means that the cluster responds again: either the client has
+   * resumed normal work, or the cluster has refused its session. The reason `midnight` means that the day of the
+   * emergency key is over.
    */
   emergencyEnded: [reason: 'cluster' | 'midnight']
   /**
@@ -238,7 +239,7 @@ export class Emergency {
   }
 
   /**
-   * Tracks a license grant until it ends, so that the license is checked out again after each outage of the cluster.
+   * Tracks a license grant until it ends, so that the license can be checked out again after an outage of the cluster.
    */
   keep(grant: EmergencyAwareGrant): EmergencyAwareGrant {
     this.grants.add(grant)

@@ -150,7 +150,7 @@ function parse(text: string): JournalLine[] {
     const line = JSON.parse(text) as JournalLine | null
     return line !== null && isWhole(line) ? [line] : []
   } catch {
-    // Skip a journal line that is not valid JSON. A power failure has cut it off during the write, so the application
+    // Skip a journal line that is not valid JSON. If a power failure cut the line off during the write, the application
     // never got its number.
     return []
   }

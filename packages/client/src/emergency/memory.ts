@@ -41,8 +41,8 @@ export class Memory {
     try {
       return JSON.parse(readFileSync(this.#fileOf(name), 'utf8'))
     } catch {
-      // The cache file cannot be read, because no folder is configured or the file could not be written. Use the value
-      // in this process's memory instead.
+      // The cache file is missing or unreadable, for example because no folder is configured. Use the value in this
+      // process's memory instead, if there is one.
       const text = this.#written.get(name)
       return text === undefined ? undefined : JSON.parse(text)
     }

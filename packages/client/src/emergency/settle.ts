@@ -10,7 +10,7 @@ export interface NumberReport {
   readonly scope: { readonly company: string; readonly branch: string; readonly period?: string }
   /** The definition of the sequence, in case the cluster does not have the sequence yet. */
   readonly spec?: SequenceSpec | undefined
-  /** The largest number that any process has issued for this counter during the emergency. */
+  /** The largest emergency number of this counter that the reporting process has found, whichever process issued it. */
   readonly last: string
   /** The emergency numbers that are on documents, in ascending order. */
   readonly used: readonly string[]

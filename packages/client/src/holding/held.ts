@@ -8,7 +8,7 @@ import { type HeldLossReason, reasonOf } from './loss.ts'
 export class Held {
   readonly #holding: Holding | undefined
 
-  /** @param holding the tracked state of the grant, or undefined if this program has never held the resource */
+  /** @param holding the tracked state of the grant, or undefined if the session does not track the resource */
   constructor(holding: Holding | undefined) {
     this.#holding = holding
   }

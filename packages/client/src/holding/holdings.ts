@@ -150,9 +150,10 @@ export class Holdings {
   }
 
   /**
-   * Marks the locks and other grants that a request releases as no longer held. This is called when the response
-   * arrives. If the request releases grants of other async tasks (as `owner.release` does), this is also called
-   * earlier, when the request is sent. The second call then covers the grants that arrived in between.
+   * Marks the grants that a request ends as no longer held: a license, reserved numbers, record codes, or everything of
+   * one owner. This is called when the response arrives. If the request releases grants of other async tasks (as
+   * `owner.release` does), this is also called earlier, when the request is sent. The second call then covers the
+   * grants that arrived in between.
    */
   givesUp(request: AnyRequest): void {
     switch (request.op) {
@@ -360,8 +361,8 @@ function slotOf(kind: HeldKind, key: string | number): string {
 const ofOtherCallers = new WeakMap<object, Holdings>()
 
 /**
- * Returns the registry of grants for a caller. A caller that is not a `Session` gets a simple registry that receives no
- * loss events, and only reacts to the caller's abort signal.
+ * Returns the registry of grants for a caller. A caller without the field `holdings` gets a simple registry that
+ * receives no loss events, and only reacts to the caller's abort signal.
  */
 export function holdingsOf(caller: {
   readonly signal: AbortSignal

@@ -21,7 +21,10 @@ export interface LockQueueEntry {
   readonly owner: string
   readonly names: readonly string[]
   readonly form: LockForm
-  /** The fencing tokens of the locks inside whose callbacks (as in `withLock`) this lock call was made. */
+  /**
+   * The fencing tokens of the locks inside whose callbacks (of a non-reentrant `withLock`, or of `chain`) this lock
+   * call was made.
+   */
   readonly within: readonly number[]
   isOverdue?: boolean
   /**

@@ -13,8 +13,9 @@ interface TaskLock {
 }
 
 /**
- * The locks that the current async task holds through nested `withLock` callbacks, with the innermost last. The storage
- * is created on first use, because this code also runs in a browser (the playground), which has no `AsyncLocalStorage`.
+ * The locks that the current async task holds through nested callbacks of a non-reentrant `withLock` or of `chain`,
+ * with the innermost last. The storage is created on first use, because this code also runs in a browser (the
+ * playground), which has no `AsyncLocalStorage`.
  */
 let enclosingLocks: AsyncLocalStorage<readonly TaskLock[]> | undefined
 
@@ -35,8 +36,9 @@ export function runWithin<T>(lock: TaskLock, work: () => T): T {
 }
 
 /**
- * Returns the fencing tokens of this owner's locks that the current async task holds, for the `within` field of a
- * request. Returns undefined if the task holds no lock of this owner.
+ * Returns the fencing tokens of this owner's locks inside whose callbacks (of a non-reentrant `withLock`, or of
+ * `chain`) the current async task runs. They are for the `within` field of a request. Returns undefined if there is no
+ * such lock.
  */
 export function tokensAround(owner: string): number[] | undefined {
   const held = enclosingLocks?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
@@ -44,8 +46,8 @@ export function tokensAround(owner: string): number[] | undefined {
 }
 
 /**
- * Returns the names of this owner's locks that the current async task holds, because it runs inside their callbacks (as
- * in `withLock`).
+ * Returns the names of this owner's locks inside whose callbacks (of a non-reentrant `withLock`, or of `chain`) the
+ * current async task runs.
  */
 export function namesWithin(owner: string): ReadonlySet<string> {
   const held = enclosingLocks?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
