@@ -130,8 +130,9 @@ function checkDistinct({ level }: Core, parts: readonly BundlePart[]): Refusal |
 }
 
 /**
- * Checks that the locks, semaphores and counters of all parts of a bundle (several operations executed as one) together
- * fit within the limit `namesMax`. The check of a single part counts only its own names.
+ * Checks that a bundle (several operations executed as one) fits within the limit `namesMax`. The names of all its
+ * parts are added to the size of the fullest table of locks, semaphores or counters. Each part other than a lock
+ * request counts as one name. The check of a single part counts only its own names.
  */
 function checkNameLimit(
   { locks, semaphores, sequences, core }: State,

@@ -179,8 +179,9 @@ export function examineStart(
 }
 
 /**
- * Returns true if a starting client's table is certainly not a copy of the database. Call it only if the server
- * identity that is stored in the table `tranca_numbers` matches the server on which the client has found the table.
+ * Returns true if the table `tranca_numbers` that a starting client reports is certainly in the real ERP database, and
+ * not in a copy. Call it only if the server identity that is stored in that table matches the server on which the
+ * client has found it.
  */
 function isNoCopy({ value: { checkedBy, servers, replicatedMs } }: Database, report: Report): boolean {
   const { observer, latest } = report

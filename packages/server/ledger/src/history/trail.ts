@@ -4,7 +4,10 @@ import type { Row, RowKey } from '../rows.ts'
 export const trailShape = rowOf({
   target: optional(
     record({
-      /** The id of the history line that recorded the setting of this export server. */
+      /**
+       * The id of the audit line that was written when an administrator configured this destination for the audit
+       * trail.
+       */
       setting: count,
       url: text,
       format: oneOf('syslog', 'json'),

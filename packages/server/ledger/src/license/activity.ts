@@ -8,8 +8,9 @@ import type { Grant } from './grant.ts'
 // when it fires. So the cost of a command does not depend on the number of grants.
 
 /**
- * Returns true if the operation counts as activity for all license grants of its owner. A license operation does not:
- * it keeps only the grant that it names active, because one owner may hold the grants of many users.
+ * Returns true for the operations that count as activity for all license grants of their owner: those on locks,
+ * semaphores, codes and sequences, and bundles. A license operation keeps only the grant that it names active, because
+ * one owner may hold the grants of many users.
  */
 export function isWork(op: string): boolean {
   return ['lock', 'semaphore', 'code', 'sequence', 'bundle'].includes(op.split('.')[0]!)
