@@ -25,7 +25,8 @@ function repository(t: Test, files: Record<string, string>): string {
     written[`packages/a/test/${name}.test.ts`] = text
     written[`packages/a/dist/test/${name}.test.js`] = `import t from '${import.meta.resolve('tap')}'\n${text}`
   }
-  for (const [path, text] of Object.entries({ ...written, 'package.json': '{"type":"module"}' })) {
+  written['package.json'] = '{"type":"module","workspaces":["packages/*"]}'
+  for (const [path, text] of Object.entries(written)) {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }

@@ -15,7 +15,7 @@ const { CLIENTS, operations, startLoad } = await import('./load.ts')
 async function takeCalls(): Promise<Record<string, number>> {
   const calls = { members: 0, protocol: 0, client: 0 }
   for (const { url, functions } of (await inspector.post('Profiler.takePreciseCoverage')).result) {
-    const name = /\/packages\/([\w-]+)\/dist\/src\//.exec(url)?.[1]
+    const name = /\/packages\/(?:server\/|shared\/)?([\w-]+)\/dist\/src\//.exec(url)?.[1]
     // The simulator draws its random numbers from `tool`.
     if (name === undefined || name === 'tool') continue
     const part = name === 'client' || name === 'protocol' ? name : 'members'
