@@ -261,14 +261,15 @@ async function plantCredentials({ authority, dial }: Provider, { asRoot }: Tenan
   await asRoot('credential.revoke', { name: `${B}-revoked`, force: true })
   await asRoot('user.set', { name: `${B}-clerk`, role: 'keyUser', password: `$argon2id$${B}-hash` })
   const daysOf = { ending: 15, ended: 5, revoked: 100 }
-  const greetings = Object.entries(daysOf).map(async ([state, days]) => {
+  // The accepted certificate comes first, because a member forgets a program's refusals when it accepts that program.
+  for (const [state, days] of Object.entries(daysOf)) {
     const pair = await authority.issue(
       { kind: 'client', name: `${B}-${state}` },
       { nowMs: Date.now() - 10 * DAY_MS, days },
     )
     await dial({ ...pair, localAddress: ADDRESS_OF_B }).hello(`${B}-software`)
-  })
-  await Promise.all([...greetings, dial().hello(`${B}-stranger`, 'a wrong token')])
+  }
+  await dial().hello(`${B}-stranger`, 'a wrong token')
 }
 
 async function plantMemory({ send }: Tenant): Promise<void> {
