@@ -25,7 +25,7 @@ from tranca import _contract, _msgpack, _session
 from tranca._line import EVENT, Line, NotReached, frame, host_and_port
 from tranca._search import Search
 
-GOLDEN = os.path.join(HERE, "..", "..", "protocol", "testdata", "golden.json")
+GOLDEN = os.path.join(HERE, "..", "..", "shared", "protocol", "testdata", "golden.json")
 
 
 def from_json(value):
