@@ -57,16 +57,13 @@ t.test('failed tries count, and the errors of faulty documents excuse no sound o
   t.strictSame(rules(once, { documents: [...calm.documents, faulty] }), ['error'])
 })
 
-t.test(
-  'a duplicate of a typed-in number is a new error only if the release drew that number too',
-  async (t) => {
-    const [typedIn, numbers] = [['000002'], ['000002']]
-    const withFirst = (tries: DriverAnswer[]) => [documentsOf(tries)[0]!, ...calm.documents.slice(1)]
-    const build = { typedIn, documents: withFirst([{ ...duplicate, numbers }, stored]) }
-    t.strictSame(rules(build, { typedIn }), [])
-    t.strictSame(rules(build, { typedIn, documents: withFirst([{ ...stored, numbers }]) }), ['error'])
-  },
-)
+t.test('a duplicate is a new error unless its number was typed in', async (t) => {
+  const [typedIn, numbers] = [['000002'], ['000002']]
+  const withFirst = (tries: DriverAnswer[]) => [documentsOf(tries)[0]!, ...calm.documents.slice(1)]
+  const build = { typedIn, documents: withFirst([{ ...duplicate, numbers }, stored]) }
+  t.strictSame(rules(build, { typedIn }), [])
+  t.strictSame(rules({ ...build, typedIn: ['000003'] }, { typedIn: ['000003'] }), ['error'])
+})
 
 t.test('failures after a typed-in number are counted over the same number of invoices', async (t) => {
   const typedIn = ['000002']

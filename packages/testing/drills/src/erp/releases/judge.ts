@@ -124,10 +124,7 @@ function isStored({ tries }: Document): boolean {
 
 function newErrors(release: Outcome, build: Outcome): Difference[] {
   const known = errorsOf(release)
-  // A typed-in number fails on every build that draws it. If the release never drew it, it has no error to compare with.
-  const drawn = release.documents.flatMap(({ tries }) => tries.flatMap(({ numbers = [] }) => numbers))
-  const neverDrawn = build.typedIn.filter((_, at) => !drawn.includes(release.typedIn[at] ?? ''))
-  return [...errorsOf(build, neverDrawn)]
+  return [...errorsOf(build)]
     .filter(([kind]) => !known.has(kind))
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
 }
@@ -135,14 +132,12 @@ function newErrors(release: Outcome, build: Outcome): Difference[] {
 /**
  * One message for each kind of error in a run. An error of a correct invoice is another kind than that of a document meant to fail.
  *
- * @param excused numbers whose duplicate-key errors are left out
+ * The duplicate key of a typed-in number is left out: it fails whichever document draws it, on every build, and
+ * `moreTries` judges how often that happens.
  */
-function errorsOf(
-  { documents, processErrors }: Outcome,
-  excused: readonly string[] = [],
-): Map<string, string> {
+function errorsOf({ documents, processErrors, typedIn }: Outcome): Map<string, string> {
   const counts = ({ numbers = [], message = '' }: DriverAnswer): boolean =>
-    !(/duplicate/i.test(message) && numbers.some((number) => excused.includes(number)))
+    !(/duplicate/i.test(message) && numbers.some((number) => typedIn.includes(number)))
   const ofDocuments = documents.flatMap(({ name, kind, tries }) =>
     tries
       .filter(isFailure)
