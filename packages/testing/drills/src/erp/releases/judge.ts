@@ -124,7 +124,8 @@ function isStored({ tries }: Document): boolean {
 
 function newErrors(release: Outcome, build: Outcome): Difference[] {
   const known = errorsOf(release)
-  return [...errorsOf(build)]
+  // A typed-in number fails whichever document draws it, on every build. `moreTries` judges how often that happens.
+  return [...errorsOf(build, build.typedIn)]
     .filter(([kind]) => !known.has(kind))
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
 }
@@ -132,12 +133,14 @@ function newErrors(release: Outcome, build: Outcome): Difference[] {
 /**
  * One message for each kind of error in a run. An error of a correct invoice is another kind than that of a document meant to fail.
  *
- * The duplicate key of a typed-in number is left out: it fails whichever document draws it, on every build, and
- * `moreTries` judges how often that happens.
+ * @param excused numbers whose duplicate-key errors are left out
  */
-function errorsOf({ documents, processErrors, typedIn }: Outcome): Map<string, string> {
+function errorsOf(
+  { documents, processErrors }: Outcome,
+  excused: readonly string[] = [],
+): Map<string, string> {
   const counts = ({ numbers = [], message = '' }: DriverAnswer): boolean =>
-    !(/duplicate/i.test(message) && numbers.some((number) => typedIn.includes(number)))
+    !(/duplicate/i.test(message) && numbers.some((number) => excused.includes(number)))
   const ofDocuments = documents.flatMap(({ name, kind, tries }) =>
     tries
       .filter(isFailure)
