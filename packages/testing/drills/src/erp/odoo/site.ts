@@ -16,7 +16,7 @@ export const TEMPLATE = 'plain'
 const APPS = 'sale,base_import,drill_work'
 
 const drillAddons = fileURLToPath(new URL('../../../../src/erp/odoo/addons', import.meta.url))
-const releaseProgram = join(clientFolder, '../distribution/dist/src/release-main.js')
+const releaseProgram = join(clientFolder, '../tools/distribution/dist/src/release-main.js')
 
 /** PostgreSQL, a cluster, and Debian's Odoo with the module's archive unpacked. */
 export interface Site extends DrillContext {
