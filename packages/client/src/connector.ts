@@ -15,13 +15,14 @@ import {
 } from './emergency/emergency.ts'
 import { EmergencyOwner } from './emergency/emergency-owner.ts'
 import { type SessionLostError, TrancaError } from './errors.ts'
-import type { Grant } from './license.ts'
+import type { Grant, Wanted } from './license.ts'
 import { delayMaxMs } from './limits.ts'
 import { LockLease, type LockLeaseOptions } from './lock-lease.ts'
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 import { resolveSessionOptions, type SessionOptions, within } from './options.ts'
 import { Owner } from './owner.ts'
 import type { Random } from './random.ts'
+import { Seat, type SeatOptions } from './seat.ts'
 import type { Session } from './session.ts'
 import type { SessionEvents } from './session-events.ts'
 import { SessionSeries } from './sessions.ts'
@@ -129,6 +130,14 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   owner(name: string): Owner {
     if (this.#emergency !== undefined) return new EmergencyOwner(this.#caller, name, this.#emergency)
     return new Owner(this.#caller, name)
+  }
+
+  /**
+   * Creates a handle for a seat: a license that belongs to a user's name for a time, and to no process. Creating the
+   * handle acquires nothing.
+   */
+  seat(wanted: Wanted, options: SeatOptions): Seat {
+    return new Seat(this.#caller, this.#emergency, wanted, options)
   }
 
   /**

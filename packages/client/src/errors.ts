@@ -145,6 +145,8 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'memoryExceeded') return ': an administrator runs tranca doctor, which names what has grown'
   if (cause === 'denied' && Array.isArray(detail.allowed))
     return `: access.rights limits this credential to the namespaces ${detail.allowed.join(', ')}`
+  if (cause === 'busy' && (detail.field === 'sessions' || detail.field === 'leases'))
+    return `: this certificate or token may have ${detail.max} ${detail.field}`
   if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'
   if (takesSpec && cause === 'sequenceHeld')

@@ -102,6 +102,7 @@ export { Owner } from './owner.ts'
 export { type Random, systemRandom } from './random.ts'
 export * from './reconcile/index.ts'
 export { type NameScope, scopedName } from './scoped-name.ts'
+export type { Seat, SeatGrant, SeatOptions } from './seat.ts'
 export type { AcquireOptions, Permits, Semaphore } from './semaphore.ts'
 export type {
   NumberInDoubt,

@@ -4,10 +4,12 @@ export { countBetween, prefixOf } from '@tranca/protocol/internal'
 export { type Dialect, dialects, sessionSqlOf } from './database/dialects.ts'
 export { errorCodes } from './database/driver-errors.ts'
 export { mistakeTexts } from './database/mistake-texts.ts'
+export { LocalSeats } from './emergency/local-seats.ts'
 export { lastMarkOf } from './last-mark.ts'
 export { CLONE_IN_KEY_LEVEL, CREDENTIAL_LIST_LEVEL, MIN_LIFE_LEVEL, REQUEST_LEVEL } from './levels.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'
 export { endLostSession } from './lost-session-closer.ts'
+export { checkEncodable } from './operations.ts'
 export { valueIn } from './reconcile/cells.ts'
 export {
   type CounterName,

@@ -266,6 +266,11 @@ export class SessionBinding {
 
   #onBindRefusal(link: Link, answer: Refusal): void {
     const { cause, detail } = answer
+    // The credential has reached its limit of sessions. The node still leads, so report the refusal to the program.
+    if (cause === 'busy' && detail.field === 'sessions' && this.session === 0) {
+      this.finish(new RefusedError('session.open', cause, detail))
+      return
+    }
     switch (cause) {
       case 'notLeader':
       case 'noLeader':

@@ -83,6 +83,7 @@ export const givesBack: ReadonlySet<string> = new Set<OperationName>([
   'license.returnBorrowed',
   'lock.release',
   'owner.release',
+  'seat.release',
   'semaphore.release',
   'sequence.confirm',
   'sequence.link',

@@ -71,6 +71,30 @@ await t.test('the emergency does not begin while other programs may hold locks o
   await kit.world.until(program.close())
 })
 
+await t.test('in an emergency, a seat is granted each time and journaled once', async (t) => {
+  const { world, cluster, reach } = fakeCluster()
+  for (const node of cluster.nodes) node.isUp = false
+  const folder = t.testdir({ 'today.json': text })
+  const wallMs = () => Date.parse(`${day}T12:00:00Z`)
+  const emergency = { vendorPublicKey: vendor.publicKeyPem, file: join(folder, 'today.json'), wallMs }
+  const tranca = new Connector({ ...reach, namespace: 'test', emergency })
+  const seat = tranca.seat(4_000, { user: 'ana' })
+  t.match(await world.until(seat.acquire(60_000)), { isEmergency: true, isNew: true, product: 4_000 })
+  t.match(await seat.acquire(60_000), { isEmergency: true, isNew: false })
+  t.strictSame([await seat.release(), await seat.release()], [true, false])
+  const lines = [...readLines(unsettledJournals(folder)[0]!)]
+  t.strictSame(
+    lines.map(({ what }) => what),
+    ['license', 'returned'],
+  )
+  await seat.acquire(60_000)
+  cluster.fate = ({ operation }) => (operation.op === 'seat.acquire' ? { refuse: 'exhausted' } : 'pass')
+  for (const node of cluster.nodes) node.isUp = true
+  await world.untilTrue(() => !tranca.isEmergency)
+  await t.rejects(world.until(seat.acquire(60_000)), { code: 'exhausted' }, 'the cluster decides again')
+  await world.until(tranca.close())
+})
+
 await t.test('a connector that the cluster refuses has no emergency, and asks again', async (t) => {
   const { world, cluster, reach } = fakeCluster()
   for (const node of cluster.nodes) node.isUp = false

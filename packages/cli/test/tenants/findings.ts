@@ -22,6 +22,8 @@ const byReason = {
     clientCertificateEnded manyLocksStuck clientsCutOff`,
   'It takes 80,000 sessions or numbers': `
     sessionsNearLimit numbersNearLimit`,
+  'It takes 8,000 sessions or leases of one credential': `
+    clientSessionsNearLimit clientLeasesNearLimit`,
   'The disks of the members went back in time': `
     setBackLess setBackAhead setBackWithoutCounters copyUsed`,
   'About the contract, which all tenants share': `

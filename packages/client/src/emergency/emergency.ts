@@ -23,6 +23,7 @@ import type { Fallback } from './fallback.ts'
 import { FallbackNumbers } from './fallback-numbers.ts'
 import type { EmergencyNumber } from './journal.ts'
 import { JournalSettler } from './journal-settler.ts'
+import { LocalSeats } from './local-seats.ts'
 import { Memory } from './memory.ts'
 import { EmergencyMode } from './mode.ts'
 
@@ -142,6 +143,7 @@ export class Emergency {
   readonly journals: JournalSettler
   readonly database: EmergencyDatabase | undefined
   readonly grants = new Set<EmergencyAwareGrant>()
+  readonly seats = new LocalSeats((owner, event) => this.journals.write(owner, event))
   readonly #closed = new AbortController()
   readonly sessions: SessionSeries
   #closing: Promise<void> | undefined
@@ -392,6 +394,7 @@ export class Emergency {
   #ended(reason: 'cluster' | 'midnight'): void {
     const over = new RefusedError('license.checkout', 'expired', {})
     if (reason === 'midnight') for (const grant of this.grants) grant.end(over)
+    this.seats.clear()
     this.#hooks.events.emit('emergencyEnded', reason)
   }
 

@@ -114,3 +114,11 @@ t.test('what is not checked or not read is said once', async (t) => {
   const partly = { ...cluster(), numbering: { ...numbering, unread: { count: 1, namespace: 'shop' } } }
   t.strictSame([codes(partly), agrees(partly)], [['warn numbersPartlyUnknown'], undefined])
 })
+
+t.test('a credential that is near its limit is named', async (t) => {
+  const near = { namespace: 'shop', principal: 'web', count: 8, max: 10 }
+  const nearLimits = ['principalSessionsMax', 'principalLeasesMax'].map((limit) => ({ ...near, limit }))
+  const text = lines(factsWith({ nearLimits })).join('\n')
+  t.match(text, 'web has 8 sessions, and may have 10')
+  t.match(text, 'web has 8 lock leases, and may have 10')
+})

@@ -26,6 +26,7 @@ import { siteAdd, siteDelegate, siteRemove } from './license/site-admin.ts'
 import { siteGiveBack } from './license/site-give-back.ts'
 import { siteReport } from './license/site-report.ts'
 import { siteTerms } from './license/site-terms.ts'
+import { seatAcquire, seatRelease } from './license/timed-grants.ts'
 import { licenseUnassign } from './license/unassign.ts'
 import { lockAcquire } from './lock/acquire.ts'
 import { lockDowngrade } from './lock/downgrade.ts'
@@ -133,6 +134,8 @@ export const commands: Commands = {
   'license.checkout': licenseCheckout,
   'license.checkin': licenseCheckin,
   'license.renew': licenseRenew,
+  'seat.acquire': seatAcquire,
+  'seat.release': seatRelease,
   'license.metric': licenseMetric,
   'license.emergencyUse': licenseEmergencyUse,
   'license.lease': licenseLease,

@@ -19,6 +19,12 @@ import type { ClaimsRow } from './wait/claims.ts'
 // queue) on each resource that it asks for, and is granted when all its claims are free. So a request for resources of
 // different kinds is no special case.
 
+/**
+ * The prefix of the key of a session that the ledger has opened itself. The keys of clients are hexadecimal, so no
+ * client can name such a session by its key.
+ */
+export const KEEPER_KEY_PREFIX = 'seats/'
+
 /** The session of one client process. It is stored as the row `s/<id>`. */
 export class Session implements Row {
   readonly id: number
@@ -41,6 +47,8 @@ export class Session implements Row {
    * keys that the callers choose.
    */
   readonly detached: boolean
+  /** True if the ledger has opened this session itself, to hold seats. See `session/keepers.ts`. */
+  readonly isKeeper: boolean
   /** The cluster time before which the session does not expire. 0 if the session has no minimum life. */
   livesUntilMs = 0
   generation = 1
@@ -116,6 +124,7 @@ export class Session implements Row {
     this.codesMax = fields.codesMax
     this.openedMs = fields.openedMs
     this.detached = fields.detached ?? false
+    this.isKeeper = fields.key.startsWith(KEEPER_KEY_PREFIX)
   }
 
   owner(name: string): Owner {

@@ -46,6 +46,18 @@ function checkSession(state: State, session: Session, seen: Seen): void {
   const who = `session ${session.id}`
   assert(session.alive !== session.isEnding, `${who} is in the table, so it is alive`)
   assert(session.isEnding || state.sessions.byKey.get(session.key) === session, `${who} is found by its key`)
+  if (session.isKeeper && !session.isEnding) {
+    assert(session.leases.size > 0, `${who} keeps seats, so it has a lease`)
+    assert(
+      state.sessions.keepers.get(session.namespace)?.includes(session),
+      `${who} is found by its namespace`,
+    )
+    for (const { name, firstHolding, lastHolding } of session.owners.values())
+      assert(
+        session.leases.has(name) && firstHolding === lastHolding,
+        `seat ${name} has a lease and one grant`,
+      )
+  }
   const count = { lock: 0, permits: 0, code: 0, reservation: 0, grant: 0 }
   let waiting = 0
   for (const lease of session.leases.values()) {

@@ -57,6 +57,7 @@ import type { Change, RowEntry } from './rows.ts'
 import type { EmergencyAlarm } from './sequence/emergencies.ts'
 import { type Unfiled, unfiledGaps } from './sequence/filing.ts'
 import type { Reservation } from './sequence/sequence.ts'
+import { closeKeeperIfEmpty } from './session/keepers.ts'
 import { takeOldAnswers } from './session/kept-answers.ts'
 import { renewLease } from './session/leases.ts'
 import { hexOf } from './session/open.ts'
@@ -279,6 +280,7 @@ export class Ledger {
     if (command.call !== undefined) return this.#applyCall(command, command.call)
     const session = sessions.table.get(command.session)
     if (session === undefined) return refuse('sessionUnknown', { session: command.session })
+    if (session.isKeeper) return refuse('badKey')
     if (session.generation !== command.generation) {
       return refuse('staleGeneration', { generation: session.generation })
     }
@@ -318,7 +320,7 @@ export class Ledger {
     const core = this.#core
     const session = sessions.table.get(command.session)
     if (session === undefined) return refuse('sessionUnknown', { session: command.session })
-    if (!session.detached) return refuse('badKey')
+    if (!session.detached || session.isKeeper) return refuse('badKey')
     const { body, operation } = command
     // Check whether the command asks for a lease that cannot be granted: its owner is new, and the namespace has
     // reached its memory limit. A lease takes memory, so such a command is refused.
@@ -378,6 +380,11 @@ export class Ledger {
   opensSession(session: number, key: Uint8Array): boolean | undefined {
     const found = this.#state.sessions.table.get(session)
     return found === undefined ? undefined : found.detached && found.key === hexOf(key)
+  }
+
+  /** Returns true if an open session has this key. */
+  hasSessionKey(key: Uint8Array): boolean {
+    return this.#state.sessions.byKey.has(hexOf(key))
   }
 
   /** Returns whether the session was closed, and a background job is still releasing what it held. */
@@ -731,9 +738,10 @@ export class Ledger {
     return this.#state.members.removed(id)
   }
 
-  /** Yields the id, generation and TTL of each open session. A new leader needs them to track when sessions expire. */
+  /** Yields the id, generation and TTL of each session that can expire. A new leader needs them to track expiries. */
   *liveSessions(): Generator<LiveSession> {
-    for (const id of this.#state.sessions.table.keys()) yield this.liveSession(id)!
+    for (const { id, isKeeper } of this.#state.sessions.table.values())
+      if (!isKeeper) yield this.liveSession(id)!
   }
 
   /**
@@ -787,7 +795,10 @@ export class Ledger {
   }
 
   #leaseOver(lease: OwnerLease): void {
-    releaseOwner(this.#state, this.#state.sessions.table.get(lease.session)!, lease.owner)
+    const { sessions } = this.#state
+    const session = sessions.table.get(lease.session)!
+    releaseOwner(this.#state, session, lease.owner)
+    closeKeeperIfEmpty(sessions, session)
   }
 
   #applyWithoutSession({ operation }: ClientCommand): Result {

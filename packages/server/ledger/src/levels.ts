@@ -423,3 +423,9 @@ export const FORBIDDEN_LEVEL = 6
 
 /** The feature level from which the ledger stores successions (changes of the vendor's signing key). */
 export const SUCCESSION_LEVEL = 5
+
+/**
+ * From this feature level on, lock leases are counted apart from the sessions of programs, so that leases cannot keep a
+ * program from opening a session. See `session/counts.ts`.
+ */
+export const LEASES_APART_LEVEL = 9

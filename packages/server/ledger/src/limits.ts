@@ -177,6 +177,8 @@ export const UNITS_MAX: Wire['unitsMax'] = 1_000_000
 export const PRIORITY_MAX: Wire['priorityMax'] = 1_000
 export const LINGER_MS_MAX: Wire['lingerMaxMs'] = 86_400_000
 export const IDLE_MS_MAX: Wire['idleMaxMs'] = 604_800_000
+export const SEAT_MS_MIN: Wire['seatMinMs'] = 1_000
+export const SEAT_MS_MAX: Wire['seatMaxMs'] = 604_800_000
 export const COOL_DOWN_MS_MAX: Wire['coolDownMaxMs'] = 86_400_000
 export const BORROW_DAYS_MAX: Wire['borrowDaysMax'] = 90
 /** The maximum number of simultaneous loans of one license unit by one user, who may borrow it on several machines. */

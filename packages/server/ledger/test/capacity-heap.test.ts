@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { GAPLESS, granted, World } from './kit.ts'
+import { keyBody } from './license-kit.ts'
 import { about, finishJobs, post, runaways, type Tenant, tenant } from './tenant-kit.ts'
 
 const COUNT = 10_000
@@ -45,6 +46,14 @@ const growths: Record<string, (send: Tenant, at: number, world: World) => unknow
       operation: release,
     })
     world.events.length = 0
+  },
+  seats: (send, at, world) => {
+    if (at === 0) {
+      const body = keyBody([{ id: 1, quantity: COUNT, consumerKey: ['user'] }])
+      world.ledger.applyDuty({ op: 'key.installed', body, signature: '', keyId: '' })
+    }
+    const seat = { feature: '', product: 1, user: `user-${at}`, group: 'sales', company: '', host: '' }
+    granted(send({ op: 'seat.acquire', ...seat, durationMs: 3_600_000 }))
   },
   sessions: (_, _at, world) => tenant(world, 'wild'),
   namespaces: (_, at, world) => post(tenant(world, `order-${at}`), 'nf'),

@@ -37,3 +37,31 @@ await t.test('only a holder whose session has no connection gets a lease', async
   t.equal(outcome(job.call('k1', lease(60_000))), 'notHolder')
   t.equal(world.ledger.liveSession(job.session)?.minLifeMs, undefined)
 })
+
+await t.test('from level 9, leases do not take the last session of a namespace', async (t) => {
+  const filled = (level: number) => {
+    const world = new World({ sessionsMax: 2 }, level)
+    for (let at = 0; at < 2; at++) world.openRemote('lease')
+    t.throws(() => world.openRemote('lease'), /sessionsExceeded/)
+    return world
+  }
+  t.throws(() => filled(8).open('erp'), /sessionsExceeded/)
+  const world = filled(9)
+  world.failOver()
+  t.match(world.ledger.capacity().nearLimits, [{ limit: 'sessionsMax', count: 2 }])
+  t.strictSame(
+    world.ledger.stops(world.wallMs).map(({ service }) => service),
+    ['locks'],
+  )
+  for (const client of ['erp', 'shop']) world.open(client)
+  t.throws(() => world.open('third'), /sessionsExceeded/)
+})
+
+await t.test('a memory limit that leases have caused leaves room for a few programs', async (t) => {
+  const world = new World()
+  for (let at = 0; at < 20; at++) world.openRemote('lease')
+  world.ledger.applyDuty({ op: 'memory.limited', limits: [{ kind: 'sessions', bytes: 0, roomBytes: 0 }] })
+  t.throws(() => world.openRemote('lease'), /memoryExceeded/)
+  for (const client of ['erp', 'shop']) world.open(client)
+  t.throws(() => world.open('third'), /memoryExceeded/)
+})

@@ -573,6 +573,8 @@ export const limits = {
    * the same time.
    */
   principalSessionsMax: 10_000,
+  /** The maximum number of lock leases that one principal (the name in a certificate or token) may have at this member. */
+  principalLeasesMax: 10_000,
   /** The size of a session's key as the ledger stores it. */
   sessionKeySize: wireLimits.sessionKeySize,
   /** The idle time after which TCP keep-alive checks whether a client is still connected. */

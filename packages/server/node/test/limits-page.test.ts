@@ -7,6 +7,7 @@ import { limits } from '../src/limits.ts'
 const table = {
   ...limitTable,
   principalSessionsMax: { max: limits.principalSessionsMax, of: 'principal', beyond: 'refused' },
+  principalLeasesMax: { max: limits.principalLeasesMax, of: 'principal', beyond: 'refused' },
   connectionsMax: { max: limits.connectionsMax, of: 'member', beyond: 'refused' },
   tokensMax: { max: limits.tokensMax, of: 'member', beyond: 'refused' },
   rightsMax: { max: limits.rightsMax, of: 'member', beyond: 'refused' },
@@ -34,7 +35,7 @@ const words: Record<keyof typeof table | Row['of'] | Row['beyond'] | 'head', rea
     'locks, codes, semaphores, sequences, counters: of each',
     'travas, códigos, semáforos, sequências, contadores: de cada',
   ],
-  sessionsMax: ['sessions', 'sessões'],
+  sessionsMax: ['sessions, lock leases: of each', 'sessões, travas com prazo: de cada'],
   doubtsMax: [
     'numbers in doubt, and open numbers of a database',
     'números em dúvida, e números abertos de um banco de dados',
@@ -90,6 +91,7 @@ const words: Record<keyof typeof table | Row['of'] | Row['beyond'] | 'head', rea
   ],
   denialsMax: ['refused check-outs', 'pedidos de licença recusados'],
   principalSessionsMax: ['sessions', 'sessões'],
+  principalLeasesMax: ['lock leases', 'travas com prazo'],
   connectionsMax: ['connections of clients', 'conexões de clientes'],
   tokensMax: ['tokens in the configuration', 'tokens na configuração'],
   rightsMax: ['entries of `access.rights`', 'entradas de `access.rights`'],

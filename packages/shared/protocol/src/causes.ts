@@ -123,7 +123,7 @@ export const nodeCauses = {
     'The connection already has another session. Use one connection for each session. `{session}`',
   helloFirst: 'The first frame of a connection must be hello.',
   draining: 'The node is being drained and takes no new work.',
-  busy: 'A queue of the node is full. Ask again soon.',
+  busy: 'A queue of the node is full. Ask again soon. With `{field, max}` and the field `sessions` or `leases`, the certificate or token has reached that limit.',
   internal:
     'The node has a defect and cannot write the answer. Its log describes the defect. The request may have been done, but its answer is lost.',
   uncertain:

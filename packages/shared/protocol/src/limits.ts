@@ -136,6 +136,10 @@ export const limits = {
   lingerMaxMs: 86_400_000,
   /** The maximum idle timeout of a license grant, in milliseconds: 7 days. */
   idleMaxMs: 604_800_000,
+  /** The shortest duration of a seat (a license that belongs to a user's name for a time), in milliseconds. */
+  seatMinMs: 1_000,
+  /** The longest duration of a seat (a license that belongs to a user's name for a time), in milliseconds: 7 days. */
+  seatMaxMs: 604_800_000,
   usageDaysMax: 90,
   /** The maximum number of days for which a license unit may be borrowed for offline use. */
   borrowDaysMax: 90,

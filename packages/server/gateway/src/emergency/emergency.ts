@@ -125,6 +125,7 @@ export class Emergency {
           )
         },
         onEnded: (reason) => {
+          this.#grants.seats.clear()
           if (reason === 'midnight') logger.warn('the day of the emergency key is over')
         },
         onNoKey: (problem) =>

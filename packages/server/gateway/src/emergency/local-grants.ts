@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
-import type { Journal, Session } from '@tranca/client'
+import type { Journal, RequestOf, Session } from '@tranca/client'
+import { checkEncodable, LocalSeats } from '@tranca/client/internal'
 import { HttpError } from '@tranca/http'
 import type { Logger } from 'pino'
 import { writeSession } from '../routes/session.ts'
@@ -76,6 +77,9 @@ export class LocalGrants {
    * sessions. The key is the command's idempotency key with the caller's name.
    */
   readonly #pendingReturns = new Map<string, CallerCommand>()
+  readonly seats = new LocalSeats((owner, event) =>
+    this.#options.journal.write({ at: new Date(this.#options.wallMs()).toISOString(), owner, ...event }),
+  )
   readonly #logOuts = new LogOuts()
   #returning: Promise<void> | undefined
 
@@ -95,6 +99,9 @@ export class LocalGrants {
         return {}
       case 'license.checkin':
         return this.#checkIn(asked)
+      case 'seat.acquire':
+      case 'seat.release':
+        return this.#answerSeat(asked)
       case 'owner.release':
       case 'owner.keep':
       case 'session.close':
@@ -209,6 +216,14 @@ export class LocalGrants {
     this.#numbersByRequest.set(key, grant)
     asked.caller.owed++
     return answer
+  }
+
+  #answerSeat({ command, caller }: CallerCommand): Values {
+    const seat = command as unknown as RequestOf<'seat.acquire'> | RequestOf<'seat.release'>
+    checkEncodable(seat)
+    if (seat.op === 'seat.release') return { wasHeld: this.seats.release(seat, caller.name) }
+    const isNew = this.seats.acquire(seat, caller.name)
+    return { grant: 0, product: seat.product ?? 0, status: 'emergency', units: 1, unit: 0, token: 0, isNew }
   }
 
   async #checkIn(asked: CallerCommand): Promise<Values> {

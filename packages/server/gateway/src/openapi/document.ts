@@ -161,7 +161,7 @@ function commandOf({ path, op, reads }: Route, operationId: string): Json {
   const hasOwner = others.some(({ name }) => name === 'owner')
   const beside = {
     ...(hasOwner && { leaseMs }),
-    ...(hasOwner && { namespace }),
+    ...((hasOwner || tagOf(op) === 'seat') && { namespace }),
     ...(op === 'license.checkout' && { stateless }),
   }
   const { owner: _owner, ...asJson } = toJson(example) as Record<string, unknown>
@@ -343,6 +343,7 @@ function tagsOf(paths: Readonly<Record<string, Record<string, Json>>>): Json[] {
 const subjects: Readonly<Record<string, string>> = {
   session: 'Sessions of programs, and commands that wait.',
   owner: 'Users and threads of a program.',
+  seat: 'Licenses that belong to the name of a user for a time.',
   events: 'What happens in the cluster.',
   cluster: 'All nodes together.',
   caller: 'Who asks.',

@@ -151,6 +151,8 @@ export const commandRoutes: readonly CommandRoute[] = [
   { method: 'POST', path: '/v1/licenses/checkout', op: 'license.checkout' },
   { method: 'POST', path: '/v1/licenses/checkin', op: 'license.checkin' },
   { method: 'POST', path: '/v1/licenses/renew', op: 'license.renew' },
+  { method: 'POST', path: '/v1/seats/acquire', op: 'seat.acquire' },
+  { method: 'POST', path: '/v1/seats/release', op: 'seat.release' },
   { method: 'PUT', path: '/v1/metrics/{product}', op: 'license.metric' },
   { method: 'POST', path: '/v1/bundles', op: 'bundle' },
   { method: 'DELETE', path: '/v1/owners/{owner}', op: 'owner.release' },

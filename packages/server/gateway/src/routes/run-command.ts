@@ -253,16 +253,19 @@ function withReservation({ name, scope }: Values, result: Values): Values {
   return withText(Array.isArray(result.more) ? { ...result, more: result.more.map(withText) } : result)
 }
 
+const holdsNothing: ReadonlySet<OperationName> = new Set(['license.metric', 'seat.acquire', 'seat.release'])
+
 /**
  * Opens a session for a single command that a script sent without a session. The session's lifetime is the command's
- * `leaseMs`. An administrator's command or a `license.metric` needs no lease, because it acquires nothing.
+ * `leaseMs`. An administrator's command, a `license.metric` or a command for a seat needs no lease, because the session
+ * holds nothing afterwards.
  */
 async function oneShot(
   exchange: Exchange,
   caller: Caller,
   asked: { request: Uint8Array; leaseMs: number; namespace: unknown; op: OperationName },
 ): Promise<SessionRef> {
-  const takesNothing = operations[asked.op].role === 'admin' || asked.op === 'license.metric'
+  const takesNothing = operations[asked.op].role === 'admin' || holdsNothing.has(asked.op)
   if (asked.leaseMs === 0 && !takesNothing) {
     throw badField('Tranca-Session', undefined, expect('sessionOrLease'))
   }

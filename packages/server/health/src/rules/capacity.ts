@@ -36,6 +36,8 @@ const END_WITH_SESSIONS = ['sessions', 'requests', 'licenses', 'locks', 'codes']
 const NEAR_CODES: ReadonlyMap<string, FindingCode> = new Map([
   ['sessionsMax', 'sessionsNearLimit'],
   ['doubtsMax', 'numbersNearLimit'],
+  ['principalSessionsMax', 'clientSessionsNearLimit'],
+  ['principalLeasesMax', 'clientLeasesNearLimit'],
 ])
 
 /**
@@ -95,9 +97,10 @@ export function checkNearLimits(facts: Facts): Finding[] {
   const unfinished = removals.map(({ namespace, name }) =>
     warn('removalUnfinished', { name: `${namespace}/${name}`, namespace, pattern: name }),
   )
-  const near = nearLimits.flatMap(({ namespace, limit, count, max }) => {
+  const near = nearLimits.flatMap(({ namespace, limit, count, max, principal }) => {
     const code = NEAR_CODES.get(limit)
-    return code === undefined ? [] : [warn(code, { name: `${namespace}/${limit}`, namespace, count, max })]
+    const values = { name: `${principal ?? namespace}/${limit}`, namespace, count, max }
+    return code === undefined ? [] : [warn(code, { ...values, ...(principal && { client: principal }) })]
   })
   return [...unfinished, ...near]
 }

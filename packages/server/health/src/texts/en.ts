@@ -355,7 +355,7 @@ export const en = {
   memoryOfSemaphores:
     'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {count:number} semaphores in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. See them: tranca semaphore list{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfSessions:
-    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {what:said} in namespace {namespace}. Correct the program that keeps so many. Find it: tranca session list ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {what:said} in namespace {namespace}. Correct the program that keeps so many; a restart frees no leases or seats. Find it: tranca session list ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfNumbers:
     'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {what:said} in namespace {namespace}. If a program still keeps them open, correct it: tranca session list ; settle those in doubt: tranca sequence reconcile --settle{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   removalUnfinished:
@@ -370,6 +370,10 @@ export const en = {
     '{name} uses {percent:number} % of its heap of {heapMib:number} MiB, and crashes if the heap fills up. The data takes about {dataMib:number} MiB of it. Give the member a larger heap, or run its monitor as a separate process: see docs/limits.md.',
   sessionsNearLimit:
     'Namespace {namespace} has {count:number} sessions, and may have {max:number}. Find the program that does not close its sessions: tranca session list',
+  clientSessionsNearLimit:
+    'The certificate or token {client} has {count:number} sessions, and may have {max:number}. Find the program that does not close its sessions: tranca session list',
+  clientLeasesNearLimit:
+    'The certificate or token {client} has {count:number} lock leases, and may have {max:number}. Let its program release them, or take them for a shorter time. See their names: tranca lock list --namespace {namespace}',
   numbersNearLimit:
     'Namespace {namespace} has {count:number} numbers that are open or in doubt, and may have {max:number}. Find the program that does not confirm or return its numbers: tranca session list ; see those in doubt: tranca sequence list --in-doubt{namespace:options}',
   countersUnchecked:

@@ -355,7 +355,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   memoryOfSemaphores:
     'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {count:number} semáforos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que os cria. Veja-os: tranca semaphore list{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfSessions:
-    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {what:said} no namespace {namespace}. Corrija o programa que retém tanto. Procure-o: tranca session list ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {what:said} no namespace {namespace}. Corrija o programa que retém tanto; reiniciá-lo não libera travas com prazo nem assentos. Procure-o: tranca session list ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfNumbers:
     'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {what:said} no namespace {namespace}. Se um programa ainda os mantém abertos, corrija-o: tranca session list ; acerte os que estão em dúvida: tranca sequence reconcile --settle{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   removalUnfinished:
@@ -370,6 +370,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} usa {percent:number} % do seu heap de {heapMib:number} MiB, e cai se o heap encher. Os dados ocupam cerca de {dataMib:number} MiB. Aumente o heap do membro, ou execute o monitor em um processo separado: veja docs/pt-BR/limites.md.',
   sessionsNearLimit:
     'O namespace {namespace} tem {count:number} sessões, e pode ter {max:number}. Procure o programa que não fecha as sessões: tranca session list',
+  clientSessionsNearLimit:
+    'O certificado ou token {client} tem {count:number} sessões, e pode ter {max:number}. Procure o programa que não fecha as sessões: tranca session list',
+  clientLeasesNearLimit:
+    'O certificado ou token {client} tem {count:number} travas com prazo, e pode ter {max:number}. Faça o programa liberá-las, ou usar um prazo menor. Veja os nomes: tranca lock list --namespace {namespace}',
   numbersNearLimit:
     'O namespace {namespace} tem {count:number} números abertos ou em dúvida, e pode ter {max:number}. Procure o programa que não confirma nem devolve os números: tranca session list ; veja os que estão em dúvida: tranca sequence list --in-doubt{namespace:options}',
   countersUnchecked:

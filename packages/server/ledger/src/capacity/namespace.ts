@@ -91,6 +91,8 @@ export class Namespace {
    */
   reportedBytes = 0
   sessionCount = 0
+  /** The number of sessions, among `sessionCount`, that hold a lock lease or seats and belong to no program. */
+  leaseCount = 0
   /**
    * The number of open number reservations in this namespace that are bound to an application's database. That database
    * records in its table `tranca_numbers` whether the number was used.

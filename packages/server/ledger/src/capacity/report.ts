@@ -1,6 +1,7 @@
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameOf, namespaceOf } from '../names.ts'
 import { labelOf } from '../removal/closures.ts'
+import { sessionCountsOf } from '../session/counts.ts'
 import type { State } from '../state.ts'
 import { type Kind, kinds, type Namespace } from './namespace.ts'
 import type { NamespaceIndex } from './namespace-table.ts'
@@ -156,12 +157,14 @@ function sharedBeginning(one: string, other: string): string {
   return end < 0 ? one : ones.slice(0, end).join('')
 }
 
-function nearLimitsOf(
-  { core, sequences }: State,
-  { name, sessionCount, boundCount }: Namespace,
-): NearLimit[] {
+function nearLimitsOf({ core, sequences }: State, namespace: Namespace): NearLimit[] {
   if (core.level < CAPACITY_LEVEL) return []
-  const counts = { sessionsMax: sessionCount, doubtsMax: boundCount + sequences.doubts.countIn(name) }
+  const { name, boundCount } = namespace
+  const { programs, leases } = sessionCountsOf(core.level, namespace)
+  const counts = {
+    sessionsMax: Math.max(programs, leases),
+    doubtsMax: boundCount + sequences.doubts.countIn(name),
+  }
   return (['sessionsMax', 'doubtsMax'] as const)
     .map((limit) => ({ namespace: name, limit, count: counts[limit], max: core.limits[limit] }))
     .filter(({ count, max }) => count >= NEAR_SHARE * max)

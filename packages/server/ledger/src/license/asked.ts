@@ -48,6 +48,8 @@ export class LicenseRequest implements Found {
    * itself.
    */
   readonly isLease: boolean
+  /** True if the request is for a timed grant, which belongs to a user's name and not to the requesting session. */
+  readonly isTimed: boolean
   /**
    * The pools in which the same user may already have a unit for the same business group. The request can share such a
    * unit.
@@ -75,6 +77,7 @@ export class LicenseRequest implements Found {
     this.isBorrow = fields.isBorrow ?? false
     this.seat = fields.seat
     this.isLease = fields.isLease ?? false
+    this.isTimed = fields.isTimed ?? session.isKeeper
     this.groupPools = fields.groupPools ?? NO_POOLS
     this.module = fields.module
     this.about = fields.about
@@ -137,7 +140,10 @@ export class LicenseRequest implements Found {
     let key = ''
     for (const part of consumerKey) {
       if (key !== '' || part !== consumerKey[0]) key += '\0'
-      if (part === 'session') key += this.session.id
+      // A timed grant (a seat) belongs to no program, so a product that counts sessions or owners counts each one.
+      if (this.isTimed && (part === 'session' || part === 'owner'))
+        key += `seat/${this.session.namespace.length}/${this.session.namespace}/${this.owner}`
+      else if (part === 'session') key += this.session.id
       else if (part === 'owner') key += `${this.session.id}/${this.owner}`
       else if (part === 'callerGroup') key += this.callerGroup
       else key += subject[part]
@@ -178,6 +184,7 @@ export type LicenseRequestFields = {
   readonly isBorrow?: boolean
   readonly seat?: Seat | undefined
   readonly isLease?: boolean
+  readonly isTimed?: boolean
   readonly groupPools?: readonly Pool[]
   readonly module?: number
   readonly about?: About

@@ -1,5 +1,5 @@
 import { expect } from '@tranca/messages'
-import type { RequestOf } from '@tranca/protocol'
+import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { type Lack, type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
 import { BEYOND_TOTAL_LEVEL } from '../levels.ts'
 import {
@@ -18,6 +18,7 @@ import { LicenseRequest } from './asked.ts'
 import { resolveRequest } from './consumer.ts'
 import { deny, explain, isWaitable } from './explain.ts'
 import type { Grant } from './grant.ts'
+import type { GrantTerms } from './grants.ts'
 import { isOutOfReach, isTooSmall, lackOf } from './lack.ts'
 import type { Licenses } from './licenses.ts'
 import { PoolQueueEntry } from './place.ts'
@@ -37,30 +38,42 @@ type Checkout = RequestOf<'license.checkout'>
  * queues the request.
  */
 export const licenseCheckout: SessionCommand<'license.checkout', LicenseRequest> = {
-  look({ licenses }, session, request) {
-    const asked = ask(licenses, session, request)
-    if (!asked.ok) return asked
-    const full = licenses.core.namespaces.check(session.namespace, 'licenses')
-    if (full !== undefined) return full
-    if (licenses.canGive(asked, undefined)) return asked
-    const isUsable = licenses.validity.refusal() === undefined
-    const { product, waitMs, mode } = request
-    const products = licenses.catalog.productsOf(asked.feature, product)!
-    if (waitMs === 0 || mode === 'query' || !isUsable) return refusal(licenses, asked, products, request)
-    const { detail } = explain(licenses, asked, products)
-    const isHopeless = licenses.core.level >= BEYOND_TOTAL_LEVEL && isOutOfReach(licenses, asked)
-    if (!isWaitable(detail.cause) || isHopeless) return refusal(licenses, asked, products, request)
-    const { queueLengthMax } = licenses.core.limits
-    for (const { queue, product } of asked.pools) {
-      if (queue.size >= queueLengthMax) return refuse('queueFull', { product, max: queueLengthMax })
-    }
-    return asked
-  },
+  look: ({ licenses }, session, request) => lookAtCheckout(licenses, session, request, session.isKeeper),
 
   take({ licenses }, session, request, asked, id) {
     if (asked.chosen === undefined) return wait(licenses, session, id, asked, request)
     return granted(give(licenses, asked, asked.chosen, request))
   },
+}
+
+/**
+ * Decides a check-out, and grants nothing.
+ *
+ * @param isTimed true if the grant will be a timed grant, which belongs to a user's name and not to `session`
+ */
+export function lookAtCheckout(
+  licenses: Licenses,
+  session: Session,
+  request: Checkout,
+  isTimed: boolean,
+): LicenseRequest | Refusal {
+  const asked = checkCheckout(request) ?? resolveRequest(licenses, session, request, isTimed)
+  if (!asked.ok) return asked
+  const full = licenses.core.namespaces.check(session.namespace, 'licenses')
+  if (full !== undefined) return full
+  if (licenses.canGive(asked, undefined)) return asked
+  const isUsable = licenses.validity.refusal() === undefined
+  const { product, waitMs, mode } = request
+  const products = licenses.catalog.productsOf(asked.feature, product)!
+  if (waitMs === 0 || mode === 'query' || !isUsable) return refusal(licenses, asked, products, request)
+  const { detail } = explain(licenses, asked, products)
+  const isHopeless = licenses.core.level >= BEYOND_TOTAL_LEVEL && isOutOfReach(licenses, asked)
+  if (!isWaitable(detail.cause) || isHopeless) return refusal(licenses, asked, products, request)
+  const { queueLengthMax } = licenses.core.limits
+  for (const { queue, product } of asked.pools) {
+    if (queue.size >= queueLengthMax) return refuse('queueFull', { product, max: queueLengthMax })
+  }
+  return asked
 }
 
 /**
@@ -78,32 +91,40 @@ function refusal(
   return refuse(detail.cause, detail)
 }
 
-function ask(licenses: Licenses, session: Session, operation: Checkout): LicenseRequest | Refusal {
-  return check(operation) ?? resolveRequest(licenses, session, operation)
-}
-
 function give(licenses: Licenses, asked: LicenseRequest, pool: Pool, request: Checkout): Grant {
   const { mode, lingerMs = 0, idleMs = 0 } = request
   const owner = asked.session.owner(asked.owner)
   const terms = { lingerMs, idleMs }
-  if (mode === 'use') noteServed(licenses, asked)
   return mode === 'query'
     ? licenses.grants.note(asked, owner, pool, terms)
-    : licenses.grants.give(asked, owner, pool, asked.verdict, terms)
+    : giveTo(licenses, asked, owner, terms)
 }
 
-function granted({ order, pool, seat, status, token }: Grant): OperationResult<'license.checkout'> {
+/** Grants the units of an accepted check-out to an owner, in the pool that was chosen for the check-out. */
+export function giveTo(
+  licenses: Licenses,
+  asked: LicenseRequest,
+  owner: Owner,
+  terms: GrantTerms = { lingerMs: 0, idleMs: 0 },
+): Grant {
+  const pool = asked.chosen!
+  noteServed(licenses, asked)
+  return licenses.grants.give(asked, owner, pool, asked.verdict, terms)
+}
+
+function granted(grant: Grant): OperationResult<'license.checkout'> {
+  return { ok: true, value: grantedFields(grant) }
+}
+
+export function grantedFields({ order, pool, seat, status, token }: Grant): ResultOf<'license.checkout'> {
   const isCounted = seat !== undefined && pool.isCounted
   return {
-    ok: true,
-    value: {
-      grant: order,
-      product: pool.product,
-      status,
-      units: isCounted ? seat.units : 0,
-      unit: seat === undefined ? 0 : seat.unit,
-      token,
-    },
+    grant: order,
+    product: pool.product,
+    status,
+    units: isCounted ? seat.units : 0,
+    unit: seat === undefined ? 0 : seat.unit,
+    token,
   }
 }
 
@@ -270,7 +291,7 @@ function requestWithoutPools({ session, name }: Owner, operation: Checkout): Lic
   return new LicenseRequest(session, name, [], { subject: subjectIn(operation), units, priority, feature })
 }
 
-function check(operation: Checkout): Refusal | undefined {
+export function checkCheckout(operation: Checkout): Refusal | undefined {
   const { owner, feature, product, units, mode, waitMs, priority, lingerMs, idleMs, module } = operation
   if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
   if (!isText(feature)) return invalid('feature', typeof feature, TEXT_EXPECTED)

@@ -23,6 +23,7 @@ export function resolveRequest(
   licenses: Licenses,
   session: Session,
   request: CheckoutFields,
+  isTimed = session.isKeeper,
 ): LicenseRequest | Refusal {
   const { catalog } = licenses
   const isStrict = licenses.isStrict
@@ -52,6 +53,7 @@ export function resolveRequest(
     priority,
     feature,
     isStrict,
+    isTimed,
     isAssignedOnly: isStrict && catalog.features.get(feature)?.assignedOnly === true,
     isGroupFromKey,
     ...(mayShare && { groupPools: catalog.poolsOfGroup(session.installation, group) }),

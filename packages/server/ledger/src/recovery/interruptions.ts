@@ -67,7 +67,8 @@ export function noteOpenedSession(core: Core, { installation }: Session): void {
 }
 
 export function hasProduction(sessions: Iterable<Session>): boolean {
-  for (const { installation } of sessions) if (installation === 'production') return true
+  for (const { installation, isKeeper } of sessions)
+    if (installation === 'production' && !isKeeper) return true
   return false
 }
 

@@ -34,7 +34,17 @@ export function renewLease(
   for (const { waitMs, deadlineMs } of waitersOf(session.owners.get(owner))) {
     silentMs = Math.max(silentMs, waitMs < 0 ? againMs : deadlineMs)
   }
-  const deadlineMs = silentMs + leaseMs
+  setLease(core, session, owner, { leaseMs, deadlineMs: silentMs + leaseMs })
+}
+
+/** Sets the cluster time at which an owner is released, and creates the owner's lease if it has none. */
+export function setLease(
+  core: Core,
+  session: Session,
+  owner: string,
+  { leaseMs, deadlineMs }: { readonly leaseMs: number; readonly deadlineMs: number },
+): void {
+  const known = session.leases.get(owner)
   if (known === undefined) {
     const lease = new OwnerLease(session.id, owner, { leaseMs, deadlineMs, order: core.nextOrder() })
     addLease(core, session, lease)

@@ -15,6 +15,7 @@ import type { OpeningCommand, OperationResult } from '../operation.ts'
 import { noteOpenedSession } from '../recovery/interruptions.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
+import { isLeaseSession, sessionCountsOf } from './counts.ts'
 
 // `session.open` opens a session. It is idempotent by the client's random key, so a retry, or parallel first calls of
 // one client, open only one session (invariant O9). A request with the same key but other field values is refused.
@@ -23,6 +24,9 @@ export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) =>
   const found = findOrOpen(state, operation, false)
   return 'ok' in found ? found : openedAnswer(found)
 }
+
+/** While a memory limit refuses new sessions, a namespace may still open one program's session for this many leases. */
+const LEASES_PER_EXEMPT_PROGRAM = 10
 
 type Opening = Omit<RequestOf<'session.open'>, 'op'>
 
@@ -46,12 +50,13 @@ export function findOrOpen(
   if (known !== undefined) return checkSameSettings(known, { ...operation, detached }) ?? known
   const { sessionsMax } = core.limits
   const { namespace, client, installation, ttlMs, lockDelayMs, codesMax } = operation
-  const count =
-    core.level < CAPACITY_LEVEL
-      ? sessions.table.size
-      : (core.namespaces.byName.get(namespace)?.sessionCount ?? 0)
+  const { programs, leases } = sessionCountsOf(core.level, core.namespaces.byName.get(namespace))
+  const isLease = isLeaseSession({ detached, client })
+  const count = core.level < CAPACITY_LEVEL ? sessions.table.size : isLease ? leases : programs
   if (count >= sessionsMax) return refuse('sessionsExceeded', { max: sessionsMax })
-  const full = core.namespaces.check(namespace, 'sessions')
+  // A memory limit on sessions does not refuse a program while nearly all of the namespace's sessions are lock leases.
+  const isExempt = !isLease && programs * LEASES_PER_EXEMPT_PROGRAM < leases
+  const full = isExempt ? undefined : core.namespaces.check(namespace, 'sessions')
   if (full !== undefined) return full
   core.session += 1
   const session = new Session({

@@ -25,6 +25,8 @@ const finishingCommands: ReadonlySet<string> = new Set<CommandName>([
   'sequence.rollback',
 ])
 
+const licenseCommands: ReadonlySet<string> = new Set<CommandName>(['license.checkout', 'seat.acquire'])
+
 /**
  * Checks whether the session may have one more stored answer or waiting request. Returns a refusal if a limit is
  * reached. That refusal is not stored as an answer.
@@ -41,12 +43,12 @@ export function checkOutstanding(
   if (full === undefined) return undefined
   if (namespaces.isJudgedByLeader) {
     const { op } = operation
-    if (op === 'session.close' || op === 'session.renew') return undefined
+    if (op === 'session.close' || op === 'session.renew' || op === 'seat.release') return undefined
     if (finishingCommands.has(op) && session.owners.size > 0) return undefined
     // The memory for requests is full, so refuse new grants to a session without a connection, however few stored
     // answers it has. Such sessions never acknowledge answers, so many of them with a few answers each can fill the
     // memory.
-    if (call !== undefined && (grantingOperations.has(op) || op === 'license.checkout')) return full
+    if (call !== undefined && (grantingOperations.has(op) || licenseCommands.has(op))) return full
   }
   // The namespace's memory for requests is full, so the command is refused if the session has many stored answers and
   // waiting requests. Count the waiting requests only if the new command may wait too. They must not block a command

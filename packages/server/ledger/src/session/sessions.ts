@@ -2,12 +2,15 @@ import { strict as assert } from 'node:assert'
 import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
 import type { Owner, Session } from '../graph.ts'
+import { isLeaseSession } from './counts.ts'
 
 /** All sessions of the ledger, indexed by id and by the client's random key. */
 export class Sessions {
   readonly core: Core
   readonly table = new Map<number, Session>()
   readonly byKey = new Map<string, Session>()
+  /** The open sessions that the ledger has opened itself to hold seats, by namespace and in the order of their ids. */
+  readonly keepers = new Map<string, readonly Session[]>()
   /** The sessions that have ended, but whose holdings a background job is still releasing. */
   readonly ending = new Map<number, Session>()
 
@@ -18,8 +21,10 @@ export class Sessions {
   add(session: Session): void {
     this.table.set(session.id, session)
     this.byKey.set(session.key, session)
+    if (session.isKeeper)
+      this.keepers.set(session.namespace, [...(this.keepers.get(session.namespace) ?? []), session])
     session.account = this.core.namespaces.open(session.namespace)
-    session.account.sessionCount += 1
+    count(session, 1)
     session.account.charge('sessions', bytesOf(session))
   }
 
@@ -45,7 +50,11 @@ export class Sessions {
     // Delete the index entry only if it points to this session. A newer session may have the same key as one that is
     // ending.
     if (this.byKey.get(session.key) === session) this.byKey.delete(session.key)
-    session.account!.sessionCount -= 1
+    count(session, -1)
+    if (!session.isKeeper) return
+    const others = this.keepers.get(session.namespace)!.filter((keeper) => keeper !== session)
+    if (others.length > 0) this.keepers.set(session.namespace, others)
+    else this.keepers.delete(session.namespace)
   }
 
   /** Returns whether the session is open or still ending, so that it may still hold something. */
@@ -78,6 +87,11 @@ export class Sessions {
     assert(session !== undefined, `there is no session ${id}`)
     return session
   }
+}
+
+function count(session: Session, by: 1 | -1): void {
+  session.account!.sessionCount += by
+  if (session.isKeeper || isLeaseSession(session)) session.account!.leaseCount += by
 }
 
 function bytesOf({ client, namespace }: Session): number {

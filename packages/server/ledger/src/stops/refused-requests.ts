@@ -1,6 +1,7 @@
 import type { CommandRequest, RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
 import { licenseCheckout } from '../license/checkout.ts'
+import { checkoutOfSeat } from '../license/timed-grants.ts'
 import { nameKey } from '../names.ts'
 import type { Found, Refusal } from '../result.ts'
 import { sequenceNext } from '../sequence/next.ts'
@@ -147,6 +148,8 @@ function minimalRequestOf(command: CommandRequest, { detail }: Refusal): Request
     }
     case 'license.checkout':
       return request.mode === 'query' ? undefined : { ...request, mode: 'query', waitMs: 0, priority: 0 }
+    case 'seat.acquire':
+      return { ...checkoutOfSeat(request), mode: 'query' }
     default:
       return undefined
   }

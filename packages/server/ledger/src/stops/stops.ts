@@ -7,6 +7,7 @@ import { nameOf, namespaceOf } from '../names.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import { nextFree, scopeOf } from '../sequence/sequences.ts'
+import { sessionCountsOf } from '../session/counts.ts'
 import type { State } from '../state.ts'
 import { isStuck } from './failing-counters.ts'
 import { isForTests, NAMED_MAX, type RefusedRequest } from './refused-requests.ts'
@@ -165,6 +166,9 @@ function limitStops({ codes, core, licenses, locks, semaphores, sessions }: Stat
     total >= max &&
     (level < CAPACITY_LEVEL || [...namespaces.byName.values()].some((one) => countIn(one) >= max))
   const services = ['numbers', 'locks', ...(licenses.validity.key ? ['licenses'] : [])]
+  const isFullOf = (kind: 'programs' | 'leases') =>
+    isReached(limits.sessionsMax, sessions.table.size, (one) => sessionCountsOf(level, one)[kind])
+  const withoutSessions = isFullOf('programs') ? services : isFullOf('leases') ? ['locks'] : []
   const lacksMemory = [...namespaces.byName.values()].some(({ name, bytes }) =>
     (['locks', 'codes'] as const).some((kind) => bytes[kind] > 0 && namespaces.check(name, kind)),
   )
@@ -173,9 +177,7 @@ function limitStops({ codes, core, licenses, locks, semaphores, sessions }: Stat
     ...(tables.some((table) => isReached(limits.namesMax, table.size, ({ name }) => table.in(name).size))
       ? [{ service: 'locks', cause: 'namesExceeded', isTotal: false }]
       : []),
-    ...(isReached(limits.sessionsMax, sessions.table.size, ({ sessionCount }) => sessionCount)
-      ? services.map((service) => ({ service, cause: 'sessionsExceeded', isTotal: false }))
-      : []),
+    ...withoutSessions.map((service) => ({ service, cause: 'sessionsExceeded', isTotal: false })),
   ]
 }
 

@@ -40,6 +40,13 @@ const jump: Completion = (_, { random, member }) =>
 
 const oneNumber: Completion = ({ from }, { random }) => (random.chance(0.5) ? { to: from } : {})
 
+/** A check-out or a seat names one of a feature, a product and a module. */
+const oneWanted: Completion = ({ feature, product, module }, { random, word }) => {
+  const none = { feature: undefined, product: undefined, module: undefined }
+  if (module !== undefined && random.chance(0.1)) return { ...none, module }
+  return product === undefined ? { ...none, feature: feature ?? word('feature') } : { ...none, product }
+}
+
 function nextVersion({ stored }: Member, key: string): number {
   return JSON.parse(stored.get(key) ?? '{"version":0}').version + 1
 }
@@ -76,12 +83,12 @@ const completions: Readonly<Record<string, Completion>> = {
     keyId: '',
     successions: undefined,
   }),
-  // A check-out names one of a feature, a product and a module.
-  'license.checkout': ({ feature, product, module }, { random, word }) => {
-    const none = { feature: undefined, product: undefined, module: undefined }
-    if (module !== undefined && random.chance(0.1)) return { ...none, module }
-    return product === undefined ? { ...none, feature: feature ?? word('feature') } : { ...none, product }
-  },
+  'license.checkout': oneWanted,
+  'seat.acquire': (fields, situation) => ({
+    ...oneWanted(fields, situation),
+    durationMs: situation.random.pick([1_000, 5_000, 600_000]),
+  }),
+  'seat.release': oneWanted,
   // A site borrows its units as a user with this name.
   'license.borrow': (_, { random, word }) =>
     random.chance(0.15)

@@ -17,7 +17,7 @@ export const themes = {
   waits: /^(lock|semaphore|code|owner|request|holding|bundle|session|license\.check)/,
   numbers: /^(sequence\.|cluster\.setBack)/,
   databases: /^(sequence\.(reserve|confirm|rollback|settle|depart|checkTable|acceptDatabase))/,
-  licenses: /^(license|key|bundle|owner)\b/,
+  licenses: /^(license|seat|key|bundle|owner)\b/,
   sites: /^(site|license\.(check|borrow|return)|sequence\.(authorize|reserve))/,
   everything: /./,
 }

@@ -1,6 +1,7 @@
 import type { Capacity } from '@tranca/ledger/internal'
 import type { DutyRequest } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
+import type { Clients } from '../clients/clients.ts'
 import { limits } from '../limits.ts'
 import type { Heaps } from '../members/heaps.ts'
 import type { Heap } from '../memory/heap.ts'
@@ -33,6 +34,7 @@ export class LedgerMemory implements Part {
   readonly #heaps: Pick<Heaps, 'membersWith'>
   readonly #guard: MemoryGuard
   readonly #ownHeap: Heap | undefined
+  readonly #clients: Pick<Clients, 'nearQuotas'>
   #last: { readonly atMs: number; readonly capacity: Report } | undefined
   /**
    * The most severe memory warning that was logged (an index into `LOG_LINES`), and the last time at which its
@@ -45,7 +47,9 @@ export class LedgerMemory implements Part {
     heaps: Pick<Heaps, 'membersWith'>,
     guard: MemoryGuard,
     ownHeap: Heap | undefined,
+    clients: Pick<Clients, 'nearQuotas'>,
   ) {
+    this.#clients = clients
     this.#context = context
     this.#heaps = heaps
     this.#guard = guard
@@ -98,7 +102,8 @@ export class LedgerMemory implements Part {
     const capacity = this.#capacity(this.#last?.capacity.largest.length ? limits.capacityAgeMs : 0)
     const own = this.#ownHeap
     const ownHeap = own && { liveBytes: own.lastingBytes + capacity.usedBytes, maxBytes: own.heapBytes }
-    return { capacity: { ...capacity, ...(ownHeap && { ownHeap }) } }
+    const nearLimits = [...capacity.nearLimits, ...this.#clients.nearQuotas()]
+    return { capacity: { ...capacity, nearLimits, ...(ownHeap && { ownHeap }) } }
   }
 
   #capacity(ageMaxMs: number = limits.capacityAgeMs): Report {

@@ -109,7 +109,7 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
     new StuckLocks(context, () => clocks.dateMs(context.replica()!.confState.voters)),
     heapReports,
     memoryGuard,
-    new LedgerMemory(context, membership.heaps, memoryGuard, heapReports.own),
+    new LedgerMemory(context, membership.heaps, memoryGuard, heapReports.own, clients),
     alarms,
     new Peers(context, hub),
     replicaReport,

@@ -37,7 +37,7 @@ export class Answers {
   }
 
   #countDenial(operation: OperationName, { cause, detail }: Refusal): void {
-    const isLicense = operation === 'license.checkout' || operation === 'license.lease'
+    const isLicense = ['license.checkout', 'license.lease', 'seat.acquire'].includes(operation)
     // Count the refusal only if a license was refused. A bundle (several operations in one request) can also fail
     // because of another operation; only a license refusal has `tried` in its detail.
     if (isLicense || (operation === 'bundle' && 'tried' in detail))

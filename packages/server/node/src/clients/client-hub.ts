@@ -27,6 +27,7 @@ import { LeaderNews } from './leader-news.ts'
 import { NodeRequests } from './node-requests.ts'
 import { Reception } from './reception.ts'
 import { SessionCommands } from './session-commands.ts'
+import type { NearQuota } from './session-quota.ts'
 import { ShownMarks } from './shown-marks.ts'
 import { Turns } from './turns.ts'
 import { PartialFrames } from './unfinished.ts'
@@ -133,6 +134,10 @@ export class ClientHub implements ConnectionHost {
 
   answerWaiting(session: number, id: number, result: Result): void {
     this.#commands.answerWaiting(session, id, result)
+  }
+
+  nearQuotas(): NearQuota[] {
+    return this.#commands.nearQuotas()
   }
 
   ledgerEvent(event: LedgerEvent): void {

@@ -17,6 +17,7 @@ import type { Security } from '../security/security.ts'
 import { say } from '../texts/reports.ts'
 import { ClientHub } from './client-hub.ts'
 import type { ClientServices } from './client-services.ts'
+import type { NearQuota } from './session-quota.ts'
 import { WatchHub } from './watch-hub.ts'
 
 type Others = Omit<
@@ -101,6 +102,11 @@ export class Clients implements Part {
   /** The port on which this node listens for clients, or 0 before it listens. */
   get port(): number {
     return this.#port
+  }
+
+  /** Returns the credentials that have nearly reached their limit of sessions or of lock leases at this leader. */
+  nearQuotas(): NearQuota[] {
+    return this.#hub.nearQuotas()
   }
 
   /** Logs a caught error that indicates a bug, and counts the error in the metrics. */

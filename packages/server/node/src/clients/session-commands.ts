@@ -9,7 +9,6 @@ import {
   type ResultOf,
 } from '@tranca/protocol'
 import { refusalOfTarget } from '../environment/history-target.ts'
-import { limits } from '../limits.ts'
 import type { ClientProposal } from '../replica/replica.ts'
 import { ALL } from '../security/rights.ts'
 import type { Answers } from './answers.ts'
@@ -19,7 +18,7 @@ import type { CredentialChecks } from './credential-checks.ts'
 import type { HubState } from './hub-state.ts'
 import { whenClosed } from './job-wait.ts'
 import { repeatedLock } from './repeated-lock.ts'
-import { SessionQuota } from './session-quota.ts'
+import { type NearQuota, quotaKindOf, quotaMaxOf, SessionQuota } from './session-quota.ts'
 
 /**
  * Proposes the commands of clients to the Raft log, and binds each session to the connection that receives the
@@ -86,8 +85,10 @@ export class SessionCommands {
         })
       }
     }
-    if (opens && !this.#quota.begin(connection)) {
-      return connection.refuse(proposal.id, 'busy', { field: 'sessions', max: limits.principalSessionsMax })
+    if (opens) {
+      const field = quotaKindOf(operation)
+      if (!this.#quota.begin(connection, field, replica.ledger.hasSessionKey(operation.key)))
+        return connection.refuse(proposal.id, 'busy', { field, max: quotaMaxOf(field) })
     }
     const refusal =
       operation.op === 'history.export' ? refusalOfTarget(operation, replica.ledger.level) : undefined
@@ -148,7 +149,7 @@ export class SessionCommands {
           ? operationsWithActor.has(op)
           : this.#hub.services.commandRefused?.(session, operation as CommandRequest, result)
         if (changesStatus) this.#onStatusChange()
-        this.#applied(connection, op, session, result)
+        this.#applied(connection, operation as CommandRequest, session, result)
         // Delay the response to `session.close` until the ledger has released all that the session held. Delay a
         // refused `session.resume` too: a client whose close got no response tries to resume, and takes the refusal as
         // proof that the session is closed.
@@ -210,19 +211,26 @@ export class SessionCommands {
     for (const connection of [...this.#hub.bySession.values()]) connection.close()
   }
 
-  #applied(connection: Connection, operation: OperationName, asking: number, result: Result): void {
-    if (operation === 'session.open' || operation === 'session.begin') this.#quota.end(connection)
+  /** Returns the credentials that have nearly reached their limit of sessions or of lock leases. */
+  nearQuotas(): NearQuota[] {
+    return this.#quota.nearLimits()
+  }
+
+  #applied(connection: Connection, request: CommandRequest, asking: number, result: Result): void {
+    const { op: operation } = request
+    if (operation === 'session.open' || operation === 'session.begin')
+      this.#quota.end(connection, quotaKindOf(request))
     if (!result.ok) return
     if (operation === 'session.begin') {
       const { session } = result.value as ResultOf<'session.begin'>
       this.#keepAlive(session)
-      this.#quota.opened(connection, session)
+      this.#quota.opened(connection, session, quotaKindOf(request), this.#hub.namespaceOf(session))
     }
     if (operation === 'lock.lease') this.#keepAlive(asking)
     if (operation === 'session.open' || operation === 'session.resume') {
       const value = result.value as ResultOf<'session.open' | 'session.resume'>
       this.#hub.services.sessionOpened(value)
-      this.#quota.opened(connection, value.session)
+      this.#quota.opened(connection, value.session, 'sessions', this.#hub.namespaceOf(value.session))
       if (!connection.isClosed) this.#bind(connection, value)
     }
   }

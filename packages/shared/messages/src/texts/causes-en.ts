@@ -257,6 +257,10 @@ export const causesEn = {
   'cause.helloFirst':
     'The node expected a greeting first. Is there a proxy between this program and the node?',
   'cause.draining': 'The node is drained and accepts no new work. Name the other nodes with --addresses.',
+  'cause.busy.sessions':
+    'This certificate or token has reached its limit of {max} sessions. Close those that are not needed.',
+  'cause.busy.leases':
+    'This certificate or token has reached its limit of {max} lock leases. Release some, or wait until they end.',
   'cause.busy': 'The node is overloaded. Try again soon.',
   'cause.internal':
     'The node could not encode its answer. This is a bug in Tranca; see the log of the node. It is not known whether the request was executed.',

@@ -254,6 +254,10 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.sessionBound': 'A conexão já pertence a outra sessão. É um defeito do Tranca.',
   'cause.helloFirst': 'O nó esperava antes uma saudação: há algo entre este programa e o nó?',
   'cause.draining': 'O nó está drenado e não aceita trabalho novo. Indique os outros nós com --addresses.',
+  'cause.busy.sessions':
+    'Este certificado ou token atingiu o limite de {max} sessões. Feche as que não são necessárias.',
+  'cause.busy.leases':
+    'Este certificado ou token atingiu o limite de {max} travas com prazo. Libere algumas, ou espere que terminem.',
   'cause.busy': 'O nó está sobrecarregado. Tente de novo em breve.',
   'cause.internal':
     'O nó não conseguiu montar a resposta. É um defeito do Tranca; veja o log do nó. Não se sabe se o pedido foi executado.',

@@ -72,6 +72,8 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
   if (code === 'keyOtherVendor' && detail.field === 'service.publicKeys') return 'keyOtherVendor.service'
   if (code === 'keyOtherVendor' && (detail.succession === 'retired' || detail.succession === 'rival'))
     return `${code}.${detail.succession}`
+  if (code === 'busy' && (detail.field === 'sessions' || detail.field === 'leases'))
+    return `${code}.${detail.field}`
   if (code === 'transferFailed' && detail.to === 0) return 'transferFailed.noSuccessor'
   if (code === 'keyExpired' && 'day' in detail) return 'keyExpired.day'
   if ((code === 'denied' || code === 'unauthenticated') && REVOKED.includes(detail.why))

@@ -29,9 +29,13 @@ const consumer = map({
 
 const nearLimit = map({
   namespace: word,
-  limit: documented(word, '`sessionsMax` or `doubtsMax`.'),
+  limit: documented(word, '`sessionsMax`, `doubtsMax`, `principalSessionsMax` or `principalLeasesMax`.'),
   count,
   max: count,
+  principal: optional(
+    word,
+    'For a limit of a certificate or token: its name. `namespace` is the one that it used last.',
+  ),
 })
 
 /** The schema of the report on how much of the members' memory the ledger uses, and which namespaces use most. */
@@ -50,7 +54,7 @@ export const capacity = map({
   ),
   nearLimits: documented(
     many(nearLimit),
-    'Namespaces that have reached 80 % of a limit, if the caller may see them.',
+    'Namespaces and credentials that have reached 80 % of a limit, if the caller may see them.',
   ),
   ownHeap: optional(
     map({ liveBytes: count, maxBytes: count }),

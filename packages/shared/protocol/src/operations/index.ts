@@ -82,6 +82,8 @@ import { policyGet } from './policy-get.ts'
 import { policySet } from './policy-set.ts'
 import { requestCancel } from './request-cancel.ts'
 import { requestGet } from './request-get.ts'
+import { seatAcquire } from './seat-acquire.ts'
+import { seatRelease } from './seat-release.ts'
 import { semaphoreAcquire } from './semaphore-acquire.ts'
 import { semaphoreDelete } from './semaphore-delete.ts'
 import { semaphoreGet } from './semaphore-get.ts'
@@ -250,6 +252,8 @@ export const operationList = [
   licenseCheckout,
   licenseCheckin,
   licenseRenew,
+  seatAcquire,
+  seatRelease,
   licenseMetric,
   licenseEmergencyUse,
   licenseLease,

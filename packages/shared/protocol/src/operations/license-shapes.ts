@@ -82,6 +82,8 @@ export const userNamed = documented(
   text({ min: 1, max: limits.nameSizeMax, plain: true }),
   'User of the ERP.',
 )
+/** The request fields that identify a seat: a license that belongs to a user's name for a time. */
+export const seatFields = { feature, product: productAsked, module, user: userNamed, group, company, host }
 export const metricValue = integer(0, limits.metricMax)
 
 export const rule = owned(

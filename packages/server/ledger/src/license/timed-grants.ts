@@ -1,0 +1,110 @@
+import { expect } from '@tranca/messages'
+import type { RequestOf } from '@tranca/protocol'
+import type { Session } from '../graph.ts'
+import { NAME_LENGTH_MAX, SEAT_MS_MAX, SEAT_MS_MIN } from '../limits.ts'
+import type { SessionCommand } from '../operation.ts'
+import { type Found, invalid, type Refusal } from '../result.ts'
+import { closeKeeperIfEmpty, keepersFor, openKeeper } from '../session/keepers.ts'
+import { endLease, setLease } from '../session/leases.ts'
+import type { State } from '../state.ts'
+import type { LicenseRequest } from './asked.ts'
+import { checkCheckout, giveTo, grantedFields, isWhole, lookAtCheckout } from './checkout.ts'
+import type { Grant } from './grant.ts'
+
+// `seat.acquire` and `seat.release` take and end timed grants, which the API calls seats. A timed grant is an ordinary
+// license grant. Its owner is named after the user, has an owner lease, and is in a session that the ledger manages.
+
+type SeatFields = Omit<RequestOf<'seat.release'>, 'op'>
+
+/** The place at which the ledger stores, or would store, the timed grant that a request names. */
+interface Located extends Found {
+  readonly owner: string
+  /** The ledger's own session in which the owner has a lease. Undefined if the owner has none. */
+  readonly keeper: Session | undefined
+  /** The user's current grant. An administrator or a rule may have ended the grant while its lease still runs. */
+  readonly grant: Grant | undefined
+}
+
+interface Acquirable extends Located {
+  /** The accepted check-out for a new grant. Undefined if the user has a grant already. */
+  readonly asked?: LicenseRequest
+}
+
+export const seatAcquire: SessionCommand<'seat.acquire', Acquirable> = {
+  look(state, session, request) {
+    const { durationMs } = request
+    if (!isWhole(durationMs, SEAT_MS_MIN, SEAT_MS_MAX))
+      return invalid('durationMs', durationMs, expect('range', { min: SEAT_MS_MIN, max: SEAT_MS_MAX }))
+    const found = locate(state, session, request)
+    if (!found.ok || found.grant !== undefined) return found
+    // Decide the check-out in the caller's session, so that the record of a refusal names the program that asked.
+    const asked = lookAtCheckout(state.licenses, session, checkoutOfSeat(request, found.owner), true)
+    return asked.ok ? { ...found, asked } : asked
+  },
+
+  take({ core, licenses, sessions }, session, { durationMs }, found) {
+    const keeper = found.keeper ?? keepersFor(sessions, session)[0] ?? openKeeper(sessions, session)
+    const grant = found.grant ?? giveTo(licenses, found.asked!, keeper.owner(found.owner))
+    if (found.grant !== undefined) licenses.grants.renew(grant)
+    setLease(core, keeper, found.owner, { leaseMs: durationMs, deadlineMs: core.timeMs + durationMs })
+    return { ok: true, value: { ...grantedFields(grant), isNew: found.grant === undefined } }
+  },
+}
+
+export const seatRelease: SessionCommand<'seat.release', Located> = {
+  look: locate,
+
+  take({ core, licenses, sessions }, _session, _request, { owner, keeper, grant }) {
+    if (grant !== undefined) licenses.grants.end(grant, 'checkin')
+    if (keeper !== undefined) {
+      endLease(core, keeper, keeper.leases.get(owner)!)
+      closeKeeperIfEmpty(sessions, keeper)
+    }
+    return { ok: true, value: { wasHeld: grant !== undefined } }
+  },
+}
+
+/** Returns the check-out of one unit, without waiting, that a request for a seat stands for. */
+export function checkoutOfSeat(
+  { feature, product, module, user, group, company, host, about }: SeatFields & Pick<Checkout, 'about'>,
+  owner = 'seat',
+): Checkout {
+  return {
+    op: 'license.checkout',
+    ...{ owner, feature, product, user, group, company, host },
+    ...{ units: 1, mode: 'use', waitMs: 0, priority: 0 },
+    ...(module !== undefined && { module }),
+    ...(about !== undefined && { about }),
+  }
+}
+
+type Checkout = RequestOf<'license.checkout'>
+
+function locate({ licenses, sessions }: State, session: Session, request: SeatFields): Located | Refusal {
+  const bad = checkCheckout(checkoutOfSeat(request))
+  if (bad !== undefined) return bad
+  const { user, group, company, host } = licenses.subjectOf(request)
+  const owner = ownerNameOf([wantedOf(request), user, group, company, host])
+  if (user === '' || owner.length > NAME_LENGTH_MAX) {
+    const max = Math.max(1, NAME_LENGTH_MAX - owner.length + user.length)
+    return invalid('user', request.user, expect('plainText', { min: 1, max }))
+  }
+  const keeper = keepersFor(sessions, session).find(({ leases }) => leases.has(owner))
+  return { ok: true, owner, keeper, grant: keeper?.owners.get(owner)?.oldestGrant as Grant | undefined }
+}
+
+function wantedOf({ feature, product, module }: SeatFields): string {
+  if (module !== undefined) return `module ${module}`
+  return feature === '' ? String(product) : `feature ${feature}`
+}
+
+/**
+ * Joins the fields that identify a timed grant into an owner name, such as `4000/ana/sales`. Slashes inside a field are
+ * escaped, so different fields never give the same name.
+ */
+function ownerNameOf(fields: readonly string[]): string {
+  return fields
+    .slice(0, fields.findLastIndex((field) => field !== '') + 1)
+    .map((field) => field.replace(/[%/]/g, encodeURIComponent))
+    .join('/')
+}

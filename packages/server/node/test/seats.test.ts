@@ -1,0 +1,79 @@
+// Needs: cluster
+// Seats and lock leases against a real member, under one credential.
+import { createHash } from 'node:crypto'
+import { Connector, openAdmin } from '@tranca/client'
+import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
+import { exampleLicense } from '@tranca/license-key/example'
+import t from 'tap'
+import { limits } from '../src/limits.ts'
+import { TestCluster } from './cluster-kit.ts'
+
+t.setTimeout(300_000)
+
+const SEATS = 50_000
+const HOUR_MS = 3_600_000
+const vendor = generateKeyPair()
+const directory = t.testdir({ 'vendor.pem': vendor.publicKeyPem })
+const tokens = ['shop', 'root'].map((name) => ({
+  name,
+  role: name === 'root' ? 'admin' : 'client',
+  sha256: createHash('sha256').update(name).digest('hex'),
+}))
+const cluster = await TestCluster.prepare(t, 1, directory)
+await cluster.startNode(1, {
+  access: { tokens, rights: [{ client: 'shop', namespaces: ['shop'] }] },
+  license: { vendorPublicKey: `${directory}/vendor.pem` },
+})
+const admin = openAdmin(cluster.addresses, { auth: 'root', deadlineMs: 60_000 })
+t.teardown(() => admin.close())
+const key = exampleLicense({
+  features: [],
+  products: [{ id: 4_000, name: 'Full', nature: 'concurrent', quantity: SEATS, consumerKey: ['user'] }],
+})
+await admin.request({ op: 'key.install', file: formatKeyFile(signKey(key, vendor.privateKeyPem)) })
+
+function server(): Connector {
+  const tranca = new Connector({
+    addresses: cluster.addresses,
+    auth: 'shop',
+    namespace: 'shop',
+    ttlMs: 60_000,
+  })
+  t.teardown(() => tranca.close())
+  return tranca
+}
+
+await t.test('50,000 seats fit under one credential, and the next server ends them', async (t) => {
+  const first = server()
+  const seat = (tranca: Connector, at: number) => tranca.seat(4_000, { user: `user-${at}`, group: 'sales' })
+  for (let from = 0; from < SEATS; from += 1_000)
+    await Promise.all(Array.from({ length: 1_000 }, (_, at) => seat(first, from + at).acquire(HOUR_MS)))
+  await first.close()
+  const second = server()
+  await t.rejects(seat(second, SEATS).acquire(HOUR_MS), { code: 'exhausted', detail: { ticket: String } })
+  t.match(await seat(second, 0).acquire(HOUR_MS), { isNew: false, isEmergency: false, status: 'inUse' })
+  t.strictSame([await seat(second, 0).release(), await seat(second, 0).release()], [true, false])
+  t.match(await seat(second, SEATS).acquire(HOUR_MS), { isNew: true })
+  await t.rejects(seat(second, 1).acquire(30), { code: 'invalid', detail: { field: 'durationMs' } })
+  await t.rejects(second.seat(4_000, {} as never).release(), { code: 'invalid', detail: { field: 'user' } })
+  await second.close()
+})
+
+await t.test('leases have their own limit, which a refusal and the examination name', async (t) => {
+  const { principalLeasesMax, principalSessionsMax } = limits
+  t.teardown(() => void Object.assign(limits, { principalLeasesMax, principalSessionsMax }))
+  Object.assign(limits, { principalLeasesMax: 5, principalSessionsMax: 2 })
+  const tranca = server()
+  const leases = Array.from({ length: 6 }, (_, at) => tranca.lockLease(`hook/${at}`))
+  for (const lease of leases.slice(0, 4)) await lease.acquire(HOUR_MS)
+  t.strictSame((await admin.request({ op: 'node.examine' })).examination.capacity?.nearLimits, [
+    { namespace: 'shop', limit: 'principalLeasesMax', count: 4, max: 5, principal: 'shop' },
+  ])
+  await leases[4]!.acquire(HOUR_MS)
+  const message = /this certificate or token may have 5 leases/
+  await t.rejects(leases[5]!.acquire(HOUR_MS), { code: 'busy', detail: { field: 'leases', max: 5 }, message })
+  await t.resolves(server().session(), 'another program still connects')
+  await t.rejects(server().session(), { code: 'busy', detail: { field: 'sessions', max: 2 } })
+  t.equal(await leases[0]!.release(), true, 'a lease can be released at the limit')
+  await t.resolves(leases[5]!.acquire(HOUR_MS))
+})
