@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-import time
+import time as standard_time
 from typing import NamedTuple
+
+from ._real_time import time
 
 # No wait of the session lasts longer, because the timers of the system stand still during a sleep too.
 LOOK_S = 0.25
 JUMP_MIN_S = 1.0
 # On macOS, CLOCK_MONOTONIC counts the sleep. On Windows, `time.monotonic` does.
-_BOOT_CLOCK = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
+_BOOT_CLOCK = getattr(standard_time, "CLOCK_BOOTTIME", getattr(standard_time, "CLOCK_MONOTONIC", None))
 
 
 class Moment(NamedTuple):
@@ -35,4 +37,4 @@ def moment() -> Moment:
 
 
 def _boot_time() -> float:
-    return time.monotonic() if _BOOT_CLOCK is None else time.clock_gettime(_BOOT_CLOCK)
+    return time.monotonic() if _BOOT_CLOCK is None else standard_time.clock_gettime(_BOOT_CLOCK)

@@ -10,13 +10,13 @@ from __future__ import annotations
 import atexit
 import math
 import os
-import time
 from collections import deque
 from collections.abc import Callable
 from typing import Any
 
 from . import _contract
 from ._pending import Pending
+from ._real_time import time
 
 # How long a confirmation waits for the next draw of its counter.
 WAIT_S = 0.1

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import threading
-import time
 from typing import Any
 
 from ._caller import Caller
+from ._real_time import time
 from ._server import is_file
 from ._source import Source, is_async_engine
 from ._steps import Future, Steps

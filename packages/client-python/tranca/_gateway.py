@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import time
 import uuid
 from collections.abc import Callable
 from contextlib import suppress
@@ -18,6 +17,7 @@ from urllib.parse import quote, urlsplit
 from ._farewell import LostSession
 from ._holdings import Holding
 from ._line import DialOptions, is_loopback
+from ._real_time import time
 from ._steps import Future, Steps
 from ._threads import call_back, cannot_wait, log
 from ._tls import current_context

@@ -4,10 +4,10 @@ import ipaddress
 import socket
 import ssl
 import struct
-import time
 
 from . import _contract
 from ._msgpack import pack, unpack
+from ._real_time import time
 from ._tls import current_context
 
 OK, REFUSED, EVENT, PING, PONG = 1, 2, 3, 4, 5

@@ -3,9 +3,9 @@
 import random
 import socket
 import threading
-import time
 
 from ._line import BROKEN, CONNECT_TIMEOUT_S, HelloRefused, Line, NotReached, is_name, resolve
+from ._real_time import time
 from ._threads import start_own
 from .errors import Refused
 

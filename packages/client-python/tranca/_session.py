@@ -10,7 +10,6 @@ and these requests are sent again, in order, under their ids and with the same b
 import os
 import selectors
 import socket
-import time
 from collections import deque
 from functools import partial
 from typing import Callable, Optional
@@ -24,6 +23,7 @@ from ._holdings import Holding, Holdings, Key, lock_keys
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
 from ._marks import keep_mark, show_mark
 from ._pending import Pending
+from ._real_time import time
 from ._search import NO_ANSWER, Search, describe
 from ._standbys import Standbys
 from ._steps import BLOCKING, Future, Steps, must_be_able_to_wait

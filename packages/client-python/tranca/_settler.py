@@ -6,7 +6,6 @@ import atexit
 import os
 import sys
 import threading
-import time
 from collections import Counter, deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -22,6 +21,7 @@ from ._driver_errors import is_table_too_new, is_write_refused
 from ._epoch import Epoch, IntactEpoch
 from ._held_connection import HeldConnection
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
+from ._real_time import time
 from ._rollback_cause import Cause, Failure, ask
 from ._source import Source
 from ._steps import Future, Steps

@@ -9,12 +9,12 @@ from __future__ import annotations
 import math
 import random
 import selectors
-import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from . import _contract
 from ._line import BROKEN, EVENT, PING, PONG, DialOptions, Line, frame
+from ._real_time import time
 from ._search import ADDRESSES_MAX, DIAL_TIMEOUT_MAX_S
 from ._threads import start_own
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-import time
+import time as standard_time
 from typing import Any, Literal
 
 from ._caller import Caller
@@ -12,6 +12,7 @@ from ._dbapi import Connection, Values, execute, query, short_transaction, time_
 from ._dialects import Dialect
 from ._driver_errors import summary_of
 from ._mistakes import original_in_use, unread_row
+from ._real_time import time
 from ._server import Timeline, is_file, must_be_writable
 from ._table import Row, Table
 from ._threads import log
@@ -93,7 +94,7 @@ class TableCheck:
             request.update(address=_cut(server.address), catalog=_cut(server.catalog), readsOnly=reads_only)
         answer, inserted = self._ask("sequence.checkTable", request), ""
         while (task := answer.get("task")) is not None:
-            time.sleep(task["waitMs"] / 1000)
+            standard_time.sleep(task["waitMs"] / 1000)
             if task["mark"] != inserted and not reads_only:
                 inserted = task["mark"]
                 _write(connection, dialect.tombstone, Row(task["counter"], inserted, 0, 0).values)

@@ -7,12 +7,12 @@ ALONE, but lets REENTRANT in: the block of a chain may take the chain's lock aga
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Callable, Iterator
 from itertools import takewhile
 
 from ._holdings import Holding, Key, lock_keys
 from ._pending import Pending
+from ._real_time import time
 from .errors import Refused
 
 REENTRANT, ALONE, CHAIN = "reentrant", "alone", "chain"

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import os
 import threading
-import time
 from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any
 
 from ._databases import Databases
 from ._gateway import EmergencyGateway, Endpoint
+from ._real_time import time
 from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table

@@ -11,11 +11,11 @@ import hashlib
 import itertools
 import math
 import os
-import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
 from ._pending import Pending
+from ._real_time import time
 from ._session import Session
 from ._steps import Runner, Steps, call
 from .errors import Refused

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import selectors
-import time
 from collections import deque
 from typing import Any
 
 from . import _contract
 from ._line import EVENT, OK, PING, PONG, REFUSED, DialOptions, Line, frame
+from ._real_time import time
 from ._search import Search, describe
 from ._steps import Block, Future, Runner, Steps
 from ._threads import start_own
