@@ -24,10 +24,11 @@ class Sessions:
     """A session looks for the leader until it has found one. A lost session is followed by a new one at once, and a refused one
     after a pause. The new session opens only after the cluster has ended the lost one."""
 
-    def __init__(self, begin: Callable[[LostSession | None], Client]) -> None:
+    def __init__(self, begin: Callable[[LostSession | None], Client], fail_fast: bool = False) -> None:
         """`begin` gives a client whose session is being opened, after the end of the lost session that it gets."""
         self.on_lost: Callable[[Any], object] | None = None
         self._begin = begin
+        self._fail_fast = fail_fast
         self._closed = Future()
         self._pause_s = PAUSE_MIN_S
         # Each function sends a confirmation that has ended with its session.
@@ -66,13 +67,17 @@ class Sessions:
         client = self.current()
         opened = client._session.opened
         if not opened.is_done:
-            yield opened, client._patience_s
+            yield client._wait_ended, client._patience_s
         if not opened.is_done:
-            raise self.unreachable()
+            raise self.give_up(client)
         opened.outcome()
         return client
 
-    def unreachable(self, others: dict[str, str] | None = None) -> Unreachable:
+    def give_up(self, client: Client, others: dict[str, str] | None = None) -> Unreachable:
+        """Returns the error for a call whose wait for the session of `client` has failed. With `fail_fast`, no call waits for that
+        session from now on. `others` has the last answers of further addresses."""
+        if self._fail_fast:
+            client._wait_ended.settle()
         answers = {**self._latest._session._last_answers(), **(others or {})}
         return Unreachable(f"no leader was found ({describe(answers)})", answers)
 
@@ -116,7 +121,9 @@ class Sessions:
         return delivered
 
     def _open(self, before: LostSession | None) -> None:
-        client = self._latest = self._begin(before)
+        client = self._begin(before)
+        client._session.opened.listen(client._wait_ended.settle)
+        self._latest = client
         # The listener runs on a thread of the session, which must not wait for a lock.
         client._session._ended.listen(lambda: call_back(self._follow, client))
 

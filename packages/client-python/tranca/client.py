@@ -9,7 +9,7 @@ from typing import Any, Optional, Union
 from ._databases import Databases
 from ._line import DialOptions, host_and_port
 from ._session import Session
-from ._steps import BLOCKING, Block, Steps, call
+from ._steps import BLOCKING, Block, Future, Steps, call
 from ._threads import warn_of_green_threads
 from ._tls import tls
 from .database import Numbers
@@ -71,6 +71,8 @@ class Client(Block):
         terms.update(lockDelayMs=lock_delay_ms, codesMax=codes_max)
         warn_of_green_threads()
         self._patience_s = patience_ms / 1000
+        # The calls of a connector wait for this future. It is done when the opening has ended, or `fail_fast` has ended the wait.
+        self._wait_ended = Future()
         self._runner = _runner or BLOCKING
         on_lost = None if on_lost is None else self._runner.listener(on_lost)
         standby = tls is not None if standby is None else standby

@@ -29,15 +29,21 @@ class BaseConnector(Block):
 
     _runner: Runner
 
-    def __init__(self, addresses: str | Iterable[str], namespace: str, *, emergency_gateway: str | None = None, **options: Any) -> None:
+    def __init__(
+        self, addresses: str | Iterable[str], namespace: str, *, emergency_gateway: str | None = None, fail_fast: bool = False, **options: Any
+    ) -> None:
         """Has the arguments of `connect`. While no session is open, a call waits for `patience_ms`, and then raises Unreachable.
         `on_lost` is called for each lost session.
 
         `emergency_gateway`: the URL of a gateway that grants licenses while no member answers (docs/emergency.md).
+
+        `fail_fast`: after one call has failed at the end of `patience_ms`, calls raise Unreachable at once until the cluster is
+        back. An outage then does not fill the application's workers. Calls still wait through a failover.
         """
         self.namespace = namespace
         self._addresses = addresses if isinstance(addresses, str) else list(addresses)
         self._gateway_url = emergency_gateway
+        self._fail_fast = fail_fast
         self._on_lost = options.pop("on_lost", None)
         self._options = options
         self._processes: dict[int, _Process] = {}
@@ -91,7 +97,7 @@ class BaseConnector(Block):
         with process.lock:
             if process.link is None:
                 options = {**self._options, "_runner": self._runner, "_tables": process.tables, "_is_kept": True}
-                sessions = Sessions(lambda before: Client(self._addresses, self.namespace, _before=before, **options))
+                sessions = Sessions(lambda before: Client(self._addresses, self.namespace, _before=before, **options), self._fail_fast)
                 sessions.on_lost = None if self._runner.is_async else self._on_lost
                 process.link = _Link(sessions, process.tables, self._open_gateway(sessions))
             return process.link
@@ -196,9 +202,9 @@ def _granter(sessions: Sessions, gateway: EmergencyGateway) -> Steps[Any]:
     while not opened.is_done:
         if gateway.grants_licenses:
             return gateway.session
-        if time.monotonic() >= until:
-            raise sessions.unreachable({gateway.url: gateway.problem})
-        yield opened, LOOK_S
+        if (time.monotonic() >= until or client._wait_ended.is_done) and not opened.is_done:
+            raise sessions.give_up(client, {gateway.url: gateway.problem})
+        yield client._wait_ended, LOOK_S
     opened.outcome()
     yield from gateway.end_abandoned(client._session)
     return client._session
