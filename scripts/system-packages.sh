@@ -74,7 +74,7 @@ for group in $(expand "$@"); do
       needed+=("$postgres" mariadbd:mariadb-server-core mariadb-install-db:mariadb-server
         "$python/psycopg2:python3-psycopg2" "$python/pymysql:python3-pymysql" "$python/django:python3-django"
         "$python/psycopg:python3-psycopg" "$python/psycopg_pool:python3-psycopg-pool" /usr/share/doc/python3-pyodbc:python3-pyodbc
-        "$python/sqlalchemy:python3-sqlalchemy" "$python/gevent:python3-gevent"
+        "$python/sqlalchemy:python3-sqlalchemy" "$python/gevent:python3-gevent" "$python/freezegun:python3-freezegun"
         /usr/share/java/mariadb-java-client.jar:libmariadb-java /usr/share/java/h2.jar:libh2-java
         /usr/share/java/spring3-jdbc.jar:libspring-jdbc-java /usr/share/java/spring3-transaction.jar:libspring-transaction-java
         /usr/share/java/HikariCP.jar:libhikaricp-java

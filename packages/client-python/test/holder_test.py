@@ -22,6 +22,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 import tranca
 from tranca import aio
+from tranca._real_time import time as real_time
 
 ADDRESSES = os.environ["TRANCA_ADDRESSES"]
 PATIENCE_S = 120
@@ -164,7 +165,7 @@ class Blocking(unittest.TestCase):
 
     def test_a_clock_that_is_set_forward_loses_nothing(self) -> None:
         lock, wall = self.one.lock("a"), time.time
-        with mock.patch.object(time, "time", lambda: wall() + 3_600):
+        with mock.patch.object(real_time, "time", lambda: wall() + 3_600):
             self.one.lock("b")
             self.assertEqual((lock.is_held, self.client.is_lost), (True, False))
 

@@ -59,3 +59,10 @@ with tranca.connect(sys.argv[1], "gevent") as client:
   t.equal(stdout, '20\n')
   t.match(stderr, /^<string>:8: RuntimeWarning: gevent has replaced threads/)
 })
+
+t.test('under freezegun the Python client keeps real time', async (t) => {
+  const env = { TRANCA_ADDRESSES: cluster.addresses.join() }
+  const args = ['-B', join(clientFolder, 'test/frozen_time_test.py')]
+  const { stderr } = await promisify(execFile)(SYSTEM_PYTHON, args, { env, timeout: 300_000 })
+  t.match(stderr, /^Ran [1-9]\d* tests.*\n\nOK$/m)
+})

@@ -48,7 +48,7 @@ t.test('the client reads the golden vectors, and does what its README says', { s
   }
   const child = spawn(
     'python3',
-    ['-m', 'unittest', 'unit_test', 'holder_test', 'handles_test', 'confirmations_test'],
+    ['-m', 'unittest', 'unit_test', 'holder_test', 'handles_test', 'confirmations_test', 'connector_test'],
     {
       cwd: folder,
       env,
