@@ -96,6 +96,12 @@ class Numbers(unittest.IsolatedAsyncioTestCase):
         await asyncio.gather(*(self.post() for _ in range(5)))
         self.assertEqual(await self.settled(), ("01,02,03,04,05", 0))
 
+    async def test_a_draw_by_name_takes_options(self) -> None:
+        async with AsyncSession(self.engine) as session, session.begin():
+            drawn = [await draw_async(self.tranca, session, "nf", spec=SPEC)]
+            drawn.extend(await draw_many_async(self.tranca, session, "nf", 1, company="02"))
+        self.assertEqual([number.text for number in drawn], ["01", "01"])
+
     async def test_a_rollback_and_a_savepoint_return_their_numbers(self) -> None:
         with self.assertRaises(KeyError):
             async with self.engine.begin() as connection:

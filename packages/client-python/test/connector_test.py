@@ -5,7 +5,9 @@ from __future__ import annotations
 import asyncio
 import os
 import secrets
+import sqlite3
 import sys
+import tempfile
 import unittest
 from typing import Any
 from unittest import mock
@@ -76,6 +78,41 @@ class Outage(Case):
             connector._link().sessions.current()._patience_s = 0.01
             errors = await asyncio.wait_for(asyncio.gather(connector.client(), waiting, return_exceptions=True), PATIENCE_S)
         self.assertEqual([error.code for error in errors], ["unreachable", "unreachable"])
+
+
+class DrawByName(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.connector = self.blocking()
+        self.numbers = self.connector.numbers(lambda: sqlite3.connect(os.path.join(folder.name, "erp.db")))
+
+    def draw(self, sequence: Any, **options: Any) -> str:
+        with self.numbers.transaction() as tx:
+            return tx.draw(sequence, **options).text
+
+    def test_a_name_creates_the_default_sequence_and_accepts_any_existing_one(self) -> None:
+        self.assertEqual([self.draw("a"), self.draw("a"), self.draw("a", branch="02")], ["000000001", "000000002", "000000001"])
+        self.assertEqual([self.draw("b", spec=tranca.spec(width=2)), self.draw("b")], ["01", "02"])
+        self.assertRaisesRegex(tranca.Refused, "definitionDiffers", self.draw, "b", spec=tranca.spec())
+        self.assertRaisesRegex(tranca.Refused, "unknownSequence", self.draw, self.connector.owner("ana").sequence("c"))
+
+    def test_another_process_may_define_the_sequence_during_the_first_draw(self) -> None:
+        request = self.numbers._session.request
+
+        def define_first(operation: str, fields: dict[str, Any]) -> Any:
+            if fields.get("spec") is not None:
+                self.connector.owner("other").reserve("a", spec=tranca.spec(width=2)).confirm()
+            return request(operation, fields)
+
+        with mock.patch.object(self.numbers._session, "request", define_first):
+            self.assertEqual(self.draw("a"), "02")
+
+    def test_wrong_arguments_are_named(self) -> None:
+        self.assertRaisesRegex(TypeError, "^firm: no such option", self.draw, "a", firm="01")
+        self.assertRaisesRegex(TypeError, "^company: given with a Sequence", self.draw, self.connector.owner("ana").sequence("a"), company="01")
+        self.assertRaisesRegex(TypeError, "^sequence: 7, expected a name", self.draw, 7)
 
 
 if __name__ == "__main__":

@@ -389,6 +389,18 @@ class Cases(unittest.TestCase):
                 stored.append(int(number.value))
         self.assertEqual(stored, [1, 2, 3, 4, 5])
 
+    def test_each_way_draws_by_name(self) -> None:
+        alias, engine = self.open_django(), self.engine_of_one()
+        with self.numbers.transaction() as tx:
+            drawn = [tx.draw("order", company="01"), *tx.draw_many("order", 1, company="01")]
+        with transaction.atomic(alias):
+            drawn.append(tranca.django.draw(self.client, "order", using=alias, company="01"))
+            drawn.extend(tranca.django.draw_many(self.client, "order", 1, using=alias, company="01"))
+        with Session(engine) as session, session.begin():
+            drawn.append(tranca.sqlalchemy.draw(self.client, session, "order", company="01"))
+            drawn.extend(tranca.sqlalchemy.draw_many(self.client, session, "order", 1, company="01"))
+        self.assertEqual([number.text for number in drawn], [f"{value:09}" for value in range(1, 7)])
+
     def test_django_gives_a_rolled_back_number_to_the_next_document(self) -> None:
         alias = self.open_django()
         self.must_reuse_each_number(partial(transaction.atomic, alias), partial(tranca.django.draw, self.client, self.nf, using=alias))

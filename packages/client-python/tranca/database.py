@@ -25,7 +25,8 @@ from ._table_check import TableCheck
 from ._threads import log
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
-from .sequence import Sequence
+from .owner import spec
+from .sequence import Sequence, sequence_of
 
 # After this time the number is in doubt. That does no harm to a transaction that has it and is still running.
 RESERVATION_TTL_MS = 10_000
@@ -55,18 +56,19 @@ class Transaction:
             raise TransactionEnded("connection")
         return self._attempt.connection
 
-    def draw(self, sequence: Sequence, after: str | None = None) -> DrawnNumber:
+    def draw(self, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
+        """Draws the next number of a sequence. The arguments are those of `Numbers.draw`."""
         if not self._is_open:
             raise TransactionEnded("draw")
-        return self._numbers._draw(self.connection, self._attempt.use, sequence, after, self._drawn)
+        return self._numbers._draw(self.connection, self._attempt.use, sequence_of(sequence, options), after, self._drawn)
 
     __call__ = draw
 
-    def draw_many(self, sequence: Sequence, count: int) -> DrawnNumbers:
+    def draw_many(self, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
         """Up to 10,000 numbers: all or none."""
         if not self._is_open:
             raise TransactionEnded("draw")
-        return self._numbers._draw_many(self.connection, self._attempt.use_many, sequence, count, self._drawn)
+        return self._numbers._draw_many(self.connection, self._attempt.use_many, sequence_of(sequence, options), count, self._drawn)
 
 
 class Numbers:
@@ -92,7 +94,7 @@ class Numbers:
         next draw.
 
         with numbers.transaction() as tx:
-            number = tx.draw(owner.sequence("nf"))
+            number = tx.draw("invoice")
             tx.connection.execute("INSERT INTO invoice VALUES (?)", (number.text,))
         """
         answers: list[Future] = []
@@ -115,14 +117,19 @@ class Numbers:
         finally:
             self._settler.wait_for_answer(*answers)
 
-    def draw(self, connection: Connection, sequence: Sequence, after: str | None = None) -> DrawnNumber:
+    def draw(self, connection: Connection, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
         """Draws inside the open transaction of a framework. Call `number.verify()` before its COMMIT. Then call
         `number.settle(committed=True)` after a COMMIT that succeeded, and `number.settle(committed=False)` after any other end.
+
+        `sequence` is a name, or the result of `Owner.sequence`. With a name, `options` are those of `Owner.sequence`, such as
+        `company`, `branch` and `spec`. Without `spec`, the first draw creates a gapless sequence of nine digits, and an existing
+        sequence is used as it is.
 
         `after` keeps documents in the order of their numbers. It is the last value that the application has used, read under a
         lock that lasts until the end of the transaction; "" if there is none yet. The result is larger. A smaller number that
         came back becomes a declared gap, and a counter that is behind moves on.
         """
+        sequence = sequence_of(sequence, options)
         _must_be_connection(connection)
         if is_autocommit(connection) and not has_begun(connection):
             raise NotInTransaction()
@@ -139,8 +146,9 @@ class Numbers:
                 if other is not number:
                     other.settle_later(committed=False)
 
-    def draw_many(self, connection: Connection, sequence: Sequence, count: int) -> DrawnNumbers:
+    def draw_many(self, connection: Connection, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
         """As `draw`, for up to 10,000 numbers: all or none."""
+        sequence = sequence_of(sequence, options)
         _must_be_connection(connection)
         if is_autocommit(connection) and not has_begun(connection):
             raise NotInTransaction()
@@ -334,7 +342,7 @@ class Numbers:
         """From one to `count` numbers. A cluster below feature level 6 gives one."""
         terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed or after or None, "database": self.database}
         try:
-            result = self._session.request("sequence.reserve", {**sequence.fields, **terms, "count": count if count > 1 else None})
+            result = self._request_numbers(sequence, {**sequence.fields, **terms, "count": count if count > 1 else None})
         except Refused as error:
             if count == 1 or error.code != "levelTooLow":
                 raise
@@ -348,6 +356,21 @@ class Numbers:
         for number in numbers:
             number._has_document = sequence.has_document
         return numbers
+
+    def _request_numbers(self, sequence: Sequence, fields: dict[str, Any]) -> Any:
+        """Sends the default definition only for a missing sequence, because an existing one may have another."""
+        try:
+            return self._session.request("sequence.reserve", fields)
+        except Refused as error:
+            if not sequence.has_default_spec or error.code != "unknownSequence":
+                raise
+        try:
+            return self._session.request("sequence.reserve", {**fields, "spec": spec()})
+        except Refused as error:
+            if error.code != "definitionDiffers":
+                raise
+        # Another process has defined the sequence between the two requests.
+        return self._session.request("sequence.reserve", fields)
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:
         """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""

@@ -1,7 +1,7 @@
 """Numbers inside Django's transactions.
 
     with transaction.atomic():
-        number = tranca.django.draw(client, client.owner("maria").sequence("nf"))
+        number = tranca.django.draw(client, "invoice")
         Invoice.objects.create(number=number.text)
 
 The outermost block verifies its numbers before COMMIT, and confirms them after it. The others return when the transaction ends.
@@ -30,18 +30,23 @@ from .sequence import Sequence
 _T = TypeVar("_T")
 
 
-def draw(client: Client | BaseConnector, sequence: Sequence, after: str | None = None, using: str = DEFAULT_DB_ALIAS) -> DrawnNumber:
-    """Call it inside `atomic`. `using` is the alias of the database that stores the document."""
+def draw(
+    client: Client | BaseConnector, sequence: Sequence | str, after: str | None = None, using: str = DEFAULT_DB_ALIAS, **options: Any
+) -> DrawnNumber:
+    """Call it inside `atomic`. `using` is the alias of the database that stores the document. The other arguments are those of
+    `Numbers.draw`."""
     connection = connections[using]
-    number = open_numbers(client, using).draw(connection, sequence, after)
+    number = open_numbers(client, using).draw(connection, sequence, after, **options)
     _keep(connection, [number])
     return number
 
 
-def draw_many(client: Client | BaseConnector, sequence: Sequence, count: int, using: str = DEFAULT_DB_ALIAS) -> DrawnNumbers:
+def draw_many(
+    client: Client | BaseConnector, sequence: Sequence | str, count: int, using: str = DEFAULT_DB_ALIAS, **options: Any
+) -> DrawnNumbers:
     """As `draw`, for up to 10,000 numbers: all or none."""
     connection = connections[using]
-    numbers = open_numbers(client, using).draw_many(connection, sequence, count)
+    numbers = open_numbers(client, using).draw_many(connection, sequence, count, **options)
     _keep(connection, numbers._blocks)
     return numbers
 

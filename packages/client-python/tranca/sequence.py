@@ -6,6 +6,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+# The owner of the numbers that are drawn by the name of their sequence. All clients use the same one.
+NUMBERS_OWNER = "tranca.numbers"
+_OPTIONS = ("company", "branch", "period", "spec", "seed", "has_document")
+
 
 @dataclass(frozen=True)
 class Sequence:
@@ -19,6 +23,8 @@ class Sequence:
     spec: dict[str, Any] | None = None
     seed: str | None = None
     has_document: Callable[[Any, Any], bool] | None = None
+    # True if a draw without `spec` creates a missing sequence with the default definition.
+    has_default_spec: bool = False
 
     @property
     def fields(self) -> dict[str, Any]:
@@ -38,3 +44,16 @@ class Sequence:
             and scope["branch"].strip(" ") == self.branch.strip(" ")
             and (not self.period or scope["period"] == self.period)
         )
+
+
+def sequence_of(given: Sequence | str, options: dict[str, Any]) -> Sequence:
+    """Returns the counter that the arguments of a draw name. `options` are those of `Owner.sequence`, and need a name."""
+    if isinstance(given, Sequence):
+        if options:
+            raise TypeError(f"{', '.join(options)}: given with a Sequence, expected in the call of owner.sequence")
+        return given
+    if not isinstance(given, str):
+        raise TypeError(f"sequence: {given!r}, expected a name, or the result of owner.sequence")
+    if unknown := [name for name in options if name not in _OPTIONS]:
+        raise TypeError(f"{unknown[0]}: no such option of a draw, expected one of {', '.join(_OPTIONS)}")
+    return Sequence(NUMBERS_OWNER, given, **options, has_default_spec=options.get("spec") is None)

@@ -1,7 +1,7 @@
 """Numbers inside SQLAlchemy's transactions.
 
     with Session(engine) as session, session.begin():
-        number = tranca.sqlalchemy.draw(client, session, client.owner("maria").sequence("nf"))
+        number = tranca.sqlalchemy.draw(client, session, "invoice")
         session.add(Invoice(number=number.text))
 
 With an AsyncSession, await `draw_async`.
@@ -30,14 +30,14 @@ from .sequence import Sequence
 _Drawn = TypeVar("_Drawn", DrawnNumber, DrawnNumbers)
 
 
-def draw(client: Client | BaseConnector, session: Any, sequence: Sequence, after: str | None = None) -> DrawnNumber:
-    """`session` is the Session or the Connection that stores the document."""
-    return _draw_in(client, session, lambda numbers, connection: numbers.draw(connection, sequence, after))
+def draw(client: Client | BaseConnector, session: Any, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
+    """`session` is the Session or the Connection that stores the document. The other arguments are those of `Numbers.draw`."""
+    return _draw_in(client, session, lambda numbers, connection: numbers.draw(connection, sequence, after, **options))
 
 
-def draw_many(client: Client | BaseConnector, session: Any, sequence: Sequence, count: int) -> DrawnNumbers:
+def draw_many(client: Client | BaseConnector, session: Any, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
     """As `draw`, for up to 10,000 numbers: all or none."""
-    return _draw_in(client, session, lambda numbers, connection: numbers.draw_many(connection, sequence, count))
+    return _draw_in(client, session, lambda numbers, connection: numbers.draw_many(connection, sequence, count, **options))
 
 
 def _draw_in(client: Client | BaseConnector, session: Any, take: Callable[[Numbers, Any], _Drawn]) -> _Drawn:
@@ -64,14 +64,18 @@ def _draw_in(client: Client | BaseConnector, session: Any, take: Callable[[Numbe
     return number
 
 
-async def draw_async(client: Client | BaseConnector, session: Any, sequence: Sequence, after: str | None = None) -> DrawnNumber:
+async def draw_async(
+    client: Client | BaseConnector, session: Any, sequence: Sequence | str, after: str | None = None, **options: Any
+) -> DrawnNumber:
     """As `draw`, for an AsyncSession or an AsyncConnection. Other tasks go on while it waits."""
-    return await _in_task(session, lambda inner: draw(client, inner, sequence, after))
+    return await _in_task(session, lambda inner: draw(client, inner, sequence, after, **options))
 
 
-async def draw_many_async(client: Client | BaseConnector, session: Any, sequence: Sequence, count: int) -> DrawnNumbers:
+async def draw_many_async(
+    client: Client | BaseConnector, session: Any, sequence: Sequence | str, count: int, **options: Any
+) -> DrawnNumbers:
     """As `draw_many`, for an AsyncSession or an AsyncConnection."""
-    return await _in_task(session, lambda inner: draw_many(client, inner, sequence, count))
+    return await _in_task(session, lambda inner: draw_many(client, inner, sequence, count, **options))
 
 
 async def _in_task(session: Any, take: Callable[[Any], _Drawn]) -> _Drawn:
