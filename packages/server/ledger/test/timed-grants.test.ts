@@ -16,7 +16,8 @@ function shop(product: Partial<Product> = {}, key: Record<string, unknown> = {})
   granted(
     world.install(keyBody([{ id: 1, quantity: 2, consumerKey: ['user'], ...product }], { sales: [1] }, key)),
   )
-  const sessions = () => world.read({ op: 'session.list', limit: 10 }).sessions as { session: number; client: string }[]
+  const sessions = () =>
+    world.read({ op: 'session.list', limit: 10 }).sessions as { session: number; client: string }[]
   const keepers = () => sessions().filter(({ client }) => client === 'seats')
   return { world, a: world.open('a'), b: world.open('b'), keepers }
 }
@@ -31,7 +32,9 @@ await t.test(
     world.failOver()
     b.resume()
     t.strictSame(granted(acquire(b, ' ANA')), { ...first, isNew: false })
-    t.match(world.read({ op: 'license.grants', limit: 10 }).grants, [{ client: 'seats', owner: '1/ana', user: 'ana' }])
+    t.match(world.read({ op: 'license.grants', limit: 10 }).grants, [
+      { client: 'seats', owner: '1/ana', user: 'ana' },
+    ])
     t.strictSame(
       [...world.ledger.liveSessions()].map(({ session }) => session),
       [b.session],
