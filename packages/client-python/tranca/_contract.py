@@ -1370,7 +1370,7 @@ OPERATIONS = {
     ),
     "license.renew": Operation(82, "command", Row("owner", "grant"), Row()),
     "seat.acquire": Operation(
-        290,
+        107,
         "command",
         Row(
             "feature",
@@ -1394,7 +1394,7 @@ OPERATIONS = {
         ),
     ),
     "seat.release": Operation(
-        291,
+        108,
         "command",
         Row("feature", "product", "module", "user", "group", "company", "host"),
         Row("wasHeld"),

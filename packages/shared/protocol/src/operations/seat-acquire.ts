@@ -7,7 +7,7 @@ import { token } from './shapes.ts'
 
 /** Takes or extends a seat: a license that belongs to a user's name for a time, and to no program. */
 export const seatAcquire = operation({
-  code: 290,
+  code: 107,
   name: 'seat.acquire',
   kind: 'command',
   role: 'client',

@@ -5,7 +5,7 @@ import { seatFields } from './license-shapes.ts'
 
 /** Ends a seat: a license that `seat.acquire` took for a user's name. */
 export const seatRelease = operation({
-  code: 291,
+  code: 108,
   name: 'seat.release',
   kind: 'command',
   role: 'client',
