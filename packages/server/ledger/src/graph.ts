@@ -4,6 +4,7 @@ import type { Holder, Installation, LockMode, QueueEntry } from './contract.ts'
 import { HashTable } from './hash-table.ts'
 import { BLOCK_SIZE, IdMap } from './id-map.ts'
 import { FEW_LOCKS_MAX } from './limits.ts'
+import { nameOf } from './names.ts'
 import { type Refusal, type Result, refuse } from './result.ts'
 import type { Row, RowKey } from './rows.ts'
 import type { StoredAnswer } from './session/answer.ts'
@@ -443,8 +444,9 @@ export abstract class ResourceHold extends Holding {
    */
   isOfTask = false
   /**
-   * True if the client tracks which task (a concurrent flow of work) holds this lock, and lists the lock's token in
-   * each lock request of that task.
+   * True if the client tracks which task (a concurrent flow of work) holds this lock, and lists the lock in each
+   * lock request of that task: by token if `isOfTask` is set, and by name for a re-entrant lock. Several tasks may hold
+   * a re-entrant lock, and the client must track all of them.
    */
   isScoped = false
   previousOfResource: ResourceHold | undefined = undefined
@@ -468,7 +470,8 @@ export abstract class ResourceHold extends Holding {
    */
   isKeptBy(waiter: Waiter): boolean {
     if (waiter.owner !== this.owner) return false
-    if (!this.isOfTask || this.isNamedIn(waiter.within)) return true
+    if (!this.isOfTask) return !this.isScoped || (waiter.inside?.has(nameOf(this.resource.key)) ?? true)
+    if (this.isNamedIn(waiter.within)) return true
     return waiter.isOverdue && !this.isScoped && this.order < waiter.order
   }
 
@@ -546,9 +549,14 @@ export abstract class Waiter implements Row, Timed {
   /**
    * The cluster time at which the wait times out, or Infinity if it has no timer. A wait without a time limit may also
    * have a deadline. It does not end then, but is searched for deadlocks again with a stricter rule (see
-   * `wait/overdue.ts`).
+   * `wait/overdue.ts`). While `laterMs` is set, this is the time of the next check for idle locks instead.
    */
   deadlineMs: number
+  /**
+   * The waiting request's real deadline while `deadlineMs` is the time of a check for idle locks, and otherwise
+   * undefined. See `wait/idle-locks.ts`.
+   */
+  laterMs: number | undefined = undefined
   /**
    * True if this lock request has no time limit and has waited for long. The deadlock search then assumes that the
    * owner cannot release its older locks until this request ends, except locks whose task the client tracks exactly.
@@ -564,6 +572,8 @@ export abstract class Waiter implements Row, Timed {
   readonly sinceMs: number
   /** The fencing tokens of the locks that the requesting task holds while this request waits. */
   readonly within: readonly number[]
+  /** The names of the locks that the requesting task holds while this request waits, or undefined if they are unknown. */
+  readonly inside: ReadonlySet<string> | undefined
   readonly claims: Claim[] = []
   previousOfOwner: Waiter | undefined = undefined
   nextOfOwner: Waiter | undefined = undefined
@@ -599,6 +609,7 @@ export abstract class Waiter implements Row, Timed {
     this.deadlineMs = fields.deadlineMs
     this.sinceMs = fields.sinceMs
     this.within = fields.within ?? NO_TOKENS
+    this.inside = fields.inside && (fields.inside.length === 0 ? NO_NAMES : new Set(fields.inside))
     this.body = fields.body ?? 0
     this.request = fields.request ?? ''
   }
@@ -679,6 +690,8 @@ export abstract class Waiter implements Row, Timed {
       body: this.body,
       ...(this.request !== '' && { request: this.request }),
       ...(this.within.length > 0 && { within: this.within }),
+      ...(this.inside && { inside: [...this.inside] }),
+      ...(this.laterMs !== undefined && { laterMs: Number.isFinite(this.laterMs) ? this.laterMs : -1 }),
       ...(this.isOverdue && { overdue: true }),
       ...(this.isPassing && { passing: true }),
       claims: this.rowClaims(),
@@ -695,6 +708,7 @@ export interface Lack {
 
 const NO_LACK: readonly Lack[] = []
 const NO_TOKENS: readonly number[] = []
+const NO_NAMES: ReadonlySet<string> = new Set()
 
 export type WaiterFields = {
   readonly order: number
@@ -704,6 +718,7 @@ export type WaiterFields = {
   readonly deadlineMs: number
   readonly sinceMs: number
   readonly within?: readonly number[] | undefined
+  readonly inside?: readonly string[] | undefined
   /**
    * The hash of the request, given when a waiting request is restored from its row. A new request gets its hash later,
    * once it is certain that the request waits.

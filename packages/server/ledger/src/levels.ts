@@ -104,6 +104,12 @@ export const DECLARED_LEVEL = 8
  */
 export const PASSING_LEVEL = 8
 
+/**
+ * From this feature level on, a lock request lists the names that its task holds (`inside`). The deadlock search uses
+ * the list for re-entrant locks, and a request whose task holds a lock may overtake the queue of an idle lock.
+ */
+export const INSIDE_LEVEL = 9
+
 /** From this feature level on, a request may name the same lock several times, and may name more than 64 locks. */
 export const LOCK_LINES_LEVEL = 8
 

@@ -38,6 +38,8 @@ export const rowBytes = {
    */
   line: 8,
   waiter: 600,
+  /** The estimated bytes, without its characters, of each name that a waiting lock request lists as held by its task. */
+  heldName: 60,
   claim: 500,
   holding: 350,
   /**

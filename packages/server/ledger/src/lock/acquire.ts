@@ -1,15 +1,23 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
-import { rowBytes } from '../capacity/namespace.ts'
+import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import { checkNames } from '../capacity/room.ts'
 import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
-import { CAPACITY_LEVEL, LOCK_LINES_LEVEL, OVERDUE_LEVEL, SCOPED_LEVEL, TASK_LEVEL } from '../levels.ts'
+import {
+  CAPACITY_LEVEL,
+  INSIDE_LEVEL,
+  LOCK_LINES_LEVEL,
+  OVERDUE_LEVEL,
+  SCOPED_LEVEL,
+  TASK_LEVEL,
+} from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
+import { IDLE_CHECK_MS, planIdleCheck } from '../wait/idle-locks.ts'
 import { mayHoldUnlistedLock, OVERDUE_MS } from '../wait/overdue.ts'
 import { reportRefused, reportWaitEnded } from './contention.ts'
 import { checkLineCount, countsOfLines, type LockLine, type Merged, mergeLines } from './lines.ts'
@@ -139,7 +147,7 @@ function grant(
   token: number,
 ): OperationResult<'lock.acquire'> {
   const owner = session.owner(request.owner)
-  const belonging = request.ofTask === true ? belongingOf(locks, request) : 'owner'
+  const belonging = belongingOf(locks, request)
   if (request.locks.length === 1) {
     const count = locks.hold(locks.open(found[0]!), owner, wanted[0]!.mode === 'exclusive', token, belonging)
     return { ok: true, value: { token, counts: count === 1 ? SINGLE_GRANT_COUNTS : [count] } }
@@ -151,7 +159,8 @@ function grant(
 }
 
 function belongingOf({ core }: Locks, { ofTask, scoped }: RequestOf<'lock.acquire'>): Belonging {
-  if (ofTask !== true || core.level < TASK_LEVEL) return 'owner'
+  if (ofTask !== true) return scoped === true && core.level >= INSIDE_LEVEL ? 'scopes' : 'owner'
+  if (core.level < TASK_LEVEL) return 'owner'
   return scoped === true && core.level >= SCOPED_LEVEL ? 'scope' : 'task'
 }
 
@@ -208,9 +217,11 @@ function wait(
     deadlineMs: timerMs < 0 ? Number.POSITIVE_INFINITY : core.timeMs + timerMs,
     sinceMs: core.wallMs,
     within: knowsTasks ? request.within : undefined,
+    inside: core.level >= INSIDE_LEVEL ? request.inside : undefined,
   }
   const waiter = new LockWaiter(locks, owner, fields, { belonging: belongingOf(locks, request), places })
   waiter.addClaims(wanted)
+  planIdleCheck(waiter, core.timeMs + IDLE_CHECK_MS)
   core.emit('lock.queued', session.namespace, wanted[0]!.name, session.id, request.owner)
   locks.waiters.start(waiter)
 }
@@ -235,7 +246,9 @@ export class LockWaiter extends Waiter {
   }
 
   override get bytes(): number {
-    return super.bytes + rowBytes.line * (this.#places?.length ?? 0)
+    let bytes = super.bytes + rowBytes.line * (this.#places?.length ?? 0)
+    for (const name of this.inside ?? []) bytes += rowBytes.heldName + CHARACTER_BYTES * name.length
+    return bytes
   }
 
   addClaims(wanted: readonly LockLine[]): void {
@@ -277,8 +290,8 @@ export class LockWaiter extends Waiter {
   override rowValue() {
     return {
       ...super.rowValue(),
-      ...(this.#belonging !== 'owner' && { ofTask: true }),
-      ...(this.#belonging === 'scope' && { scoped: true }),
+      ...((this.#belonging === 'task' || this.#belonging === 'scope') && { ofTask: true }),
+      ...((this.#belonging === 'scope' || this.#belonging === 'scopes') && { scoped: true }),
       ...(this.#places && { places: this.#places }),
     }
   }

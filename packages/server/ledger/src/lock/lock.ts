@@ -63,15 +63,16 @@ export class Lock extends Resource {
         overlaps ??= []
         overlaps.push([order, firstToken, upgradeToken, sharedCount])
       }
-      if (!hold.isOfTask) continue
-      ofTasks ??= []
-      ofTasks.push(order)
+      if (hold.isOfTask) {
+        ofTasks ??= []
+        ofTasks.push(order)
+      }
       if (!hold.isScoped) continue
       scoped ??= []
       scoped.push(order)
     }
     const { delay } = this
-    if (ofTasks === undefined && overlaps === undefined && delay === undefined) return { holds }
+    if ((ofTasks ?? scoped ?? overlaps ?? delay) === undefined) return { holds }
     return {
       holds,
       ...(ofTasks && { ofTasks }),

@@ -9,9 +9,10 @@ import { Lock, LockDelay, LockHold } from './lock.ts'
 
 /**
  * The holder of a lock, as the deadlock search treats it: the whole owner (`owner`), one of the owner's concurrent
- * tasks (`task`), or a task whose locks the client tracks exactly (`scope`).
+ * tasks (`task`), a task whose locks the client tracks exactly (`scope`), or all such tasks that hold a re-entrant lock
+ * (`scopes`).
  */
-export type Belonging = 'owner' | 'task' | 'scope'
+export type Belonging = 'owner' | 'task' | 'scope' | 'scopes'
 
 /** The table of all locks, and the basic changes to a lock. The rules of each operation are in a separate file. */
 export class Locks {
@@ -50,6 +51,12 @@ export class Locks {
     core.rows.mark(lock)
     const hold = lock.firstHold === undefined ? undefined : lock.holdOf(owner)
     if (hold !== undefined) {
+      if (belonging === 'owner' && hold.isScoped && !hold.isOfTask) {
+        // The client does not track the task of the new grant. So from here on, every wait of the owner delays the
+        // release of the lock, which may close a deadlock cycle.
+        hold.isScoped = false
+        this.waiters.suspect(owner)
+      }
       if (core.level < OVERLAP_LEVEL) hold.firstToken = token
       else if (hold.exclusive && !exclusive) hold.sharedCount += 1
       else if (exclusive && !hold.exclusive) {
@@ -64,8 +71,8 @@ export class Locks {
       return hold.count
     }
     const first = new LockHold(owner, core.nextOrder(), lock, token, core.wallMs, exclusive)
-    first.isOfTask = belonging !== 'owner'
-    first.isScoped = belonging === 'scope'
+    first.isOfTask = belonging === 'task' || belonging === 'scope'
+    first.isScoped = belonging === 'scope' || belonging === 'scopes'
     lock.addHold(first)
     owner.session.lockCount += 1
     this.#emitGranted(lock, owner, token)

@@ -17,8 +17,8 @@ const shape = rowOf({
    */
   delay: optional(tuple(ms, count)),
   /**
-   * The ids (`order`) of the lock's holds that belong to a task whose locks the client tracks exactly. They are a
-   * subset of `ofTasks`.
+   * The ids (`order`) of the lock's holds that belong to a task whose locks the client tracks exactly. Those that are
+   * not in `ofTasks` are re-entrant.
    */
   scoped: optional(list(count)),
   /**

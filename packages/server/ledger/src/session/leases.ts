@@ -31,8 +31,8 @@ export function renewLease(
   let silentMs = asked.waitMs < 0 ? againMs : core.timeMs + asked.waitMs
   // Count the owner's lease from the time at which the last of its waiting requests times out. For a request without a
   // time limit, count it from the time by which the caller must repeat that request.
-  for (const { waitMs, deadlineMs } of waitersOf(session.owners.get(owner))) {
-    silentMs = Math.max(silentMs, waitMs < 0 ? againMs : deadlineMs)
+  for (const { waitMs, deadlineMs, laterMs } of waitersOf(session.owners.get(owner))) {
+    silentMs = Math.max(silentMs, waitMs < 0 ? againMs : (laterMs ?? deadlineMs))
   }
   setLease(core, session, owner, { leaseMs, deadlineMs: silentMs + leaseMs })
 }

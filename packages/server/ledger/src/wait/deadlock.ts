@@ -1,4 +1,4 @@
-import { type Claim, type Owner, type ResourceHold, type Waiter, waitersOf } from '../graph.ts'
+import { type Claim, type Owner, ResourceHold, type Waiter, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 import { KnotSearch } from './knot.ts'
@@ -12,7 +12,7 @@ import { KnotSearch } from './knot.ts'
  *
  * Normally, an owner is assumed to release nothing while any of its requests waits. But if a lock belongs to one task
  * (a concurrent flow of work) of the owner, only the requests of that task delay its release (`isKeptBy`). So tasks
- * that take one lock each are in no cycle. `overdue.ts` has a stricter rule for long waits.
+ * that take one lock each are in no cycle. The same applies to a re-entrant lock whose tasks the client tracks. `overdue.ts` has a stricter rule for long waits.
  *
  * A holder of semaphore permits blocks a request only if the request cannot be met without these permits. So every
  * cycle that is found is real, but a cycle through permits that any of several holders could release ends only by
@@ -70,8 +70,11 @@ export class DeadlockSearch {
       // Repeat the deadlock search from each of the owner's waiting requests separately. The search from all of them
       // together misses two kinds of cycle: one that returns to a request's place in a queue, and one that returns to a
       // lock held by that request's task.
+      const hasTrackedLock = holdsTrackedReentrantLock(owner)
       for (const start of starts) {
-        const mayClose = hasWaiterBehind(start) || start.within.length > 0 || start.isOverdue
+        const mayKeepTracked = hasTrackedLock && start.inside?.size !== 0
+        const mayClose =
+          hasWaiterBehind(start) || start.within.length > 0 || start.isOverdue || mayKeepTracked
         const late = mayClose ? this.#round(owner, [start]).cycle : undefined
         if (late !== undefined) return late
       }
@@ -97,7 +100,8 @@ export class DeadlockSearch {
         for (let hold = claim.resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
           if (this.#countStepAndCheckLimit()) return undefined
           if (!claim.isBlockedBy(hold)) continue
-          const closes = start === undefined ? hold.owner === owner && !hold.isOfTask : hold.isKeptBy(start)
+          const closes =
+            start === undefined ? hold.owner === owner && isOfWholeOwner(hold) : hold.isKeptBy(start)
           if (closes) return buildCycle(claim)
           this.#addKeepersOf(hold, claim)
         }
@@ -135,6 +139,17 @@ interface Round {
   readonly cycle: Cycle | undefined
   /** True if the deadlock search reached a request that any of several license units can satisfy. */
   readonly hasChoice: boolean
+}
+
+function isOfWholeOwner({ isOfTask, isScoped }: ResourceHold): boolean {
+  return !isOfTask && !isScoped
+}
+
+function holdsTrackedReentrantLock(owner: Owner): boolean {
+  for (let held = owner.firstHolding; held !== undefined; held = held.nextOfOwner) {
+    if (held instanceof ResourceHold && held.isScoped && !held.isOfTask) return true
+  }
+  return false
 }
 
 function hasWaiterBehind({ claims }: Waiter): boolean {

@@ -21,6 +21,9 @@ const shape = rowOf({
   body: count,
   request: optional(text),
   within: optional(list(count)),
+  inside: optional(list(text)),
+  /** The waiting request's real deadline while its timer is set for a check for idle locks, or -1 if it has none. */
+  laterMs: optional(ms),
   overdue: optional(flag),
   passing: optional(flag),
   claims: oneClaim,
@@ -49,6 +52,7 @@ export const waiterTable: Table<'w', WaiterRow> = {
       const waiter = restoreWaiter(state, value)
       waiter.stored = true
       waiter.isOverdue = value.overdue === true
+      waiter.laterMs = value.laterMs === -1 ? Number.POSITIVE_INFINITY : value.laterMs
       waiter.isPassing = value.passing === true
       atEnd(() => state.waiters.enqueue(waiter))
     }
@@ -62,7 +66,8 @@ function restoreWaiter({ sessions, locks, semaphores, licenses, jobWaits }: Stat
   if ('license' in claims) return CheckoutWaiter.restore(licenses, owner, claims.license, fields)
   if ('command' in claims) return new JobWaiter(jobWaits, owner, fields, claims.command)
   if ('locks' in claims) {
-    const belonging = row.scoped ? 'scope' : row.ofTask ? 'task' : 'owner'
+    const ifScoped = row.ofTask ? 'scope' : 'scopes'
+    const belonging = row.scoped ? ifScoped : row.ofTask ? 'task' : 'owner'
     const waiter = new LockWaiter(locks, owner, fields, { belonging, places: row.places })
     waiter.addClaims(
       claims.locks.map(([name, exclusive]) => ({ name, mode: exclusive ? 'exclusive' : 'shared' })),

@@ -9,6 +9,7 @@ import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
 import { Candidates } from './candidates.ts'
 import { DeadlockSearch } from './deadlock.ts'
+import { planIdleCheck, waitsForIdleLocks } from './idle-locks.ts'
 import { Passers, withEarlierOwnWaiters } from './passers.ts'
 
 /**
@@ -123,15 +124,29 @@ export class Waiters {
   }
 
   timeout(waiter: Waiter): void {
-    if (waiter.waitMs < 0) this.#markOverdue(waiter)
+    if (waiter.laterMs !== undefined) this.#checkIdleLocks(waiter, waiter.laterMs)
+    else if (waiter.waitMs < 0) this.#markOverdue(waiter)
     else this.refuse(waiter, this.#isBlockedByHardlock(waiter) ? refuse('noHardlock') : waiter.timeout())
   }
 
   #markOverdue(waiter: Waiter): void {
     waiter.isOverdue = true
-    waiter.deadlineMs = Number.POSITIVE_INFINITY
-    this.#core.rows.mark(waiter)
+    this.#waitUntil(waiter, Number.POSITIVE_INFINITY)
     this.#breakCycles(waiter.owner, waiter)
+  }
+
+  #checkIdleLocks(waiter: Waiter, deadlineMs: number): void {
+    this.#waitUntil(waiter, deadlineMs)
+    if (waitsForIdleLocks(waiter)) this.#letPass(waiter)
+  }
+
+  /** Gives a waiting request whose timer has fired its next deadline, and sets the timer again if necessary. */
+  #waitUntil(waiter: Waiter, deadlineMs: number): void {
+    waiter.deadlineMs = deadlineMs
+    waiter.laterMs = undefined
+    planIdleCheck(waiter, this.#core.timeMs)
+    if (Number.isFinite(waiter.deadlineMs)) this.#core.timers.set(waiter)
+    this.#core.rows.mark(waiter)
   }
 
   /** Returns whether a waiting request can be granted now. */

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, readField, readOptional } from '../schema/containers.ts'
-import { boolean, count, integer } from '../schema/scalars.ts'
+import { boolean, count, integer, name } from '../schema/scalars.ts'
 import { byDefault, documented, hintSince, optional } from '../schema/schema.ts'
 import { lockRequests, owner, token, waitMs } from './shapes.ts'
 
@@ -29,7 +29,14 @@ const scoped = hintSince(
   8,
   optional(
     boolean,
-    'With `ofTask`: the client follows the task that holds this lock, and names the lock in `within` of its requests. So no other request ever counts as within it.',
+    'With `ofTask`: the client follows the task that holds this lock, and names the lock in `within` of its requests. So no other request ever counts as within it. Without `ofTask`, from level 9: the client names this re-entrant lock in `inside` of the requests of that task.',
+  ),
+)
+const inside = hintSince(
+  9,
+  optional(
+    list(name, { max: limits.locksPerRequestMax }),
+    'Names of all locks, of any owner, that the asking task holds while it waits. In the search for deadlocks, the request delays the release of a re-entrant lock whose grants are all `scoped` only if it names that lock. If the list is not empty, the request is checked once a second, and passes the queues if nobody holds the locks that it wants.',
   ),
 )
 const counts = documented(
@@ -46,7 +53,7 @@ export const lockAcquire = operation({
   scope: 'namespace',
   waits: true,
   doc: 'Takes all locks or none. It holds none of them while it waits. Each name has a queue: first come, first served. A lock of one company or branch has the name `NAME@COMPANY/BRANCH`, for example `MATA410@01/0101`; clients in all languages use this form.',
-  fields: { owner, locks: lockRequests, waitMs: wait, priority, ofTask, within, scoped },
+  fields: { owner, locks: lockRequests, waitMs: wait, priority, ofTask, within, scoped, inside },
   result: { token, counts },
   example: { owner: 'u1', locks: [{ name: 'SA1000001' }], waitMs: 5_000 },
   exampleResult: { token: 42, counts: [1] },
@@ -61,12 +68,14 @@ export const lockAcquire = operation({
     const isOfTask = readOptional(reader, ofTask)
     const tokens = readOptional(reader, within)
     const isScoped = readOptional(reader, scoped)
-    if (isOfTask === undefined && tokens === undefined && isScoped === undefined) return request
+    const names = readOptional(reader, inside)
+    if ((isOfTask ?? tokens ?? isScoped ?? names) === undefined) return request
     return {
       ...request,
       ...(isOfTask !== undefined && { ofTask: isOfTask }),
       ...(tokens && { within: tokens }),
       ...(isScoped !== undefined && { scoped: isScoped }),
+      ...(names && { inside: names }),
     }
   },
   buildResult: (reader) => ({ token: readField(reader, token), counts: readField(reader, counts) }),
