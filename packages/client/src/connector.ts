@@ -26,6 +26,7 @@ import { Seat, type SeatOptions } from './seat.ts'
 import type { Session } from './session.ts'
 import type { SessionEvents } from './session-events.ts'
 import { SessionSeries } from './sessions.ts'
+import { type TaskLock, TaskLocker, type WithLockOptions } from './task-locker.ts'
 import { unrefClock } from './unref.ts'
 
 export interface ConnectorOptions extends SessionOptions {
@@ -73,6 +74,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   readonly #caller: ConnectorCaller
   readonly #clock: Clock
   readonly #random: Random
+  readonly #locker: TaskLocker
   readonly #emergency: Emergency | undefined
 
   /** @throws RangeError for an option out of range */
@@ -111,6 +113,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     this.#random = random
     const waitingMax = limits.outstandingMax
     this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, waitingMax, mode })
+    this.#locker = new TaskLocker(this.#caller)
   }
 
   /** True while the connector has an open session. */
@@ -138,6 +141,26 @@ export class Connector extends EventEmitter<ConnectorEvents> {
    */
   seat(wanted: Wanted, options: SeatOptions): Seat {
     return new Seat(this.#caller, this.#emergency, wanted, options)
+  }
+
+  /**
+   * Runs `work` while holding a lock on one name or on several, and always releases the lock afterwards. The lock excludes
+   * every other task, also in this process. Only calls that begin inside `work`, and before it ends, get the lock again.
+   * An empty list of names locks nothing.
+   *
+   * Call `numbers.transaction` inside `work`, so that the lock is released after the COMMIT. If the lock was lost
+   * meanwhile, the COMMIT stands, and this call fails with `notHolder` or SessionLostError.
+   *
+   * @example
+   * await tranca.withLock(`order/${id}`, () => invoiceOnce(id), { user: 'ana' })
+   * @throws the errors of {@link Owner.lock}; RefusedError `emergencyOnly` in emergency mode, without running `work`
+   */
+  withLock<T>(
+    names: string | readonly string[],
+    work: (lock: TaskLock) => T | Promise<T>,
+    options: WithLockOptions = {},
+  ): Promise<T> {
+    return this.#locker.withLock(names, work, options)
   }
 
   /**

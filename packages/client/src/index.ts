@@ -115,6 +115,7 @@ export type {
 } from './sequence.ts'
 export type { Session } from './session.ts'
 export type { SessionEvents, SessionStatus, Taken } from './session-events.ts'
+export type { TaskLock, WithLockOptions } from './task-locker.ts'
 export { type TlsOptions, tlsTransport } from './tls-transport.ts'
 export type { Tracer } from './tracing.ts'
 export {

@@ -72,6 +72,7 @@ export class Lock extends Held {
    */
   downgrade(options: CallOptions = {}): Promise<void> {
     const { owner, token } = this
+    if (this.names.length === 0) return Promise.resolve()
     // Refuse to downgrade a lock that was already released. If the owner has acquired the same lock more than once
     // (re-entrantly), all these grants have one token, so the cluster would downgrade another of them.
     if (this.#ending.isSent)
@@ -99,6 +100,7 @@ export class Lock extends Held {
    * @throws RefusedError `notHolder`, SessionLostError
    */
   release(options: CallOptions = {}): Promise<void> {
+    if (this.names.length === 0) return Promise.resolve(this.#holding.giveBack())
     const released = this.#ending.once(() => {
       const answer = this.#send(this.names)
       this.#holding.giveBack()

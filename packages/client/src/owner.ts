@@ -8,9 +8,9 @@ import { releaseAtEnd } from './disposal.ts'
 import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import type { LockForm } from './holding/lock-queue.ts'
-import { isScoped, runWithin, tokensAround } from './holding/task-locks.ts'
+import { isScoped, namesAround, runWithin, tokensAround } from './holding/task-locks.ts'
 import { checkoutOf, Grant, Lease, type LicenseOptions, type Wanted } from './license.ts'
-import type { Lock, LockOptions } from './lock.ts'
+import { Lock, type LockOptions } from './lock.ts'
 import { scopedName } from './scoped-name.ts'
 import { Semaphore } from './semaphore.ts'
 import { type Reservation, Sequence, type SequenceTerms } from './sequence.ts'
@@ -34,7 +34,8 @@ export class Owner {
   /**
    * Acquires a lock on one name, or on several names in one step: all or none. Duplicate names are ignored. The call
    * waits in the queue as long as `waitMs` and `signal` allow, and holds none of the names while it waits. With the
-   * options `company` and `branch`, the lock applies only to that company or branch.
+   * options `company` and `branch`, the lock applies only to that company or branch. An empty list of names locks
+   * nothing, and succeeds without a request.
    *
    * @throws RefusedError `held` (with `waitMs: 0`), `timeout`, `deadlock`, `lockDelay`, `upgrade`; the first two have
    *   `detail.holders`
@@ -46,9 +47,13 @@ export class Owner {
 
   #lock(names: string | readonly string[], options: LockOptions, form: LockForm): Promise<Lock> {
     const all = (typeof names === 'string' ? [names] : [...names]).map((name) => scopedName(name, options))
+    if (all.length === 0)
+      return Promise.resolve(new Lock(this.#caller, { owner: this.name, names: [], token: 0, counts: [] }))
     const list = all.length === 1 ? all : [...new Set(all)]
     const mode = options.mode ?? 'exclusive'
     const within = tokensAround(this.name)
+    const inside = namesAround(this.name, list)
+    const scoped = form === 'chain' || isScoped in options
     const request = {
       op: 'lock.acquire',
       owner: this.name,
@@ -57,7 +62,8 @@ export class Owner {
       priority: options.priority ?? 0,
       ...(form !== 'reentrant' && { ofTask: true }),
       ...(within && { within }),
-      ...((form === 'chain' || isScoped in options) && { scoped: true }),
+      ...(scoped && { scoped }),
+      ...(inside && (scoped || inside.length > 0) && { inside }),
     } as const
     return inSession(this.#caller, request.op, options, (session, rest) => {
       if (form === 'reentrant') return takeLock(session, request, rest, form)
@@ -92,9 +98,9 @@ export class Owner {
     work: (lock: Lock) => T | Promise<T>,
     options: LockOptions = {},
   ): Promise<T> {
-    if (options.reentrant !== false) return whileHeld(await this.lock(names, options), work)
+    const isReentrant = options.reentrant !== false
     const scoped = { ...options, [isScoped]: true }
-    return whileHeld(await this.lock(names, scoped), (lock) => runWithin(lock, () => work(lock)))
+    return whileHeld(await this.lock(names, scoped), (lock) => runWithin(lock, isReentrant, () => work(lock)))
   }
 
   /**
@@ -124,7 +130,7 @@ export class Owner {
         const number = await this.sequence(name, options).reserve()
         let hash: string
         try {
-          hash = await runWithin(lock, () => work(number))
+          hash = await runWithin(lock, false, () => work(number))
         } catch (error) {
           // The rollback is refused if the document was already sent. Ignore that refusal, because the caller must get
           // the error of `work`.

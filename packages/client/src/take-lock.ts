@@ -21,6 +21,11 @@ const unknownHolderMax = 3
  * a timeout in the same way.
  */
 const overdueMs = 10_000
+/**
+ * The interval at which a lock call whose task holds a lock tries to overtake the calls ahead of it in the client's local
+ * queue. Those calls may wait, through other owners, for the lock that this task holds, and the client cannot see that.
+ */
+const overtakeEveryMs = 1_000
 
 /**
  * Acquires a lock. A re-entrant call is sent directly to the cluster, unless a task of the same owner holds or awaits
@@ -45,14 +50,14 @@ export function takeLock(
 /**
  * Sends a lock request and returns the lock. The cluster grants a lock again to the owner that holds it, even if the
  * holder is another async task that must be excluded. In that case, this function releases the new grant, and returns
- * the result of `onShared` for the lock name.
+ * the result of `onShared`. That callback gets the lock name, and the entry's `hadRival` from before the release.
  */
 function send<T>(
   caller: Caller,
   request: Request,
   options: CallOptions,
   place: LockQueueEntry | undefined,
-  onShared: (name: string) => T,
+  onShared: (name: string, hadRival: boolean) => T,
 ): Promise<Lock | T> {
   const { owner, locks } = request
   const form = place?.form ?? 'reentrant'
@@ -73,10 +78,11 @@ function send<T>(
       isPlain: isAlone && request.scoped !== true,
     })
     if (shared === undefined) return lock
+    const hadRival = place?.hadRival === true
     // Release the unwanted lock grant without waiting, and ignore errors. The retry of the lock request follows on the
     // same session, so it would report any such error.
     lock.release().catch(() => undefined)
-    return onShared(shared)
+    return onShared(shared, hadRival)
   })
 }
 
@@ -100,20 +106,29 @@ async function lockInTurn(
   const optionsLeft = () => ({ signal, deadlineMs: deadlineMs && Math.min(deadlineMs, leftOf(deadlineMs)) })
   const names = request.locks.map(({ name }) => name)
   const place = lockQueue.enter(request.owner, names, form, request.within ?? [])
+  const holdsLock = Boolean(request.inside?.length)
+  const isBlocked = () => lockQueue.obstacle(place) !== undefined
+  // If another task of the owner gets a name in shared mode while the request is in flight, the cluster takes an
+  // exclusive request for an upgrade, and refuses it instead of queuing it. A non-reentrant call must wait for that task.
+  const retryIfUpgrade = (error: unknown) => {
+    const isUpgrade = error instanceof RefusedError && (error.code === 'upgrade' || error.code === 'held')
+    if (!isUpgrade || waitMs === 0 || form === 'reentrant' || !(place.hadRival || isBlocked())) throw error
+  }
   try {
     for (let unknownHolders = 0; ; ) {
-      if (lockQueue.obstacle(place) !== undefined) {
-        await waitForTurn(caller, holdings, place, { waitMs: waitLeft(), ...optionsLeft() })
+      if (isBlocked()) {
+        await waitForTurn(caller, holdings, place, { holdsLock, waitMs: waitLeft(), ...optionsLeft() })
       }
+      place.hadRival = false
       const outcome = await send(
         caller,
         { ...request, waitMs: waitLeft() },
         optionsLeft(),
         place,
-        (name) => name,
-      )
+        (name, hadRival) => (hadRival ? undefined : name),
+      ).catch(retryIfUpgrade)
       if (outcome instanceof Lock) return outcome
-      if (lockQueue.obstacle(place) === undefined && ++unknownHolders >= unknownHolderMax) {
+      if (typeof outcome === 'string' && !isBlocked() && ++unknownHolders >= unknownHolderMax) {
         throw refusal('held', { name: outcome, queued: 0 })
       }
     }
@@ -126,18 +141,24 @@ async function waitForTurn(
   caller: Caller,
   { clock, lockQueue }: Holdings,
   place: LockQueueEntry,
-  { waitMs, ...options }: CallOptions & { readonly waitMs: number },
+  { holdsLock, waitMs, ...options }: CallOptions & { readonly holdsLock: boolean; readonly waitMs: number },
 ): Promise<void> {
   const obstacle = lockQueue.obstacle(place)!
   if (waitMs === 0) throw refusal('held', obstacle)
   const onTimeout = () => place.waiting?.reject(refusal('timeout', lockQueue.obstacle(place) ?? obstacle))
   const timer = waitMs < 0 ? undefined : clock.setTimer(onTimeout, waitMs)
   const overdue = clock.setTimer(() => lockQueue.markOverdue(place), overdueMs)
+  const tryToOvertake = () => {
+    overtaking = clock.setTimer(tryToOvertake, overtakeEveryMs)
+    lockQueue.overtakeIfUnheld(place)
+  }
+  let overtaking = holdsLock ? clock.setTimer(tryToOvertake, overtakeEveryMs) : undefined
   try {
     await caller.within(lockQueue.wait(place), 'lock.acquire', options)
   } finally {
     place.waiting = undefined
     clock.clearTimer(overdue)
+    if (overtaking !== undefined) clock.clearTimer(overtaking)
     if (timer !== undefined) clock.clearTimer(timer)
   }
 }

@@ -79,7 +79,7 @@ export class EmergencyAwareOwner {
       },
     })
     const run = () => work(lock.signal, lock.held?.token)
-    return whileHeld(lock, ({ held }) => (held && asked.reentrant === false ? runWithin(held, run) : run()))
+    return whileHeld(lock, ({ held }) => (held ? runWithin(held, asked.reentrant !== false, run) : run()))
   }
 
   /**

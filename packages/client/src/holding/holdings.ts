@@ -105,6 +105,7 @@ export class Holdings {
       holding.lose(this.#end.error)
       return holding
     }
+    if (keys.length === 0) return holding
     const ofOwner: OfOwner = this.#owners.get(owner) ?? new Map()
     this.#owners.set(owner, ofOwner)
     for (const key of keys) {

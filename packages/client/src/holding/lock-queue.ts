@@ -28,6 +28,11 @@ export interface LockQueueEntry {
   readonly within: readonly number[]
   isOverdue?: boolean
   /**
+   * True if, since this call's request was last sent, another task of the owner has stopped holding or waiting for one
+   * of its names. It is kept up to date only while no non-reentrant call is ahead in the queue.
+   */
+  hadRival?: boolean
+  /**
    * The index in `names` of the lock name that last blocked this call. The next search for a blocking name starts
    * there, so names that become free one by one cost only one pass in total.
    */
@@ -134,6 +139,11 @@ export class LockQueue {
     this.#changed(place.owner)
   }
 
+  /** Lets a waiting lock call overtake the calls ahead of it, unless a lock that its owner holds blocks the call. */
+  overtakeIfUnheld(place: LockQueueEntry): void {
+    if (place.names.every((name) => this.#holder(place, name) === undefined)) wake(place)
+  }
+
   leave(place: LockQueueEntry): void {
     this.#places.delete(place)
     if (place.names.length > 1) this.#multiNameCallCount--
@@ -154,6 +164,7 @@ export class LockQueue {
     if (this.#places.size === 0) return
     this.#changed(owner)
     for (const place of this.#queues.get(keyOf(owner, name)) ?? []) {
+      place.hadRival = true
       if (place.waiting !== undefined && this.obstacle(place) === undefined) wake(place)
       if (place.form !== 'reentrant') return
     }

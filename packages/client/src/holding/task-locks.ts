@@ -5,19 +5,24 @@ import { limits } from '@tranca/protocol'
 // a deadlock from two tasks that each take one lock, the cluster needs the list of locks that a request's task already
 // holds.
 
-interface TaskLock {
+interface HeldLock {
   readonly owner: string
   readonly names: readonly string[]
   readonly token: number
   readonly isHeld: boolean
 }
 
+interface Enclosing {
+  readonly lock: HeldLock
+  readonly isReentrant: boolean
+}
+
 /**
- * The locks that the current async task holds through nested callbacks of a non-reentrant `withLock` or of `chain`,
- * with the innermost last. The storage is created on first use, because this code also runs in a browser (the
- * playground), which has no `AsyncLocalStorage`.
+ * The locks that the current async task holds through nested callbacks of `withLock` or `chain`, with the innermost
+ * last. The storage is created on first use, because this code also runs in a browser (the playground), which has no
+ * `AsyncLocalStorage`.
  */
-let enclosingLocks: AsyncLocalStorage<readonly TaskLock[]> | undefined
+let enclosingLocks: AsyncLocalStorage<readonly Enclosing[]> | undefined
 
 /**
  * An option key that marks a lock call whose callback will run inside {@link runWithin}, so that the client can
@@ -29,10 +34,9 @@ export const isScoped = Symbol('isScoped')
  * Runs `work` in an async context that records `lock` as held. Lock requests that begin inside `work` then count as
  * waits of the task that holds `lock`, for deadlock detection.
  */
-export function runWithin<T>(lock: TaskLock, work: () => T): T {
+export function runWithin<T>(lock: HeldLock, isReentrant: boolean, work: () => T): T {
   enclosingLocks ??= new AsyncLocalStorage()
-  const held = (enclosingLocks.getStore() ?? []).filter(({ isHeld }) => isHeld)
-  return enclosingLocks.run([...held, lock].slice(-limits.withinMax), work)
+  return enclosingLocks.run([...heldAround(), { lock, isReentrant }], work)
 }
 
 /**
@@ -41,15 +45,29 @@ export function runWithin<T>(lock: TaskLock, work: () => T): T {
  * such lock.
  */
 export function tokensAround(owner: string): number[] | undefined {
-  const held = enclosingLocks?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
-  return held?.length ? held.map(({ token }) => token) : undefined
+  const held = heldAround().filter(({ lock, isReentrant }) => lock.owner === owner && !isReentrant)
+  return held.length > 0 ? held.slice(-limits.withinMax).map(({ lock }) => lock.token) : undefined
 }
 
 /**
- * Returns the names of this owner's locks inside whose callbacks (of a non-reentrant `withLock`, or of `chain`) the
- * current async task runs.
+ * Returns the value of the `inside` field for a lock request: the names of all locks, of any owner, inside whose
+ * callbacks the current async task runs. The outermost names are left out if the request could not fit into a frame.
+ * Returns undefined if the task holds all requested names already, because such a request never waits.
  */
+export function namesAround(owner: string, requested: readonly string[]): string[] | undefined {
+  const held = heldAround()
+  if (held.length === 0) return []
+  const own = namesWithin(owner)
+  if (requested.every((name) => own.has(name))) return undefined
+  const max = Math.max(1, limits.locksPerRequestMax - requested.length)
+  return [...new Set(held.flatMap(({ lock }) => lock.names))].slice(-max)
+}
+
+/** Returns the names of this owner's locks inside whose callbacks (of `withLock` or `chain`) the current async task runs. */
 export function namesWithin(owner: string): ReadonlySet<string> {
-  const held = enclosingLocks?.getStore()?.filter((lock) => lock.owner === owner && lock.isHeld)
-  return new Set(held?.flatMap(({ names }) => names))
+  return new Set(heldAround().flatMap(({ lock }) => (lock.owner === owner ? lock.names : [])))
+}
+
+function heldAround(): readonly Enclosing[] {
+  return enclosingLocks?.getStore()?.filter(({ lock }) => lock.isHeld) ?? []
 }

@@ -1,0 +1,151 @@
+import { Connector, type TrancaError } from '@tranca/client'
+import t, { type Test } from 'tap'
+import { NAMESPACE, Outage, TTL_MS } from './scene/outage.ts'
+
+const alone = { reentrant: false }
+const nothing = () => undefined
+const codeOf = (call: Promise<unknown>) =>
+  call.then(
+    () => 'ok',
+    ({ code }: TrancaError) => code,
+  )
+
+/** Starts one simulated member, and a connector with today's emergency key. */
+async function start(t: Test, options: { level?: number } = {}) {
+  const scene = new Outage(1, t.testdir(), { size: 1, keepsLevel: true, ...options })
+  await scene.ready()
+  const host = scene.world.addHost('erp')
+  scene.giveKey(host)
+  const tranca = new Connector({ ...scene.optionsOf(host), emergency: scene.emergencyOf(host) })
+  await scene.awaits('a session', tranca.session())
+  const after = <T>(ms: number, work: () => T | Promise<T>) => scene.pause(host, ms).then(work)
+  const codes = (...calls: Promise<unknown>[]) => scene.awaits('all calls', Promise.all(calls.map(codeOf)))
+  const holders = async () => {
+    const { locks } = await tranca.request({ op: 'lock.list', namespace: NAMESPACE, prefix: '', limit: 10 })
+    return locks.flatMap(({ name, holders }) => holders.map(({ owner }) => `${name}: ${owner}`))
+  }
+  return { scene, tranca, after, codes, holders }
+}
+
+await t.test('ten double clicks of one user make ten invoices, also at level 8', async (t) => {
+  const { tranca, after, codes, holders, scene } = await start(t, { level: 8 })
+  const invoices: number[] = []
+  const click = (order: number) =>
+    tranca.withLock(
+      `order/${order}`,
+      () => invoices.includes(order) || after(10, () => invoices.push(order)),
+      {
+        user: 'ana',
+      },
+    )
+  const ends = await codes(...Array.from({ length: 20 }, (_, at) => click(at % 10)))
+  t.strictSame([new Set(ends), invoices.length], [new Set(['ok']), 10])
+  t.strictSame(await scene.awaits('the list', holders()), [])
+})
+
+await t.test('nested calls get in again, and parallel ones exclude each other on new names', async (t) => {
+  const { tranca, after, scene, holders } = await start(t)
+  const scope = { company: '01', branch: '02' }
+  const steps: string[] = []
+  const child = () =>
+    tranca.withLock(['A@01/02', 'B'], () => {
+      steps.push('in')
+      return after(10, () => steps.push('out'))
+    })
+  const work = async ({ token }: { token: number }) => {
+    t.equal(await tranca.withLock('A', (lock) => lock.token, scope), token)
+    await Promise.all([child(), child()])
+    await tranca.owner('ana').release()
+    return holders()
+  }
+  const held = await scene.awaits('the work', tranca.withLock('A', work, { ...scope, user: 'ana' }))
+  t.strictSame(held, ['A@01/02: ana (task 1)'])
+  t.strictSame(steps, ['in', 'out', 'in', 'out'])
+})
+
+await t.test(
+  'a task that outlives the work waits, and a nested call keeps the lock to its end',
+  async (t) => {
+    const { tranca, after, codes, scene } = await start(t)
+    const steps: string[] = []
+    const started: Promise<unknown>[] = []
+    const work = () => {
+      started.push(
+        tranca.withLock('A', () => after(500, () => steps.push('nested'))),
+        after(100, () => tranca.withLock('A', () => steps.push('late'))),
+      )
+    }
+    await scene.awaits('the work', tranca.withLock('A', work))
+    steps.push('outer')
+    t.strictSame(await codes(...started), ['ok', 'ok'])
+    t.strictSame(steps, ['outer', 'nested', 'late'])
+  },
+)
+
+await t.test('a true deadlock, an upgrade and a wrong user are refused', async (t) => {
+  const { tranca, after, codes } = await start(t)
+  for (const [one, two] of [
+    [tranca, tranca],
+    [tranca.owner('ana'), tranca.owner('bia')],
+  ] as const) {
+    const crosswise = [
+      one.withLock('X', () => after(100, () => one.withLock('Y', nothing))),
+      two.withLock('Y', () => after(200, () => two.withLock('X', nothing))),
+    ]
+    t.strictSame(await codes(...crosswise), ['ok', 'deadlock'])
+  }
+  const upgrade = tranca.withLock('X', () => tranca.withLock('X', nothing), { mode: 'shared' })
+  t.strictSame(await codes(upgrade), ['upgrade'])
+  await t.rejects(tranca.withLock('X', nothing, { user: 'x'.repeat(201) }), { detail: { field: 'user' } })
+})
+
+await t.test('an outage ends the lock, and emergency mode grants only an empty list', async (t) => {
+  const { tranca, after, codes, scene } = await start(t)
+  let inner: unknown
+  const held = tranca.withLock('A', async (lock) => {
+    scene.stop()
+    await after(5 * TTL_MS, nothing)
+    inner = [lock.isHeld, lock.signal.aborted, await codeOf(tranca.withLock('A', () => t.fail('it runs')))]
+  })
+  t.strictSame(await codes(held), ['sessionLost'])
+  t.strictSame(inner, [false, true, 'sessionLost'])
+  t.ok(tranca.isEmergency)
+  const calls = [
+    tranca.withLock('A', () => t.fail('it runs')),
+    tranca.withLock([], nothing),
+    tranca.owner('ana').withLock([], (lock) => lock.downgrade()),
+  ]
+  t.strictSame(await codes(...calls), ['emergencyOnly', 'ok', 'ok'])
+})
+
+await t.test('tasks of two owners with one re-entrant lock each wait crosswise', async (t) => {
+  const { tranca, after, codes } = await start(t)
+  const [one, two] = [tranca.owner('one'), tranca.owner('two')]
+  const ends = await codes(
+    one.withLock('X', () => after(15_000, nothing)),
+    two.withLock('Y', () => after(15_000, nothing)),
+    after(700, () => one.withLock('Y', nothing)),
+    after(700, () => two.withLock('X', nothing)),
+  )
+  t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
+})
+
+await t.test('a task that holds a lock is not kept by a request of its owner that only waits', async (t) => {
+  const { tranca, after, codes } = await start(t, { level: 8 })
+  const [ana, bia] = [tranca.owner('ana'), tranca.owner('bia')]
+  const ends = await codes(
+    ana.withLock('A', () => after(1_500, () => ana.withLock('B', nothing, alone)), alone),
+    after(600, () => bia.withLock(['A', 'B'], nothing, alone)),
+    after(900, () => ana.withLock('B', nothing, alone)),
+  )
+  t.strictSame(ends, ['ok', 'ok', 'ok'])
+})
+
+await t.test('a task that nests the locks of two owners passes a list that waits for it', async (t) => {
+  const { tranca, after, codes } = await start(t)
+  const ends = await codes(
+    tranca.withLock('A', () => after(500, () => tranca.owner('ana').withLock('B', nothing))),
+    after(100, () => tranca.withLock(['A', 'B'], nothing)),
+  )
+  t.strictSame(ends, ['ok', 'ok'])
+})
