@@ -2,12 +2,17 @@
 import { programCount } from '@tranca/client-kit'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'
-import { searchOnSimulator } from './scene/programs.ts'
+import { searchFixedOrderOnSimulator, searchOnSimulator } from './scene/programs.ts'
 
 t.setTimeout(3_600_000)
 
 await t.test('generated programs get their locks, licenses and numbers right', async (t) => {
   t.equal(await searchOnSimulator(t.testdir(), { seed: testSeed(), runs: programCount(150) }), undefined)
+})
+
+await t.test('programs that lock in one fixed order never get a deadlock, and always end', async (t) => {
+  const runs = Math.ceil(programCount(150) / 5)
+  t.equal(await searchFixedOrderOnSimulator(t.testdir(), { seed: testSeed(), runs }), undefined)
 })
 
 await t.test(

@@ -212,9 +212,14 @@ export class Model {
   }
 
   #judgeHandles(held: readonly Call[]): string | undefined {
-    const silent = this.calls.find((call) => call.isCertain && !held.includes(call))
+    // A lock without names holds nothing that could be lost, so its handle is not checked.
+    const calls = this.calls.filter(({ keys }) => keys.size > 0)
+    const silent = calls.find((call) => call.isCertain && !held.includes(call))
     if (silent !== undefined) return `${silent.name} says that it is not held, and nothing has ended it`
-    const stale = held.find((call) => call.state !== 'granted' || call.mustBeLost || call.over < this.round)
+    const stale = calls.find(
+      (call) =>
+        held.includes(call) && (call.state !== 'granted' || call.mustBeLost || call.over < this.round),
+    )
     return stale && `${stale.name} has ended, and says that it is held`
   }
 

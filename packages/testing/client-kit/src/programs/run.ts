@@ -4,7 +4,8 @@ import { scarceProduct } from '../license.ts'
 import { after, patienceMs } from '../stage.ts'
 import { binaryGround, type Ground, httpGround } from './grounds.ts'
 import { type ProgramStage, play } from './play.ts'
-import { type SearchOptions, searchPrograms } from './search.ts'
+import { playFixedOrder } from './play-fixed-order.ts'
+import { type SearchOptions, searchFixedOrder, searchPrograms } from './search.ts'
 
 export interface ProgramOptions extends SearchOptions {
   /** For a client that speaks HTTP: a gateway whose cluster has the key of `kitKey`, and serves nobody else. */
@@ -14,8 +15,10 @@ export interface ProgramOptions extends SearchOptions {
 /** No busy machine ends a session. */
 const ttlMs = 120_000
 const pauseMaxMs = 100
+/** The number of other programs for each program with a fixed lock order, which takes much longer in real time. */
+const programsPerFixedOrder = 10
 /** Shrinking meets many failures, and each one takes the whole patience. */
-const shrinkingPatienceMs = 2_000
+const shrinkingPatienceMs = 4_000
 
 /**
  * Lets the client that a command starts play generated programs.
@@ -31,19 +34,26 @@ export async function runPrograms(command: string, options: ProgramOptions): Pro
     await match?.ground.close()
     match = undefined
   }
-  try {
-    return await searchPrograms(async (program, isShrinking) => {
+  const withDriver =
+    <P>(playOn: (program: P, stage: ProgramStage) => Promise<void>) =>
+    async (program: P, isShrinking: boolean) => {
       match ??= {
         ground: await (gateway === undefined ? binaryGround() : httpGround(gateway)),
         driver: new Driver(command),
       }
       try {
-        await play(program, stageOf(match.driver, match.ground, isShrinking))
+        await playOn(program, stageOf(match.driver, match.ground, isShrinking))
       } catch (error) {
         await end()
         throw error
       }
-    }, options)
+    }
+  try {
+    const runs = Math.ceil(options.runs / programsPerFixedOrder)
+    return (
+      (await searchPrograms(withDriver(play), options)) ??
+      (await searchFixedOrder(withDriver(playFixedOrder), { ...options, runs }))
+    )
   } finally {
     await end()
   }

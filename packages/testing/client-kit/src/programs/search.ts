@@ -1,5 +1,6 @@
 import { wholeNumber } from '@tranca/tool'
 import fc from 'fast-check'
+import { type FixedOrderProgram, fixedOrderPrograms } from './fixed-order.ts'
 import { programs } from './generate.ts'
 import { ProgramFailure } from './play.ts'
 import type { Program } from './program.ts'
@@ -20,12 +21,28 @@ export interface SearchOptions {
  * @param playOne plays a program on a stage that no earlier failure has spoiled
  * @returns the seed and the smallest program that fails, for people; undefined if none has failed
  */
-export async function searchPrograms(
+export function searchPrograms(
   playOne: (program: Program, isShrinking: boolean) => Promise<void>,
+  options: SearchOptions,
+): Promise<string | undefined> {
+  return search(programs, playOne, options)
+}
+
+/** Searches like {@link searchPrograms}, but among programs that take their locks in one fixed order. */
+export function searchFixedOrder(
+  playOne: (program: FixedOrderProgram, isShrinking: boolean) => Promise<void>,
+  options: SearchOptions,
+): Promise<string | undefined> {
+  return search(fixedOrderPrograms, playOne, options)
+}
+
+async function search<P>(
+  generated: fc.Arbitrary<P>,
+  playOne: (program: P, isShrinking: boolean) => Promise<void>,
   { seed, runs, shrinkMs = 60_000 }: SearchOptions,
 ): Promise<string | undefined> {
   let failedMs: number | undefined
-  const property = fc.asyncProperty(programs, async (program) => {
+  const property = fc.asyncProperty(generated, async (program) => {
     if (failedMs !== undefined && performance.now() - failedMs > shrinkMs) return
     try {
       await playOne(program, failedMs !== undefined)

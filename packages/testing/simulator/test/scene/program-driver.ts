@@ -7,6 +7,7 @@ import {
   type Permits,
   type Reservation,
   type SequenceSpec,
+  type TaskLock,
   TrancaError,
 } from '@tranca/client'
 import type { Outcome } from '@tranca/client-kit'
@@ -21,6 +22,7 @@ interface Request {
   readonly emergency: boolean
   readonly owner: string
   readonly task: string
+  readonly child: string
   readonly handle: number
   readonly kind: 'lock' | 'code' | 'permits' | 'license' | 'number'
   readonly block: boolean
@@ -79,7 +81,7 @@ export class ProgramDriver {
     new Promise((answer) => {
       const request = { op, ...fields, answer } as Request
       if (op === 'take') this.#cancelers.set(request.handle, new AbortController())
-      if (op === 'take' || op === 'leave') this.#taskOf(request.task).push(request)
+      if (op === 'take' || op === 'leave' || op === 'fork') this.#taskOf(request.task).push(request)
       else void this.#perform(request).then(done, failed).then(answer)
     })
 
@@ -89,7 +91,13 @@ export class ProgramDriver {
     const connector = this.#clients.get(client)!
     switch (op) {
       case 'begin':
-        return { taskLocks: ['exclusive', 'shared'], emergency: true, bundles: true }
+        return {
+          taskLocks: ['exclusive', 'shared'],
+          emergency: true,
+          bundles: true,
+          fixedOrder: true,
+          forks: true,
+        }
       case 'open':
         this.#clients.set(client, this.#connect(client, request.emergency))
         await this.#clients.get(client)!.session()
@@ -131,6 +139,11 @@ export class ProgramDriver {
     for (;;) {
       const request = await task.next()
       if (request.op === 'leave') return request
+      if (request.op === 'fork') {
+        this.#taskOf(request.child)
+        request.answer(done({}))
+        continue
+      }
       let last = request
       const keep = (handle: Handle) => {
         this.#handles.set(request.handle, handle)
@@ -176,6 +189,12 @@ export class ProgramDriver {
 
   async #inBlock(request: Request, work: (handle: Handle) => Promise<void>): Promise<void> {
     const { owner, ofLock, ofLicense } = this.#callOf(request)
+    if (request.owner === undefined) {
+      const { client, names, mode, user } = request
+      return this.#clients
+        .get(client)!
+        .withLock(names, (lock: TaskLock) => work(lock as Lock), { mode, user })
+    }
     if (request.kind === 'lock') return owner.withLock(request.names, work, ofLock)
     if (request.kind === 'license') return owner.withLicense(request.product, work, ofLicense)
     const handle = (await this.#take(request)) as Permits | Code

@@ -1,5 +1,5 @@
 import { Connector, openAdmin } from '@tranca/client'
-import { type Program, type ProgramStage, play, searchPrograms } from '@tranca/client-kit'
+import { type ProgramStage, play, playFixedOrder, searchFixedOrder, searchPrograms } from '@tranca/client-kit'
 import { keyFile, product } from '../../src/workload/vendor.ts'
 import type { Host } from '../../src/world/host.ts'
 import { Outage } from './outage.ts'
@@ -25,9 +25,9 @@ class ProgramScene extends Outage {
     await this.awaits('the end of the administrator', admin.close())
   }
 
-  async play(program: Program): Promise<void> {
+  async play(player: (stage: ProgramStage) => Promise<void>): Promise<void> {
     let isOver = false
-    const played = play(program, this.#stageOf(`program-${++this.played}`))
+    const played = player(this.#stageOf(`program-${++this.played}`))
     const end = () => {
       isOver = true
     }
@@ -81,18 +81,39 @@ class ProgramScene extends Outage {
   }
 }
 
+interface Search {
+  readonly seed: number
+  readonly runs: number
+  readonly level?: number
+  readonly shrinkMs?: number
+}
+
 /** The report of the first program that fails; undefined if none does. */
-export function searchOnSimulator(
-  folder: string,
-  options: { seed: number; runs: number; level?: number },
-): Promise<string | undefined> {
-  const { seed, level } = options
+export function searchOnSimulator(folder: string, options: Search): Promise<string | undefined> {
+  const playOnScene = scenePlayer(folder, options)
+  return searchPrograms((program) => {
+    const hasFailover = program.steps.some(({ action }) => action.op === 'failover')
+    return playOnScene(hasFailover, (stage) => play(program, stage))
+  }, options)
+}
+
+/** Returns the report of the first program with a fixed lock order that fails, or undefined if none does. */
+export function searchFixedOrderOnSimulator(folder: string, options: Search): Promise<string | undefined> {
+  const playOnScene = scenePlayer(folder, options)
+  return searchFixedOrder(
+    (program) => playOnScene(program.failoverMs !== undefined, (stage) => playFixedOrder(program, stage)),
+    options,
+  )
+}
+
+/** Returns a function that plays one program on a simulated cluster, and starts a new cluster when necessary. */
+function scenePlayer(folder: string, { seed, level }: Search) {
   /** By the number of members. */
   const scenes = new Map<number, ProgramScene>()
   let clusters = 0
-  return searchPrograms(async (program) => {
+  return async (hasFailover: boolean, player: (stage: ProgramStage) => Promise<void>) => {
     // One member costs a third, and answers the same.
-    const size = program.steps.some(({ action }) => action.op === 'failover') ? 3 : 1
+    const size = hasFailover ? 3 : 1
     if (!(await scenes.get(size)?.isFit())) {
       scenes.set(
         size,
@@ -104,6 +125,6 @@ export function searchOnSimulator(
       )
       await scenes.get(size)!.start()
     }
-    await scenes.get(size)!.play(program)
-  }, options)
+    await scenes.get(size)!.play(player)
+  }
 }

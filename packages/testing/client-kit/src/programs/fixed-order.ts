@@ -1,0 +1,87 @@
+import fc from 'fast-check'
+import { type OwnerName, owners } from './program.ts'
+
+// This file generates programs that take all locks in blocks (`withLock`), and in alphabetical order. Such a program cannot
+// deadlock. A block picks its names among those that the order still allows, so the program stays correct when it is shrunk.
+
+/** The call that takes a lock: `withLock` of an owner, the same with `reentrant: false`, or `withLock` of the connector. */
+export type LockCall = 'reentrant' | 'alone' | 'connector'
+
+export interface Block {
+  readonly call: LockCall
+  /** Indexes into the lock names that come after all names of the enclosing blocks. The list may be empty. */
+  readonly picks: readonly number[]
+  /** True if the block also asks for the names of its enclosing block, provided that this is a re-entrance. */
+  readonly reenters: boolean
+  readonly mode: 'exclusive' | 'shared'
+  /** The time for which the task works in the block before it begins the inner blocks. */
+  readonly workMs: number
+  readonly inner: readonly Block[]
+  /** True if each inner block runs in its own child task, as with `Promise.all`. */
+  readonly isParallel: boolean
+}
+
+export interface FixedOrderProgram {
+  readonly tasks: readonly { readonly owner: OwnerName; readonly startMs: number; readonly block: Block }[]
+  /** The time after which the leader fails, or undefined if the leader does not fail. */
+  readonly failoverMs: number | undefined
+}
+
+export const lockNames = ['A', 'B', 'C', 'D', 'E', 'F']
+const tasksMax = 32
+const depthMax = 3
+const plain = { noNullPrototype: true }
+
+const styles: readonly (readonly LockCall[])[] = [
+  ['reentrant'],
+  ['alone'],
+  ['connector'],
+  ['reentrant', 'alone'],
+  ['reentrant', 'alone', 'connector'],
+]
+
+const pick = fc.nat(lockNames.length - 1)
+const picks = fc.oneof(
+  { withCrossShrink: true },
+  { weight: 6, arbitrary: fc.tuple(fc.nat(2)) },
+  { weight: 3, arbitrary: fc.tuple(pick, pick) },
+  { weight: 1, arbitrary: fc.array(pick, { maxLength: 4 }) },
+)
+/** The time of a block's work. The longest time exceeds the 10 s after which the cluster suspects a deadlock of tasks. */
+const workMs = fc.oneof(
+  { withCrossShrink: true },
+  { weight: 100, arbitrary: fc.constantFrom(0, 5, 20) },
+  { weight: 4, arbitrary: fc.constant(1_500) },
+  { weight: 1, arbitrary: fc.constant(11_000) },
+)
+
+function blocks(calls: readonly LockCall[], depth: number): fc.Arbitrary<Block> {
+  return fc.record(
+    {
+      call: fc.constantFrom(...calls),
+      picks,
+      reenters: fc.constantFrom(false, false, false, true),
+      mode: fc.constantFrom('exclusive', 'exclusive', 'exclusive', 'exclusive', 'shared'),
+      workMs,
+      inner: depth < depthMax ? fc.array(blocks(calls, depth + 1), { maxLength: 2 }) : fc.constant([]),
+      isParallel: fc.boolean(),
+    },
+    plain,
+  )
+}
+
+export const fixedOrderPrograms: fc.Arbitrary<FixedOrderProgram> = fc.oneof(
+  ...styles.map((calls) => {
+    const task = fc.record(
+      { owner: fc.constantFrom(...owners), startMs: fc.nat(40), block: blocks(calls, 1) },
+      plain,
+    )
+    return fc.record(
+      {
+        tasks: fc.array(task, { maxLength: tasksMax, size: 'max' }),
+        failoverMs: fc.constantFrom(undefined, undefined, undefined, undefined, undefined, undefined, 30),
+      },
+      plain,
+    )
+  }),
+)
