@@ -33,7 +33,7 @@ await t.test('ten double clicks of one user make ten invoices, also at level 8',
   const click = (order: number) =>
     tranca.withLock(
       `order/${order}`,
-      () => invoices.includes(order) || after(10, () => invoices.push(order)),
+      async () => invoices.includes(order) || after(10, () => invoices.push(order)),
       {
         user: 'ana',
       },
@@ -96,7 +96,8 @@ await t.test('a true deadlock, an upgrade and a wrong user are refused', async (
   }
   const upgrade = tranca.withLock('X', () => tranca.withLock('X', nothing), { mode: 'shared' })
   t.strictSame(await codes(upgrade), ['upgrade'])
-  await t.rejects(tranca.withLock('X', nothing, { user: 'x'.repeat(201) }), { detail: { field: 'user' } })
+  const refusal = await tranca.withLock('X', nothing, { user: 'x'.repeat(201) }).catch((error) => error)
+  t.match(refusal, { code: 'invalid', detail: { field: 'user' } })
 })
 
 await t.test('an outage ends the lock, and emergency mode grants only an empty list', async (t) => {
