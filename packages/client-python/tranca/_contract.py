@@ -239,6 +239,7 @@ OPERATIONS = {
             "ofTask",
             "within",
             "scoped",
+            "inside",
         ),
         Row("token", "counts"),
     ),
