@@ -4,9 +4,10 @@ import copy
 import tempfile
 import unittest
 from contextlib import closing
+from unittest.mock import patch
 
 from odoo.exceptions import UserError
-from odoo.modules.neutralize import neutralize_database
+from odoo.modules import neutralize
 from odoo.service import db
 from odoo.sql_db import close_db, db_connect
 from support import DATABASE, Sequence, configure, transaction
@@ -64,8 +65,20 @@ class CopiesTest(unittest.TestCase):
     def test_a_neutralized_database_counts_alone(self) -> None:
         copy_by_postgres("neutralized")
         with db_connect("neutralized").cursor() as cr:
-            neutralize_database(cr)
+            neutralize.neutralize_database(cr)
         self.assert_counts_alone("neutralized")
+
+    def test_a_clone_that_is_neutralized_without_the_modules_files_counts_alone_and_can_be_ticked(self) -> None:
+        copy_by_postgres("clone")
+        # A clone of the whole machine has the location that its parameters record.
+        press("clone", "action_tranca_moved")
+        with db_connect("clone").cursor() as cr, patch.object(neutralize, "get_installed_modules", return_value=["base"]):
+            neutralize.neutralize_database(cr)
+        self.assert_counts_alone("clone")
+        configure("clone")
+        sequence = self.sequence_in("clone")
+        sequence.write(tranca_enabled=True)
+        self.assertEqual((sequence.draw(), sequence.read("tranca_enabled"), self.original.draw()), ("6", True, "5"))
 
     def test_a_copy_by_postgres_asks_first(self) -> None:
         copy_by_postgres("unknown")

@@ -1,11 +1,14 @@
 """Draws and hand-overs, with real transactions beside each other."""
 
+import ast
 import io
+import re
 import socket
 import unittest
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
@@ -14,8 +17,10 @@ from support import SETTINGS, Sequence, configure, transaction
 # The module can be imported only after `support` has loaded Odoo.
 import polib
 import psycopg2
+from odoo import release
 from odoo.addons.tranca_sequence import cluster, counters, drawing, install, ordered, settings
 from odoo.exceptions import AccessError, ConcurrencyError, UserError
+from odoo.modules.module import check_version
 from odoo.tools import file_path
 from odoo.tools.translate import trans_export
 from psycopg2.errors import SerializationFailure
@@ -174,6 +179,27 @@ class NoGapTest(unittest.TestCase):
             with patch.object(drawing, "next_number", return_value=None):
                 self.assertRaisesRegex(psycopg2.Error, "Tranca numbers|maximum value", sequence.draw)
 
+    def test_the_readmes_sql_frees_the_sequences_without_the_module(self) -> None:
+        pages = Path(__file__).parent.parent.glob("README*.md")
+        (sql,) = {block for page in pages for block in re.findall(r"(?s)```sql\n(.*?)```", page.read_text(encoding="utf-8"))}
+        used, unused = (self.sequence(number_next=7, number_increment=5) for _ in range(2))
+        ranged = self.sequence(use_date_range=True)
+        self.assertEqual((used.draw(2), ranged.draw(3, "2025-06-01"), ranged.draw(1, "2026-06-01")), ("7 12", "1 2 3", "1"))
+        with transaction() as env, patch.object(drawing, "next_number", return_value=None):
+            env.cr.execute(sql)
+            self.assertEqual([one.of(env).next_by_id() for one in (used, used, unused)], ["17", "22", "7"])
+            self.assertEqual([ranged.of(env).next_by_id(f"{year}-06-01") for year in (2025, 2026)], ["4", "2"])
+            self.assertEqual(counters.enabled_ids(env.cr), [])
+            env.cr.rollback()
+
+    def test_a_duplicate_keeps_the_tick_and_has_its_own_counter(self) -> None:
+        for is_enabled in (True, False):
+            sequence = self.sequence(tranca_enabled=is_enabled)
+            with transaction() as env:
+                duplicate = sequence.of(env).copy()
+                self.assertEqual(bool(duplicate.tranca_counter), is_enabled)
+                self.assertEqual((duplicate.next_by_id(), sequence.of(env).next_by_id()), ("1", "1"))
+
 
 class StandardTest(NoGapTest):
     implementation, other = "standard", "no_gap"
@@ -189,6 +215,30 @@ class ModuleTest(unittest.TestCase):
             numbers = [env["ir.sequence"].with_company(company).next_by_code("shared") for company in companies * 2]
             self.assertEqual(numbers, ["10", "20", "11", "21"])
             env.cr.rollback()
+
+    def test_the_list_can_tick_and_filter(self) -> None:
+        ticked, unticked = Sequence(), Sequence(tranca_enabled=False)
+        with transaction() as env:
+            model = env["ir.sequence"]
+            self.assertEqual(model._get_view(view_type="list")[0].find("field[@name='tranca_enabled']").get("widget"), "boolean_toggle")
+            for name, expected in (("tranca", ticked), ("not_tranca", unticked)):
+                domain = ast.literal_eval(model._get_view(view_type="search")[0].find(f"filter[@name='{name}']").get("domain"))
+                self.assertEqual(model.search([*domain, ("id", "in", [ticked.id, unticked.id])]).ids, [expected.id])
+
+    def test_ticking_a_sequence_of_a_till_warns(self) -> None:
+        for code, is_enabled, warns in (("pos.order", True, True), ("pos.order", False, False), ("sale.order.test", True, False)):
+            sequence = Sequence(code=code, number_next=7, tranca_enabled=not is_enabled)
+            with transaction() as env:
+                shown = {"tranca_enabled": {}, "number_next_actual": {}}
+                answer = sequence.of(env).onchange({"tranca_enabled": is_enabled}, ["tranca_enabled"], shown)
+            self.assertEqual("no receipt" in answer.get("warning", {}).get("message", ""), warns)
+            self.assertEqual(answer["value"], {})
+
+    def test_another_series_of_odoo_does_not_load_the_module(self) -> None:
+        version = ast.literal_eval(Path(file_path("tranca_sequence/__manifest__.py")).read_text(encoding="utf-8"))["version"]
+        self.assertTrue(check_version(version))
+        with patch.object(release, "major_version", "20.0"):
+            self.assertFalse(check_version(version, should_raise=False))
 
     def test_any_name_works(self) -> None:
         for name in ("Série 100% _'/" * 20, "發票"):

@@ -42,6 +42,8 @@ def accept_location(env: Environment) -> None:
 def record_identity(env: Environment) -> None:
     parameters = env["ir.config_parameter"].sudo()
     parameters.set_param(settings.NAMESPACE, env.cr.dbname)
+    # The UUID needs a new row, because `settings.read` compares the row's id with that of Odoo's neutralization flag.
+    parameters.set_param(settings.UUID, False)
     parameters.set_param(settings.UUID, parameters.search([("key", "=", "database.uuid")]).value)
     _record_location(env)
 

@@ -1,19 +1,13 @@
 """The hooks of the manifest."""
 
 from odoo.api import Environment
-from odoo.exceptions import UserError
-from odoo.release import series
 from odoo.tools.sql import table_exists
 
 from . import copies, counters, handover, settings
 from .library import tranca
 
-SERIES = "19.0"
-
 
 def install(env: Environment) -> None:
-    if series != SERIES:
-        raise UserError(f"The module Tranca needs Odoo {SERIES}, and this is Odoo {series}.")
     if not table_exists(env.cr, "tranca_numbers"):
         for statement in tranca.table_statements():
             env.cr.execute(statement)

@@ -12,6 +12,8 @@ NAMESPACE = "tranca_sequence.namespace"
 # What the database was called, and where it was, when it got its identity.
 UUID = "tranca_sequence.database_uuid"
 LOCATION = "tranca_sequence.database_location"
+# Odoo inserts this parameter in each database that it neutralizes, even if it does not find the module's `neutralize.sql`.
+_NEUTRALIZED = "database.is_neutralized"
 
 _locations: WeakKeyDictionary[Any, str] = WeakKeyDictionary()
 
@@ -36,17 +38,22 @@ class Settings:
 def read(connection: Any) -> Settings:
     with connection.cursor() as cursor:
         cursor.execute(
-            """SELECT key, value FROM ir_config_parameter WHERE key IN %s
-               UNION ALL SELECT counter, reservation::text FROM tranca_numbers WHERE counter = '#database'""",
-            [(ADDRESSES, FOLDER, NAMESPACE, UUID, LOCATION, "database.uuid")],
+            """SELECT key, value, id FROM ir_config_parameter WHERE key IN %s
+               UNION ALL SELECT counter, reservation::text, 0 FROM tranca_numbers WHERE counter = '#database'""",
+            [(ADDRESSES, FOLDER, NAMESPACE, UUID, LOCATION, _NEUTRALIZED, "database.uuid")],
         )
-        values = dict(cursor.fetchall())
+        rows = cursor.fetchall()
+    values = {key: value for key, value, _ in rows}
+    row_ids = {key: row_id for key, _, row_id in rows}
+    # A newer row has a larger id. A neutralization counts only if it is newer than the recorded UUID, so that a neutralized
+    # database can get its own counters.
+    is_newly_neutralized = row_ids.get(_NEUTRALIZED, 0) > row_ids.get(UUID, 0)
     return Settings(
         addresses=values.get(ADDRESSES, ""),
         folder=values.get(FOLDER, ""),
         namespace=values.get(NAMESPACE, ""),
         database=values.get("#database", ""),
-        is_copy=values.get(UUID) != values.get("database.uuid"),
+        is_copy=is_newly_neutralized or values.get(UUID) != values.get("database.uuid"),
         is_elsewhere=values.get(LOCATION) != location_of(connection),
     )
 

@@ -19,7 +19,8 @@ interface VersionLocation {
 const declarations: readonly VersionLocation[] = [
   { files: ['package.json'], after: /^ {2}"version": "/ },
   { files: ['pyproject.toml'], after: /^version = "|"tranca[=>]=/ },
-  { files: ['__manifest__.py'], after: /^ {4}"version": "/ },
+  // The version of an Odoo module begins with Odoo's series, such as 19.0. Other series then do not load the module.
+  { files: ['__manifest__.py'], after: /^ {4}"version": "\d+\.0\./ },
   { files: ['pom.xml'], after: /^ {2}<version>/ },
   { files: ['*.csproj'], after: /<Version>/ },
   { files: ['packages/server/node/src/version.ts'], after: /VERSION = '/ },

@@ -5,7 +5,7 @@ from typing import Any
 from odoo import api, fields, models
 from odoo.exceptions import UserError
 
-from .. import copies, counters, drawing, handover, native, ordered
+from .. import copies, counters, drawing, handover, native, ordered, tills
 from .counting import counted_by_odoo, show_next_numbers
 
 
@@ -15,7 +15,9 @@ class IrSequence(models.Model):
     tranca_enabled = fields.Boolean(
         "Numbered by Tranca",
         compute="_compute_tranca",
+        search="_search_tranca",
         readonly=False,
+        copy=True,
         help="Users do not wait for each other, and the number of a failed document goes to the next one. "
         "So a newer document can have a smaller number.",
     )
@@ -68,6 +70,20 @@ class IrSequence(models.Model):
         enabled = counters.enabled_ids(self.env.cr)
         for sequence in self:
             sequence.tranca_enabled = sequence._origin.id in enabled
+
+    def _search_tranca(self, operator: str, value: Any) -> Any:
+        """Odoo reduces each condition on a boolean field to `in [True]` or `not in [True]`."""
+        return [("id", operator, counters.enabled_ids(self.env.cr))]
+
+    @api.onchange("tranca_enabled")
+    def _onchange_tranca_enabled(self) -> dict[str, Any] | None:
+        if not self.tranca_enabled or not tills.is_used_by_till(self):
+            return None
+        message = self.env._(
+            "The point of sale uses this sequence. While the Tranca cluster is down, a till shows an error and prints no receipt. "
+            "Leave the sequence unticked if your tills must keep selling."
+        )
+        return {"warning": {"message": message}}
 
     def _compute_tranca_details(self) -> None:
         reports = counters.reports(self.env.cr)

@@ -21,8 +21,20 @@
     <field name="inherit_id" ref="base.sequence_view_tree"/>
     <field name="arch" type="xml">
       <field name="implementation" position="after">
-        <field name="tranca_enabled" string="Tranca" readonly="1"/>
+        <field name="tranca_enabled" string="Tranca" widget="boolean_toggle"/>
       </field>
+    </field>
+  </record>
+
+  <record id="sequence_search" model="ir.ui.view">
+    <field name="model">ir.sequence</field>
+    <field name="inherit_id" ref="base.view_sequence_search"/>
+    <field name="arch" type="xml">
+      <filter name="inactive" position="before">
+        <filter name="tranca" string="Numbered by Tranca" domain="[('tranca_enabled', '=', True)]"/>
+        <filter name="not_tranca" string="Numbered by Odoo" domain="[('tranca_enabled', '=', False)]"/>
+        <separator/>
+      </filter>
     </field>
   </record>
 </odoo>

@@ -24,7 +24,7 @@
             <setting help="Where the cluster keeps new counters of this database.">
               <field name="tranca_namespace"/>
             </setting>
-            <setting string="Sequences" help="Open a sequence, and tick “Numbered by Tranca”.">
+            <setting string="Sequences" help="Tick the sequences in the column “Tranca” of the list.">
               <button name="%(base.ir_sequence_form)d" type="action" class="btn-link" icon="oi-arrow-right" string="Choose sequences"/>
             </setting>
           </block>
