@@ -4,6 +4,7 @@ import ast
 import io
 import re
 import socket
+import time
 import unittest
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
@@ -248,13 +249,19 @@ class ModuleTest(unittest.TestCase):
                 sequence.write(tranca_enabled=False)
             self.assertEqual(sequence.draw(), "3")
 
-    def test_an_import_waits_only_once_for_a_silent_cluster(self) -> None:
+    def test_only_the_first_draw_waits_for_a_silent_cluster(self) -> None:
         sequence = Sequence()
-        with silent_cluster(), transaction() as env, patch.object(drawing, "_draw", wraps=drawing._draw) as draw:
-            for _ in range(3):
-                with self.assertRaisesRegex(UserError, "does not answer"), env.cr.savepoint():
-                    sequence.of(env).next_by_id()
-        self.assertEqual((draw.call_count, sequence.draw()), (1, "1"))
+        with silent_cluster():
+            # An import tries each line in a savepoint of one transaction.
+            with transaction() as env:
+                ends = []
+                for _ in range(3):
+                    with self.assertRaisesRegex(UserError, "does not answer"), env.cr.savepoint():
+                        sequence.of(env).next_by_id()
+                    ends.append(time.monotonic())
+            self.assertRaisesRegex(UserError, "does not answer", sequence.draw)
+            self.assertLess(time.monotonic() - ends[0], cluster.PATIENCE_MS / 1000)
+        self.assertEqual(sequence.draw(), "1")
 
     def test_the_way_out_needs_no_cluster(self) -> None:
         sequence = Sequence()

@@ -13,8 +13,6 @@ from odoo.sql_db import Cursor
 from . import cluster, copies, counters, used_numbers
 from .library import tranca
 
-_OUTAGE = f"{__name__}.outage"
-
 _logger = logging.getLogger(__name__)
 
 
@@ -27,16 +25,10 @@ def next_number(record: Model) -> int | None:
     found = copies.require_known_origin(env)
     if found.is_copy:
         return None
-    # An import tries each line again, and must not wait for each. Odoo clears this data when the transaction ends.
-    data = env.cr.postcommit.data
-    if _OUTAGE in data:
-        raise UserError(_explain(record._tranca_sequence().sudo(), data[_OUTAGE]))
     try:
         number = _draw(env.cr, cluster.link_to(env.cr.dbname, found, counter.namespace), counter)
     except tranca.TrancaError as error:
         _logger.warning("no number of %s: %s", counter.name, error)
-        if isinstance(error, tranca.Unreachable):
-            data[_OUTAGE] = error
         raise UserError(_explain(record._tranca_sequence().sudo(), error)) from error
     _settle_at_end(env.cr, number)
     record.invalidate_recordset(["number_next_actual"], flush=False)
