@@ -1,4 +1,5 @@
 import { uptime } from 'node:os'
+import { clearTimeout, nextTick, performance, setImmediate, setTimeout, wallNow } from './real-time.ts'
 
 /**
  * The client's source of time and timers. The client uses only differences between values of `now`, so `now` must never
@@ -29,22 +30,16 @@ export interface Clock {
 export type Timer = unknown
 
 /**
- * The real `setImmediate`, saved when the module loads, so that requests are still sent when an application's tests
- * install fake timers.
- */
-const { setImmediate } = globalThis
-
-/**
  * The default clock. It uses `performance.now`, the standard timers of Node.js, and `setImmediate` for the end of an
- * event-loop turn.
+ * event-loop turn. It keeps real time under the fake timers of Jest and Vitest.
  */
 export const systemClock: Clock = {
   now: () => performance.now(),
-  wallNow: () => Date.now(),
+  wallNow,
   bootNow: () => uptime() * 1_000,
   setTimer: (callback, delayMs) => setTimeout(callback, delayMs),
   clearTimer: (timer) => clearTimeout(timer as NodeJS.Timeout),
   // If `process.nextTick` is called inside a promise callback, its callback runs after all pending promise callbacks.
-  defer: (callback) => process.nextTick(callback),
+  defer: (callback) => nextTick(callback),
   endOfTurn: (callback) => void setImmediate(callback),
 }

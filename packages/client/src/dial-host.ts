@@ -1,5 +1,6 @@
 import dns from 'node:dns'
 import { isIP } from 'node:net'
+import { clearTimeout, setTimeout } from './real-time.ts'
 import type { Wire, WireHandlers } from './wire.ts'
 
 type DialIp = (ip: string, handlers: WireHandlers) => Wire

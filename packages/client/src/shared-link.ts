@@ -1,6 +1,7 @@
 import { Link, type NodeAnswer } from './link.ts'
 import type { AnyOperation } from './operations.ts'
 import type { ConnectSettings } from './options.ts'
+import { queueMicrotask } from './real-time.ts'
 
 /** One call to a single node, on a connection that other calls may share. */
 interface Call {

@@ -2,6 +2,7 @@ import net, { type OnReadOpts, type Socket } from 'node:net'
 import { type Address, isLoopback as isLoopbackAddress, parseAddress as parse } from '@tranca/protocol'
 import { dialHost } from './dial-host.ts'
 import { EndedSockets } from './ended-sockets.ts'
+import { setTimeout } from './real-time.ts'
 import type { Wire, WireHandlers } from './wire.ts'
 
 export type { Wire, WireHandlers }
@@ -48,12 +49,7 @@ const lingerMs = 1_000
  */
 const readBuffer = Buffer.allocUnsafeSlow(64 * 1024)
 
-/**
- * The real `setTimeout`, saved when the module loads, so that sockets are still freed after an application's tests have
- * installed fake timers.
- */
-const { setTimeout: setRealTimeout } = globalThis
-const endedSockets = new EndedSockets({ setTimer: (callback, ms) => setRealTimeout(callback, ms).unref() })
+const endedSockets = new EndedSockets({ setTimer: (callback, ms) => setTimeout(callback, ms).unref() })
 
 /** The transport for unencrypted TCP, with Nagle's algorithm disabled. */
 export const tcpTransport: Transport = {

@@ -15,6 +15,7 @@ import type { LicenseOptions, Wanted } from '../license.ts'
 import { delayMaxMs } from '../limits.ts'
 import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
 import { systemRandom } from '../random.ts'
+import { wallNow } from '../real-time.ts'
 import type { Session } from '../session.ts'
 import { SessionSeries } from '../sessions.ts'
 import { EmergencyAwareGrant } from './emergency-aware-grant.ts'
@@ -154,11 +155,7 @@ export class Emergency {
     this.#hooks = front
     const { namespace, client = 'client', clock = systemClock } = options
     const { vendorPublicKey, installationId, database, fallback } = emergency
-    const {
-      lookMs = 10_000,
-      wallMs = () => Date.now(),
-      file = process.env.TRANCA_EMERGENCY ?? '',
-    } = emergency
+    const { lookMs = 10_000, wallMs = wallNow, file = process.env.TRANCA_EMERGENCY ?? '' } = emergency
     const afterMs = emergencyAfterMs(options, emergency)
     const folder = emergency.journal ?? dirname(file)
     const onError = (error: unknown): void => {

@@ -1,4 +1,5 @@
 import { QueueFullError, RefusedError } from '../errors.ts'
+import { queueMicrotask } from '../real-time.ts'
 import type { Granted } from './holding.ts'
 
 /**

@@ -1,3 +1,4 @@
+import { wallNow } from '../real-time.ts'
 import { type Fault, includes, type Rules } from './compare.ts'
 import { ReconcileError } from './error.ts'
 import { MissingNumbers } from './missing-rows.ts'
@@ -49,9 +50,9 @@ export async function reconcile(
       throw new ReconcileError('option', { field, value, expected: GRACE_MS })
   }
   const reader = new ClusterReader(session, name)
-  const startMs = Date.now()
+  const startMs = wallNow()
   const clusterMs = await reader.nowMs()
-  const delayMs = options.ageMs === undefined ? 0 : Date.now() - startMs
+  const delayMs = options.ageMs === undefined ? 0 : wallNow() - startMs
   const readMs = (clusterMs === undefined ? startMs : clusterMs - delayMs) - ageMs
   const { spec, counters, ranges, sorter } = await openSorter(reader, options)
   const [from, to] = [sorter.bound('from'), sorter.bound('to')]

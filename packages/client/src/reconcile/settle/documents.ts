@@ -1,4 +1,5 @@
 import { limits } from '@tranca/protocol'
+import { wallNow } from '../../real-time.ts'
 import { listCountersOf } from '../counter-keys.ts'
 import { ReconcileError } from '../error.ts'
 import { findSequence } from '../find-sequence.ts'
@@ -45,9 +46,9 @@ export async function readDocuments(
   const { name, company, branch, period, since, ageMs = 0, graceMs = GRACE_MS } = options
   if (since !== undefined && !PERIOD.test(since))
     throw new ReconcileError('option', { field: 'since', value: since, expected: '2026' })
-  const startMs = Date.now()
+  const startMs = wallNow()
   const evidence = await readEvidence(session)
-  const readMs = evidence.nowMs - (Date.now() - startMs) - ageMs
+  const readMs = evidence.nowMs - (wallNow() - startMs) - ageMs
   const takers = new Map<string, Sorter | FloorFinder>()
   const names = new SequenceNames(session)
   // If the requested sequence was removed, ask for its definition only to throw the cluster's refusal, which describes

@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { RefusedError } from '../../errors.ts'
 import { SETTLE_LEVEL } from '../../levels.ts'
+import { delay, wallNow } from '../../real-time.ts'
 import { passing } from '../release.ts'
 import type { Requester } from '../types.ts'
 import type { Evidence } from './types.ts'
@@ -47,7 +47,7 @@ export async function whenIdle(session: Requester): Promise<Evidence | undefined
 
 async function fromOlderMembers(session: Requester): Promise<Evidence> {
   const { namespace } = session
-  const none = { nowMs: Date.now(), isClosed: false, refused: [], floors: [], uses: [], tables: [] }
+  const none = { nowMs: wallNow(), isClosed: false, refused: [], floors: [], uses: [], tables: [] }
   const { checkDue, restoredMs } = await session.request({
     op: 'sequence.inDoubt',
     namespace,

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { delay } from '../../real-time.ts'
 import { gatherFacts } from './gather.ts'
 import type { SettlementFacts } from './types.ts'
 
