@@ -39,6 +39,21 @@ class Erp {
   }
 }
 
+await t.test(
+  'a session has more than 20 record codes, unless it was opened with a smaller limit',
+  async (t) => {
+    const place = await startPlace(t)
+    const erp = await new Erp(place).open()
+    for (let user = 1; user <= 21; user++)
+      t.equal((await erp.ask('PUT', `/v1/codes/c${user}`, {}, { 'tranca-owner': `u${user}` })).status, 200)
+    const limited = await new Erp(place).open({ codesMax: 0 })
+    t.match((await limited.ask('PUT', '/v1/codes/d', {})).body, { type: 'codesExceeded', max: 0 })
+    const key = randomUUID()
+    const { session } = await new Erp(place).open({ key, codesMax: 20 })
+    t.equal((await new Erp(place).open({ key })).session, session, "a key with an older gateway's default")
+  },
+)
+
 await t.test('locks, codes, permits and numbers over HTTP, each with its token', async (t) => {
   const place = await startPlace(t)
   const erp = await new Erp(place).open()

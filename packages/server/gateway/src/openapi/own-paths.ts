@@ -1,3 +1,4 @@
+import { wireLimits } from '@tranca/client'
 import { operations } from '@tranca/protocol'
 import { limits } from '../limits.ts'
 import { holdingFields } from '../routes/holding.ts'
@@ -104,7 +105,7 @@ export const ownPaths: readonly OwnPath[] = [
               description: 'Sent again with it, the same session is the answer.',
             },
             lockDelayMs: opened('lockDelayMs'),
-            codesMax: opened('codesMax'),
+            codesMax: { ...opened('codesMax'), default: wireLimits.codesMax },
           },
           ['namespace', 'client'],
         ),
