@@ -23,6 +23,7 @@ interface Settings {
   readonly namespace: string
   readonly clock: Clock
   readonly patienceMs: number
+  readonly failFast: boolean
   readonly waitingMax: number
   readonly mode: EmergencyMode | undefined
 }
@@ -41,6 +42,11 @@ export class ConnectorCaller implements Caller {
   readonly #settings: Settings
   readonly #closed = new AbortController()
   readonly #waiting = new Set<AbortController>()
+  /**
+   * With the option `failFast`: the session that did not open within `patienceMs`, and the error of that wait. No call
+   * waits for this session again.
+   */
+  #outage: { readonly session: Session; readonly timeout: DeadlineError } | undefined
 
   constructor(sessions: SessionSeries, settings: Settings) {
     setMaxListeners(Number.POSITIVE_INFINITY, this.#closed.signal)
@@ -147,10 +153,11 @@ export class ConnectorCaller implements Caller {
    * Waits until the session is open. Returns the call's options, with the deadline reduced by the time spent waiting.
    */
   async #whenOpen(session: Session, what: string, options: CallOptions, waitedMs = 0): Promise<CallOptions> {
-    const { clock, patienceMs, waitingMax, mode } = this.#settings
+    const { clock, patienceMs, failFast, waitingMax, mode } = this.#settings
     const trouble = checkCallOptions(what, options)
     if (trouble !== undefined) throw trouble
     if (mode?.phase === 'emergency') throw new RefusedError(what, 'emergencyOnly', {})
+    if (this.#outage?.session === session) throw unreachable(what, this.#outage.timeout, this.#settings)
     if (this.#waiting.size >= waitingMax) throw new QueueFullError(what, waitingMax)
     const { signal, deadlineMs = Number.POSITIVE_INFINITY } = options
     const sinceMs = clock.now()
@@ -161,10 +168,15 @@ export class ConnectorCaller implements Caller {
     try {
       await session.opened({ signal: until.signal, deadlineMs: Math.min(deadlineMs, leftMs) })
     } catch (error) {
-      if (stop.signal.aborted) throw new RefusedError(what, 'emergencyOnly', {})
-      throw error instanceof DeadlineError && leftMs < deadlineMs
-        ? unreachable(what, error, this.#settings)
-        : error
+      const { aborted, reason } = stop.signal
+      if (reason instanceof DeadlineError) throw unreachable(what, reason, this.#settings)
+      if (aborted) throw new RefusedError(what, 'emergencyOnly', {})
+      if (!(error instanceof DeadlineError && leftMs < deadlineMs)) throw error
+      if (failFast) {
+        this.#outage = { session, timeout: error }
+        for (const other of this.#waiting) other.abort(error)
+      }
+      throw unreachable(what, error, this.#settings)
     } finally {
       until.release()
       this.#waiting.delete(stop)

@@ -36,6 +36,12 @@ export interface ConnectorOptions extends SessionOptions {
    */
   readonly patienceMs?: number | undefined
   /**
+   * If true, calls fail at once with `unreachable` after one call has failed to get a session within `patienceMs`, until a session
+   * opens. An outage then does not fill the application's workers and database pool. A failover keeps the session, so
+   * calls still wait for the new leader. Default: false.
+   */
+  readonly failFast?: boolean | undefined
+  /**
    * Enables emergency mode. With the vendor's emergency key for the current day, the program still gets licenses and
    * document numbers while the cluster is unreachable. Other calls then fail with `emergencyOnly`.
    */
@@ -90,6 +96,9 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     const { namespace, clock, random, limits } = resolveSessionOptions(options)
     const defaultMs = Math.min(delayMaxMs, 30_000 + (emergency ? emergencyAfterMs(options, emergency) : 0))
     const patienceMs = within('patienceMs', options.patienceMs ?? defaultMs, 0, delayMaxMs)
+    const { failFast = false } = options
+    if (typeof failFast !== 'boolean')
+      throw new RangeError(`failFast: ${typeof failFast} given, expected true or false`)
     const onSession = (session: Session): void => {
       session.once('leader', () => this.emit('connected', session))
       session.on('unreturned', (...args) => this.emit('unreturned', ...args))
@@ -112,7 +121,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     this.#clock = options.unref ? unrefClock(clock) : clock
     this.#random = random
     const waitingMax = limits.outstandingMax
-    this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, waitingMax, mode })
+    this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, failFast, waitingMax, mode })
     this.#locker = new TaskLocker(this.#caller)
   }
 

@@ -55,3 +55,50 @@ await t.test(
     t.equal(network.dialed.length, dials, 'nothing is dialed after the end')
   },
 )
+
+await t.test(
+  'with failFast, calls fail at once from the first full wait until the cluster is back',
+  async (t) => {
+    const { world, cluster, reach } = fakeCluster()
+    const tranca = new Connector({ ...reach, namespace: 'test', failFast: true, patienceMs: 5_000 })
+    const user = tranca.owner('u')
+    const failsAfterMs = async (call: Promise<unknown>, code = 'unreachable') => {
+      const startMs = world.now()
+      await t.rejects(world.until(call), { code })
+      return Math.round((world.now() - startMs) / 1_000) * 1_000
+    }
+    const stop = () => {
+      for (const node of cluster.nodes) {
+        node.isUp = false
+        node.cutAll()
+      }
+    }
+    const start = () => {
+      for (const node of cluster.nodes) node.isUp = true
+    }
+    for (const outage of ['first', 'second']) {
+      await world.untilTrue(() => tranca.isConnected, 6_000)
+      stop()
+      const duringFailover = user.lock(outage)
+      await world.pass(8_000)
+      start()
+      t.ok((await world.until(duringFailover)).isHeld, 'a call waits for as long as the session lives')
+
+      stop()
+      await world.pass(40_000)
+      t.equal(await failsAfterMs(user.lock('a', { deadlineMs: 1_000 }), 'deadline'), 1_000)
+      const fullWait = t.rejects(user.lock('b'), { code: 'unreachable' })
+      await world.pass(3_000)
+      t.equal(await failsAfterMs(user.lock('c')), 2_000, 'a later call ends with the first full wait')
+      await fullWait
+      t.equal(await failsAfterMs(user.license(1)), 0)
+      start()
+    }
+    await world.untilTrue(() => tranca.isConnected, 6_000)
+    await world.until(tranca.close())
+    t.throws(
+      () => new Connector({ ...reach, namespace: 'test', failFast: 'no' as never }),
+      /failFast: string given/,
+    )
+  },
+)
