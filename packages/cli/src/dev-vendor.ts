@@ -14,12 +14,13 @@ import {
   signKey,
   type Verifier,
 } from '@tranca/license-key'
+import type { Products } from './dev-settings.ts'
 import { repeated } from './repeated.ts'
 
 const DAYS = 30
 /** A key that ends sooner is replaced. */
 const DAYS_LEFT_MIN = 7
-const UNITS = 100
+const SAMPLE_PRODUCTS: Products = { 4000: 100 }
 
 /**
  * The vendor of a development cluster with soft hardlocks: it has a key pair in the cluster's folder, gives each member a
@@ -48,20 +49,24 @@ export class DevVendor {
     return softHardlockFolder(this.#directory, member)
   }
 
-  /** @param members their names */
-  install(admin: Admin, members: readonly string[]): Promise<void> {
-    return repeated(() => this.#install(admin, members))
+  /**
+   * @param members the names of the members
+   * @param products the products that replace those of the installed key
+   */
+  install(admin: Admin, members: readonly string[], products?: Products): Promise<void> {
+    return repeated(() => this.#install(admin, members, products))
   }
 
-  async #install(admin: Admin, members: readonly string[]): Promise<void> {
+  async #install(admin: Admin, members: readonly string[], products: Products | undefined): Promise<void> {
     const { body, validity } = await admin.request({ op: 'key.show' })
     const installed = body === '' ? undefined : (JSON.parse(body) as LicenseKey)
     const today = dayOf(Date.now(), 0)
     const listed = new Set(installed?.hardlock?.devices.map((device) => device.serial))
     const tokens = members.map((name) => this.#token(name))
     const isWhole = tokens.every((token) => listed.has(token.serial))
-    if (isWhole && (installed?.hardlock?.softUntil ?? '') >= addDays(today, DAYS_LEFT_MIN)) return
-    const license = licenseFor(tokens, { serial: validity.serial + 1, today })
+    const lasts = (installed?.hardlock?.softUntil ?? '') >= addDays(today, DAYS_LEFT_MIN)
+    if (isWhole && lasts && products === undefined) return
+    const license = licenseFor(tokens, products ?? SAMPLE_PRODUCTS, { serial: validity.serial + 1, today })
     const file = formatKeyFile(signKey(license, readFileSync(this.#privateKeyFile, 'utf8')))
     // No member opens a soft hardlock before a license key allows it, so none can have told the others of it.
     await admin.request({ op: 'key.install', file, force: true })
@@ -87,6 +92,7 @@ export class DevVendor {
 
 function licenseFor(
   tokens: readonly SoftToken[],
+  products: Products,
   { serial, today }: { serial: number; today: string },
 ): LicenseKey {
   const validUntil = addDays(today, DAYS)
@@ -101,9 +107,13 @@ function licenseFor(
     validFrom: today,
     validUntil,
     utcOffsetMinutes: 0,
-    products: [
-      { id: 4000, name: 'Full', nature: 'concurrent', quantity: UNITS, consumerKey: ['user', 'group'] },
-    ],
+    products: Object.entries(products).map(([id, quantity]) => ({
+      id: Number(id),
+      name: products === SAMPLE_PRODUCTS ? 'Full' : `Product ${id}`,
+      nature: 'concurrent',
+      quantity,
+      consumerKey: ['user', 'group'],
+    })),
     features: [],
     hardlock: {
       original: tokens[0]!.serial,

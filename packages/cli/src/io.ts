@@ -1,3 +1,4 @@
+import { createInterface } from 'node:readline'
 import { ask, askBesidePipe, askSecret, hasInput, type ProgramIo, programIo } from '@tranca/tool/program'
 
 /** What surrounds the program, so that tests can replace it. */
@@ -12,8 +13,8 @@ export interface Io extends ProgramIo {
   hasInput?(): Promise<boolean>
   /** Calls back at each of the signals; the returned function removes the handler. */
   onSignal(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void
-  /** Calls back when standard input ends; the returned function stops reading it. */
-  onInputEnd?(listener: () => void): () => void
+  /** Calls `listener` when standard input ends, and `onLine` for each line. The returned function stops the reading. */
+  onInputEnd?(listener: () => void, onLine?: (line: string) => void): () => void
 }
 
 export function processIo(): Io {
@@ -22,7 +23,8 @@ export function processIo(): Io {
     ...(process.stdin.isTTY && process.stderr.isTTY ? { ask, askSecret } : {}),
     ...(process.stderr.isTTY ? { askBesidePipe } : {}),
     hasInput,
-    onInputEnd(listener) {
+    onInputEnd(listener, onLine) {
+      if (onLine) createInterface(process.stdin).on('line', onLine).on('error', listener)
       process.stdin.on('end', listener).on('error', listener).resume()
       return () => void process.stdin.destroy()
     },

@@ -6,6 +6,7 @@ import { type DevCluster, MEMBERS_MAX, startDevCluster } from '@tranca/dev-clust
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { writeDevConnection } from '../connection-file.ts'
+import { applyDevSettings, DEV_SETTINGS, type Products } from '../dev-settings.ts'
 import { DevVendor } from '../dev-vendor.ts'
 import { complaint } from '../errors.ts'
 import { startDevGateway } from '../gateway/dev-gateway.ts'
@@ -63,8 +64,14 @@ export function addDev(kit: Kit, program: Command): void {
       if (temporary && options.dir !== undefined) throw complaint('temporaryHasDir')
       const stop = new AbortController()
       const signals = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => stop.abort())
+      let onLine: ((line: string) => void) | undefined
       // The input also ends when the program that started this one is killed.
-      const input = temporary ? io.onInputEnd?.(() => stop.abort()) : undefined
+      const input = temporary
+        ? io.onInputEnd?.(
+            () => stop.abort(),
+            (line) => onLine?.(line),
+          )
+        : undefined
       const scratch = temporary ? mkdtempSync(join(tmpdir(), 'tranca-dev-')) : undefined
       const directory = scratch === undefined ? (options.dir ?? DEFAULT_DIRECTORY) : join(scratch, 'cluster')
       try {
@@ -79,6 +86,7 @@ export function addDev(kit: Kit, program: Command): void {
           borrowKey: options.borrowKey,
           vendorService: options.vendorService,
           tls: options.tls,
+          canSetDate: temporary,
           onExit: (member, end, expected) => {
             const reason = end.signal ?? `exit code ${end.code}`
             if (!expected)
@@ -109,16 +117,19 @@ export function addDev(kit: Kit, program: Command): void {
         try {
           await cluster.whenReady({ signal: stop.signal })
           const leader = await cluster.leader({ signal: stop.signal })
-          if (vendor) {
-            const admin = openAdmin(addresses, { client: context.client, ...cluster.network })
-            try {
-              await vendor.install(
-                admin,
-                members.map(({ name }) => name),
-              )
-            } finally {
-              await admin.close()
-            }
+          const install =
+            vendor &&
+            (async (products?: Products) => {
+              const admin = openAdmin(addresses, { client: context.client, ...cluster.network })
+              const names = members.map(({ name }) => name)
+              await vendor.install(admin, names, products).finally(() => admin.close())
+            })
+          await install?.()
+          let answered = Promise.resolve()
+          onLine = (line) => {
+            answered = answered.then(async () => {
+              io.stdout.write(`${JSON.stringify(await applyDevSettings(line, cluster, install))}\n`)
+            })
           }
           const { url } = gateway
           const facts = {
@@ -129,7 +140,7 @@ export function addDev(kit: Kit, program: Command): void {
             members: members.map(plain),
             ...(tls && { tls }),
           }
-          if (temporary) io.stdout.write(`${JSON.stringify(facts)}\n`)
+          if (temporary) io.stdout.write(`${JSON.stringify({ ...facts, settings: DEV_SETTINGS })}\n`)
           else
             out.data(facts, () => {
               out.table(

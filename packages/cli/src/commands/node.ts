@@ -12,6 +12,20 @@ import { keepingOwner } from '../machine/keep-owner.ts'
 import { becomeUser, nodeProcess } from '../node-process.ts'
 import { tellReady } from '../service-manager.ts'
 
+/**
+ * Receives the messages with which a development cluster moves the date of this member, and acknowledges each one.
+ * Returns a function that gives the latest shift in milliseconds.
+ */
+function followDateShift(): () => number {
+  let shiftMs = 0
+  process.on('message', (message: { readonly dateShiftMs?: number }) => {
+    shiftMs = message.dateShiftMs ?? shiftMs
+    process.send?.(message)
+  })
+  process.channel?.unref()
+  return () => shiftMs
+}
+
 export function addNode(kit: Kit, program: Command): void {
   const node = group(kit, program, 'node', 'help.node')
   const start = leaf(
@@ -64,6 +78,7 @@ export function addNode(kit: Kit, program: Command): void {
           probeEndpoint,
           evaluator: new EvaluatorThread(config),
           directoryServers,
+          ...(options.untilStdinEnds && process.send && { dateShiftMs: followDateShift() }),
           ...(machine && { openAddressMachine: () => machine }),
         }
         const running = await openNode(config, {

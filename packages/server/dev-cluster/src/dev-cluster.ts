@@ -60,6 +60,8 @@ export interface DevClusterOptions {
    * The file of another build's command line (`cli/bin/tranca.js`), with which members start. Default: this build's.
    */
   readonly bin?: string | undefined
+  /** Allows {@link DevCluster.setDate}. */
+  readonly canSetDate?: boolean | undefined
   /** A callback for every process that ends. `expected` is true if this cluster object ended it. */
   readonly onExit?: ((member: DevMember, end: ProcessEnd, expected: boolean) => void) | undefined
 }
@@ -213,6 +215,15 @@ export class DevCluster {
     member.start(this.#options.onExit)
   }
 
+  /**
+   * Sets the date that the running members write into the log, and from which sequences take their periods. That date
+   * keeps advancing from `wallMs`. Needs the option `canSetDate`.
+   */
+  async setDate(wallMs: number): Promise<void> {
+    const shiftMs = wallMs - Date.now()
+    await Promise.all(this.#members.map((member) => member.process?.shiftDate(shiftMs)))
+  }
+
   /** From its next start on, the member runs another build; `undefined`: this one. */
   use(name: string, bin: string | undefined): void {
     this.#find(name).bin = bin
@@ -299,6 +310,7 @@ export class DevCluster {
     const behind = this.#options.hosts?.[planned.id - 1]?.command
     const member = new Member(planned, this.directory, config, behind)
     member.bin = this.#options.bin
+    member.canSetDate = this.#options.canSetDate
     this.#members.push(member)
     member.start(this.#options.onExit)
     return member
@@ -350,6 +362,7 @@ class Member implements DevMember {
   lastWords = ''
   /** The command line of another build. */
   bin: string | undefined
+  canSetDate: boolean | undefined
   readonly #behind: readonly string[] | undefined
 
   constructor(
@@ -379,7 +392,11 @@ class Member implements DevMember {
 
   start(onExit: DevClusterOptions['onExit']): void {
     this.ending = false
-    const started = new MemberProcess(this.config, this.log, { behind: this.#behind, bin: this.bin })
+    const started = new MemberProcess(this.config, this.log, {
+      behind: this.#behind,
+      bin: this.bin,
+      canSetDate: this.canSetDate,
+    })
     this.process = started
     const onEnd = (end: ProcessEnd): void => {
       this.lastWords = started.lastWords(LOG_LINES_SHOWN)

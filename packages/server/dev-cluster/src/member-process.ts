@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { V8_POOL_OPTION } from '@tranca/tool/internal/garbage-collector'
@@ -7,6 +8,8 @@ export interface ProcessEnd {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
 }
+
+const ACKNOWLEDGE_MS = 30_000
 
 /** The command line that ships: it is found where it is installed, for it knows this package, and not the other way. */
 const ownBin = (): string => fileURLToPath(import.meta.resolve('tranca/bin'))
@@ -26,11 +29,16 @@ export class MemberProcess {
   /**
    * @param options.behind what the command line is put behind; it must become the member, not stay its parent
    * @param options.bin the command line of another build
+   * @param options.canSetDate opens the channel that {@link shiftDate} needs
    */
   constructor(
     configFile: string,
     logFile: string,
-    options: { readonly behind?: readonly string[] | undefined; readonly bin?: string | undefined } = {},
+    options: {
+      readonly behind?: readonly string[] | undefined
+      readonly bin?: string | undefined
+      readonly canSetDate?: boolean | undefined
+    } = {},
   ) {
     const { behind = [], bin = ownBin() } = options
     this.#logFile = logFile
@@ -40,7 +48,8 @@ export class MemberProcess {
       const node = options.bin === undefined ? [process.execPath, V8_POOL_OPTION] : [process.execPath]
       const own = [...node, bin, 'node', 'start', '--config', configFile, '--until-stdin-ends']
       const [program, ...args] = [...behind, ...own]
-      this.#child = spawn(program!, args, { detached: true, stdio: ['pipe', log, log] })
+      const channel = options.canSetDate ? (['ipc'] as const) : []
+      this.#child = spawn(program!, args, { detached: true, stdio: ['pipe', log, log, ...channel] })
     } finally {
       closeSync(log)
     }
@@ -65,6 +74,12 @@ export class MemberProcess {
 
   kill(signal: NodeJS.Signals): void {
     if (this.#end === undefined) this.#child.kill(signal)
+  }
+
+  /** Makes the member add `dateShiftMs` to the date of its log entries, and waits for its acknowledgment. */
+  async shiftDate(dateShiftMs: number): Promise<void> {
+    this.#child.send({ dateShiftMs })
+    await once(this.#child, 'message', { signal: AbortSignal.timeout(ACKNOWLEDGE_MS) })
   }
 
   /** Stops it cleanly; after `graceMs` by force. */

@@ -102,6 +102,10 @@ export class WallClocks implements Part {
    * of the number sequences, and the records of license usage would be deleted as too old.
    */
   dateMs(voters: readonly number[]): number {
+    return this.#checkedWallMs(voters) + (this.#context.environment.dateShiftMs?.() ?? 0)
+  }
+
+  #checkedWallMs(voters: readonly number[]): number {
     const ownMs = this.#context.environment.clock.wallMs()
     // Include the clocks of members that are down, however old their last message is. Their current time can still be
     // estimated from that message and the time that has passed since.

@@ -43,6 +43,11 @@ export interface Environment {
   /** Returns the last known state of the company's LDAP servers, as observed by the HTTP gateway in this process. */
   readonly directoryServers?: () => readonly object[] | undefined
   /**
+   * Returns the milliseconds that are added to the date of new log entries, from which sequences take their periods.
+   * Only the temporary cluster of an application's test sets this.
+   */
+  readonly dateShiftMs?: () => number
+  /**
    * The highest feature level that this software supports. A simulator may set a lower one to act as an older release.
    */
   readonly featureLevel: number
