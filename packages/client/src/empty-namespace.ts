@@ -2,9 +2,35 @@ import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
+import { checkOptions } from './call-options.ts'
 import { TrancaError } from './errors.ts'
 
-let member: Promise<string[]> | undefined
+const COMMAND = 'tranca dev --temporary'
+/** The limit on open namespaces that have a member of their own. Each member takes two processes. */
+const OWN_MEMBERS_MAX = 8
+
+export interface EmptyNamespaceOptions {
+  /**
+   * The units of each product, by the product's id. They replace the sample license. One unit serves one user of one
+   * group.
+   */
+  readonly products?: Readonly<Record<number, number>> | undefined
+  /** The day from which sequences take their periods, as `YYYY-MM-DD`. Default: today. */
+  readonly date?: string | undefined
+}
+
+/** The connection options for a test's namespace on a member that no other test uses. */
+export interface TestNamespace extends AsyncDisposable {
+  readonly addresses: string[]
+  readonly namespace: string
+  /** Sets the day from which sequences take their periods, as `YYYY-MM-DD`. Timeouts and leases keep real time. */
+  setDate(date: string): Promise<void>
+  /** Stops the member, and removes its data. Close the test's connectors first. */
+  close(): Promise<void>
+}
+
+let shared: Promise<Member> | undefined
+let ownMemberCount = 0
 
 /**
  * Returns connection options for a new, empty namespace, for use in an application's tests. The namespace is on a real
@@ -17,19 +43,89 @@ let member: Promise<string[]> | undefined
  *
  * @throws TrancaError `unreachable` if the member does not start
  */
-export async function emptyNamespace(): Promise<{ addresses: string[]; namespace: string }> {
-  member ??= startMember()
-  return { addresses: [...(await member)], namespace: `test-${randomUUID()}` }
+export function emptyNamespace(): Promise<{ addresses: string[]; namespace: string }>
+/**
+ * Returns connection options for a new, empty namespace with the given products and date. Both belong to a whole
+ * cluster, so each call starts a member of its own. Close the result at the end of the test.
+ *
+ * @throws TrancaError `invalid` for a wrong option, or if eight results are still open; `levelTooLow` if the command
+ *   `tranca` is too old; `unreachable` if the member does not start
+ */
+export function emptyNamespace(options: EmptyNamespaceOptions): Promise<TestNamespace>
+export async function emptyNamespace(options?: EmptyNamespaceOptions): Promise<object> {
+  const namespace = `test-${randomUUID()}`
+  if (options === undefined) {
+    shared ??= startMember()
+    return { addresses: [...(await shared).addresses], namespace }
+  }
+  checkOptions('emptyNamespace', options, '{ products, date }')
+  if (ownMemberCount >= OWN_MEMBERS_MAX) {
+    const expected = `at most ${OWN_MEMBERS_MAX}: close each at the end of its test`
+    throw new TrancaError(
+      'invalid',
+      `emptyNamespace: ${ownMemberCount + 1} open with options: expected ${expected}`,
+    )
+  }
+  ownMemberCount += 1
+  const starting = startMember()
+  let closing: Promise<void> | undefined
+  const close = (): Promise<void> => {
+    closing ??= starting.then((member) => member.stop()).finally(() => (ownMemberCount -= 1))
+    return closing
+  }
+  try {
+    const { addresses, set } = await starting
+    await set(options)
+    const setDate = (date: string) => set({ date: String(date) })
+    return { addresses, namespace, setDate, close, [Symbol.asyncDispose]: close } satisfies TestNamespace
+  } catch (error) {
+    await close()
+    throw error
+  }
 }
 
-async function startMember(): Promise<string[]> {
+interface Member {
+  readonly addresses: string[]
+  set(settings: EmptyNamespaceOptions): Promise<void>
+  stop(): Promise<void>
+}
+
+async function startMember(): Promise<Member> {
   // Start the command through a shell, because on Windows `tranca` is a shell script.
-  const child = spawn('tranca dev --temporary', { shell: true, stdio: ['pipe', 'pipe', 'inherit'] })
+  const child = spawn(COMMAND, { shell: true, stdio: ['pipe', 'pipe', 'inherit'] })
   child.on('error', () => child.stdout.push(null))
-  for await (const line of createInterface(child.stdout)) {
-    for (const handle of [child, child.stdin as Socket, child.stdout as Socket]) handle.unref()
-    return JSON.parse(line).addresses
+  // Ignore a failed write to the command. The end of its output already shows that the command has ended.
+  child.stdin.on('error', () => undefined)
+  const output = child.stdout as Socket
+  for (const handle of [child, child.stdin as Socket]) handle.unref()
+  const lines = createInterface(output)[Symbol.asyncIterator]()
+  let readerCount = 0
+  /** Returns the command's next line of JSON, or undefined at its end. Only this wait keeps the process running. */
+  const read = async () => {
+    if (readerCount++ === 0) output.ref()
+    const { done, value } = await lines.next()
+    if (--readerCount === 0) output.unref()
+    return done ? undefined : JSON.parse(value)
   }
-  const cure = 'expected the command tranca on the PATH. If it is there, it has printed the reason'
-  throw new TrancaError('unreachable', `tranca dev --temporary did not start: ${cure}`)
+
+  const facts = await read()
+  if (facts === undefined) {
+    const cure = 'expected the command tranca on the PATH. If it is there, it has printed the reason'
+    throw new TrancaError('unreachable', `${COMMAND} did not start: ${cure}`)
+  }
+  return {
+    addresses: facts.addresses,
+    async set(settings) {
+      if (facts.settings === undefined)
+        throw new TrancaError('levelTooLow', `${COMMAND} takes no products or date: expected a newer tranca`)
+      child.stdin.write(`${JSON.stringify(settings)}\n`)
+      const answer = await read()
+      if (answer === undefined) throw new TrancaError('unreachable', `${COMMAND} has ended`)
+      if (answer.error !== undefined) throw new TrancaError('invalid', answer.error)
+    },
+    async stop() {
+      child.stdin.end()
+      while ((await read()) !== undefined);
+    },
+  }
 }

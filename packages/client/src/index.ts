@@ -31,6 +31,7 @@ export { type Cause, personRoles, type Role, roles, wireLimits } from './contrac
 export { type Cores, countCores, processorFeature } from './cores.ts'
 export type { Adapter } from './database/adapter.ts'
 export { checkDatabase } from './database/check.ts'
+export type { DrawOptions } from './database/named-sequence.ts'
 export type {
   Draw,
   DrawnNumber,
@@ -44,6 +45,7 @@ export type { Settlement } from './database/settle.ts'
 export type { Query } from './database/sql.ts'
 export { drawInTypeOrm, drawManyInTypeOrm, type TypeOrmHandle } from './database/typeorm.ts'
 export type * from './deprecated.ts'
+export type * from './doubles.ts'
 export type { EmergencyEvents, EmergencyOptions } from './emergency/emergency.ts'
 export type { EmergencyAwareGrant } from './emergency/emergency-aware-grant.ts'
 export type {
@@ -60,7 +62,7 @@ export { type EmergencyNumber, Journal, markSettled, unsettledJournals } from '.
 export { Memory } from './emergency/memory.ts'
 export { EmergencyMode } from './emergency/mode.ts'
 export { settleUse } from './emergency/use.ts'
-export { emptyNamespace } from './empty-namespace.ts'
+export { type EmptyNamespaceOptions, emptyNamespace, type TestNamespace } from './empty-namespace.ts'
 export {
   AbortedError,
   BadAnswerError,

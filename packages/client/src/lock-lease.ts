@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@tranca/protocol'
-import { checkCallOptions, withNormalizedWait } from './call-options.ts'
+import { checkCallOptions, checkOptions, withNormalizedWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import type { Clock } from './clock.ts'
 import { InvalidRequestError, RefusedError } from './errors.ts'
@@ -233,17 +233,4 @@ export class LockLease {
     const endMs = this.#clock.now() + (deadlineMs ?? 0)
     return () => ({ signal, deadlineMs: deadlineMs && Math.max(1, Math.ceil(endMs - this.#clock.now())) })
   }
-}
-
-/**
- * Throws unless `options` is an options object. A key, a wait time or a signal that is passed in its place would
- * otherwise be ignored silently. The error does not quote a string, because it may be a lease's key.
- */
-function checkOptions(operation: string, options: unknown, example: string): void {
-  const isObject = typeof options === 'object' && options !== null
-  if (isObject && !Array.isArray(options) && !(options instanceof AbortSignal)) return
-  const kind = Array.isArray(options) ? 'a list' : isObject ? 'an AbortSignal' : 'a text'
-  const value = isObject || typeof options === 'string' ? kind : String(options)
-  const detail = { field: 'options', value, expected: `an object such as ${example}` }
-  throw new InvalidRequestError(operation, `options: ${value} given, expected ${detail.expected}`, { detail })
 }

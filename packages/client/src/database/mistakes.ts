@@ -35,11 +35,10 @@ export function poolAsConnection(): TrancaError {
  */
 export function mustBeSequence(given: unknown): void {
   if (has(given, 'reserve')) return
-  const found = typeof given === 'string' ? JSON.stringify(given) : typeof given
   const calls = 'draw(sequence) or numbers.draw(transaction, sequence)'
   throw new TrancaError(
     'invalid',
-    `sequence: ${found}: expected the result of owner.sequence(name), in ${calls}`,
+    `sequence: ${typeof given}: expected a name or the result of owner.sequence(name), in ${calls}`,
   )
 }
 

@@ -12,6 +12,7 @@ import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
 import { isTableMissing, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
 import { mistake, mustBeSequence, tableMissing, transactionLost } from './mistakes.ts'
+import { type DrawOptions, sequenceOf } from './named-sequence.ts'
 import { openTable } from './open-table.ts'
 import { OwnTransaction, type SettleOptions, verifyRow } from './own-transaction.ts'
 import { isSuspect } from './rollback-cause.ts'
@@ -67,10 +68,15 @@ export interface DrawnNumber extends SequenceNumber {
   settleLater(options?: SettleOptions): void
 }
 
-/** The function that draws one number inside a transaction of {@link Numbers.transaction}. */
-export type Draw = (
-  sequence: Sequence,
-  options?: CallOptions,
+/**
+ * The function that draws one number inside a transaction of {@link Numbers.transaction}.
+ *
+ * @param sequence the name of the sequence, or the result of `owner.sequence`. A name without the option `spec` uses
+ *   the existing sequence whatever its definition, or creates a gapless one of 9 digits.
+ */
+export type Draw = <Given extends Sequence | string>(
+  sequence: Given,
+  options?: DrawOptions<Given>,
 ) => Promise<Omit<DrawnNumber, 'verify' | 'settle' | 'settleLater'>>
 
 type Drawn = Awaited<ReturnType<Draw>>
@@ -81,7 +87,11 @@ type Drawn = Awaited<ReturnType<Draw>>
  */
 export interface Draws extends Draw {
   /** Draws up to 10,000 numbers, all or none. Numbers that were issued earlier and returned unused come first. */
-  many(sequence: Sequence, count: number, options?: CallOptions): Promise<Drawn[]>
+  many<Given extends Sequence | string>(
+    sequence: Given,
+    count: number,
+    options?: DrawOptions<Given>,
+  ): Promise<Drawn[]>
   /**
    * Takes a named lock in the application's database, and holds it until the transaction ends. This needs the connector
    * option `emergency.database`. The lock is independent of a cluster lock with the same name from `owner.lock`.
@@ -209,13 +219,15 @@ export class Numbers<Handle = unknown> {
 
   #drawsOf(transaction: Transaction): Draws {
     const emergency = this.#emergency
-    const draw: Draw = (sequence, options = {}) => {
+    const draw: Draw = (given: Sequence | string, options: DrawOptions = {}) => {
+      const sequence = sequenceOf(this.#caller, given, options)
       const fromCluster = (rest = options) => this.drawIn(transaction, sequence, rest)
       const asked = { transaction, sequence, count: 1, options }
       const step = () => emergency?.draw(asked, fromCluster, ([one]) => one!) ?? fromCluster()
       return requireAwait(transaction.step('draw', step))
     }
-    const many: Draws['many'] = (sequence, count, options = {}) => {
+    const many: Draws['many'] = (given: Sequence | string, count: number, options: DrawOptions = {}) => {
+      const sequence = sequenceOf(this.#caller, given, options)
       const fromCluster = (rest = options) => this.#drawManyIn(transaction, sequence, count, rest)
       const asked = { transaction, sequence, count, options }
       const step = () => emergency?.draw(asked, fromCluster, (all) => all) ?? fromCluster()
@@ -252,11 +264,22 @@ export class Numbers<Handle = unknown> {
    *
    * @param transaction the driver's connection, the framework's transaction, or a function that runs a statement in
    *   that transaction
+   * @param sequence the name of the sequence, or the result of `owner.sequence`: see {@link Draw}
    * @throws TrancaError `notInTransaction`, `wrongDatabase`; `database` if the table `tranca_numbers` is missing
    * @throws the database's own error if the number's row cannot be written; the transaction must then be rolled back
    */
-  draw(transaction: Query | object, sequence: Sequence, options: CallOptions = {}): Promise<DrawnNumber> {
+  draw<Given extends Sequence | string>(
+    transaction: Query | object,
+    sequence: Given,
+    options?: DrawOptions<Given>,
+  ): Promise<DrawnNumber>
+  draw(
+    transaction: Query | object,
+    given: Sequence | string,
+    options: DrawOptions = {},
+  ): Promise<DrawnNumber> {
     const drawing: Promise<DrawnNumber> = (async () => {
+      const sequence = sequenceOf(this.#caller, given, options)
       const connection = this.#source.connectionOfDraw(transaction)
       let written: WrittenInEpoch
       const use = async (row: NumberRow): Promise<boolean> => {
@@ -282,13 +305,20 @@ export class Numbers<Handle = unknown> {
    * Draws up to 10,000 numbers, all or none, in a transaction that the application begins and ends. Numbers that were
    * issued earlier and returned unused come first. See {@link draw} for the parameters and errors.
    */
+  drawMany<Given extends Sequence | string>(
+    transaction: Query | object,
+    sequence: Given,
+    count: number,
+    options?: DrawOptions<Given>,
+  ): Promise<DrawnNumbers>
   drawMany(
     transaction: Query | object,
-    sequence: Sequence,
+    given: Sequence | string,
     count: number,
-    options: CallOptions = {},
+    options: DrawOptions = {},
   ): Promise<DrawnNumbers> {
     const drawing: Promise<DrawnNumbers> = (async () => {
+      const sequence = sequenceOf(this.#caller, given, options)
       const [table, connection] = [this.#table, this.#source.connectionOfDraw(transaction)]
       const use = (rows: readonly NumberRow[]) => {
         throwIfReadWithoutAwait(drawing)

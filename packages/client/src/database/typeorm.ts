@@ -1,8 +1,8 @@
-import type { CallOptions } from '../caller.ts'
 import { TrancaError } from '../errors.ts'
 import type { Sequence } from '../sequence.ts'
 import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './awaited.ts'
 import { notInTransaction } from './mistakes.ts'
+import type { DrawOptions } from './named-sequence.ts'
 import type { Draws, Numbers } from './numbers.ts'
 import { type Foreign, has } from './shape.ts'
 import { type TypeOrmTransaction, transactionOf } from './typeorm-transaction.ts'
@@ -21,7 +21,7 @@ const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
  *
  * ```ts
  * await dataSource.transaction(async (manager) => {
- *   const number = await drawInTypeOrm(numbers, manager, invoices)
+ *   const number = await drawInTypeOrm(numbers, manager, 'invoice')
  *   await manager.save(Invoice, { number: number.text })
  * })
  * ```
@@ -30,11 +30,11 @@ const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
  * @throws TrancaError `notInTransaction`, `wrongDatabase`; `invalid` for a database other than PostgreSQL, MariaDB or
  *   MySQL
  */
-export function drawInTypeOrm(
+export function drawInTypeOrm<Given extends Sequence | string>(
   numbers: Numbers,
   manager: TypeOrmHandle,
-  sequence: Sequence,
-  options: CallOptions = {},
+  sequence: Given,
+  options?: DrawOptions<Given>,
 ): ReturnType<Draws> {
   const drawing: ReturnType<Draws> = (async () => {
     const { verify, settle, settleLater, ...number } = await transactionFor(numbers, manager).draw(
@@ -52,12 +52,12 @@ export function drawInTypeOrm(
  * Draws up to 10,000 numbers, all or none, in a transaction that TypeORM begins and ends. See {@link drawInTypeOrm} for
  * the parameters and errors.
  */
-export function drawManyInTypeOrm(
+export function drawManyInTypeOrm<Given extends Sequence | string>(
   numbers: Numbers,
   manager: TypeOrmHandle,
-  sequence: Sequence,
+  sequence: Given,
   count: number,
-  options: CallOptions = {},
+  options?: DrawOptions<Given>,
 ): ReturnType<Draws['many']> {
   const drawing: ReturnType<Draws['many']> = (async () => {
     const drawn = await transactionFor(numbers, manager).draw((query) => {

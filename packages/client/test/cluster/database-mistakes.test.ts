@@ -528,13 +528,16 @@ await t.test('a read from a replica that lags returns no number', async (t) => {
 
 await t.test('a wrong argument is named', async (t) => {
   const { numbers, session } = await openErp(t, postgres)
-  const named = { code: 'invalid', message: /^sequence: "nf": expected the result of owner.sequence/ }
+  const named = {
+    code: 'invalid',
+    message: /^sequence: object: expected a name or the result of owner.sequence/,
+  }
   await t.rejects(
-    numbers.transaction((_, draw) => draw('nf' as never)),
+    numbers.transaction((_, draw) => draw({ name: 'nf' } as never)),
     named,
   )
   await t.rejects(
-    numbers.transaction((_, draw) => draw.many('nf' as never, 2)),
+    numbers.transaction((_, draw) => draw.many({ name: 'nf' } as never, 2)),
     named,
   )
   await t.rejects(

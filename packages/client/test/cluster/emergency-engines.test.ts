@@ -159,6 +159,8 @@ for (const [server, level] of [
         'all or none',
       )
       await t.rejects(draw(erp.owner('ana').sequence('unlisted')), { code: 'emergencyOnly' })
+      t.match(await draw('nf', { branch: '03' }), { text: '000001', isEmergency: true }, 'by name')
+      await t.rejects(draw('unlisted'), { code: 'emergencyOnly' })
     })
 
     const stored = async () => {

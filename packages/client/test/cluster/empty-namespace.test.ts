@@ -90,6 +90,27 @@ await t.test('the member ends when its program is killed', async (t) => {
   await until('the folder is gone', () => clusters().length === 0)
 })
 
+await t.test('a test has its own products, and moves the date', async (t) => {
+  const page = (path: string) =>
+    readFileSync(join(home, path), 'utf8').split('```js\n').at(-1)!.split('```')[0]!
+  const example = page('docs/frameworks.md')
+  t.equal(page('docs/pt-BR/frameworks.md'), example)
+  const program = `import assert from 'node:assert'
+    import { Connector, emptyNamespace } from '@tranca/client'
+    ${example.replace(
+      'await tranca.close()',
+      `
+    await assert.rejects(maria.license(4000), { code: 'notInContract' })
+    await assert.rejects(test.setDate('2031-02-30'), { code: 'invalid', message: /^date: "2031-02-30": expected/ })
+    await test.setDate('2020-06-01')
+    assert.equal((await invoices.reserve()).text, '2020/001')
+    $&`,
+    )}
+    await assert.rejects(test.setDate('2031-01-02'), { code: 'unreachable' })`
+  t.strictSame(await run(process.execPath, ...start, program), { stdout: '', stderr: '' })
+  t.strictSame(clusters(), [])
+})
+
 await t.test('a missing command is named', async (t) => {
   const without = promisify(execFile)(process.execPath, [...start, ask], {
     cwd: folder,

@@ -91,6 +91,15 @@ async function testEngine(
     t.equal(await transaction(draw), '02')
   })
 
+  await test('a name is enough', async (t, { transaction, numbers }) => {
+    await transaction(async (manager) => {
+      t.equal((await drawInTypeOrm(numbers, manager, 'label', { branch: '02' })).text, '000000001')
+      t.match(await drawManyInTypeOrm(numbers, manager, 'label', 1, { branch: '02' }), [
+        { text: '000000002' },
+      ])
+    })
+  })
+
   await test('a number ends as its transaction does', async (t, shop) => {
     const { transaction, store, storeAndFail, settled, numbers, sequence, insert } = shop
     await Promise.all(Array.from({ length: 3 }, () => transaction(store)))

@@ -1,0 +1,59 @@
+import { checkOptions } from '../call-options.ts'
+import type { Caller, CallOptions } from '../caller.ts'
+import { RefusedError } from '../errors.ts'
+import { type Reservation, Sequence, type SequenceTerms } from '../sequence.ts'
+
+/** The owner of all numbers that are drawn by the name of their sequence, as shown in the cluster's lists. */
+const OWNER = 'tranca.numbers'
+
+/**
+ * The options of a draw. A draw by name also takes the options of `owner.sequence`, such as `company`, `branch` and
+ * `spec`. A `Sequence` object already has these.
+ */
+export type DrawOptions<Given = string> = Given extends string ? CallOptions & SequenceTerms : CallOptions
+
+/** Returns the `Sequence` object for a draw, which was given either that object or the name of the sequence. */
+export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {
+  if (typeof given !== 'string') return given
+  checkOptions('draw', options, '{ company, branch }')
+  return new (options.spec === undefined ? DefaultSequence : Sequence)(caller, OWNER, given, options)
+}
+
+/**
+ * A sequence that is used with whatever definition it has, and is created with the default definition if it is missing.
+ * Requests normally carry no definition, because the cluster refuses one that differs from the existing definition.
+ */
+class DefaultSequence extends Sequence {
+  readonly #withDefaultSpec: () => Sequence
+
+  constructor(caller: Caller, owner: string, name: string, options: SequenceTerms) {
+    super(caller, owner, name, options)
+    const terms = { ...options, spec: {} }
+    this.#withDefaultSpec = () => new Sequence(caller, owner, name, terms)
+  }
+
+  override reserve(...given: Parameters<Sequence['reserve']>): Promise<Reservation> {
+    return createIfMissing(
+      () => super.reserve(...given),
+      () => this.#withDefaultSpec().reserve(...given),
+    )
+  }
+
+  override reserveUpTo(...given: Parameters<Sequence['reserveUpTo']>): Promise<Reservation[]> {
+    return createIfMissing(
+      () => super.reserveUpTo(...given),
+      () => this.#withDefaultSpec().reserveUpTo(...given),
+    )
+  }
+}
+
+function createIfMissing<T>(fromExisting: () => Promise<T>, fromNew: () => Promise<T>): Promise<T> {
+  return fromExisting().catch((error: unknown) => {
+    if (!(error instanceof RefusedError && error.code === 'unknownSequence')) throw error
+    return fromNew().catch((error: unknown) => {
+      if (!(error instanceof RefusedError && error.code === 'definitionDiffers')) throw error
+      // Another program has defined the sequence between the two requests, so use that definition.
+      return fromExisting()
+    })
+  })
+}

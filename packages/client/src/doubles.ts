@@ -1,0 +1,94 @@
+// Interfaces with the everyday calls of the client's classes. A class with private fields accepts only its own
+// instances, so application code that a test calls with a handwritten double declares one of these types instead.
+
+import type { Code } from './code.ts'
+import type { Connector } from './connector.ts'
+import type { HandleOf } from './database/drivers.ts'
+import type { DrawOptions } from './database/named-sequence.ts'
+import type { Draw, DrawnNumber, DrawnNumbers, Draws, NumbersOptions } from './database/numbers.ts'
+import type { Query } from './database/sql.ts'
+import type { Held } from './holding/held.ts'
+import type { Grant, LicenseOptions, Wanted } from './license.ts'
+import type { Lock, LockOptions } from './lock.ts'
+import type { LockLease } from './lock-lease.ts'
+import type { Owner } from './owner.ts'
+import type { Reservation, Sequence, SequenceNumber } from './sequence.ts'
+
+/** The everyday calls of a {@link Connector}. Take only those that your code uses: `Pick<ConnectorLike, 'owner'>`. */
+export interface ConnectorLike
+  extends Pick<Connector, 'namespace' | 'isConnected' | 'isEmergency' | 'close'> {
+  owner(name: string): OwnerLike
+  lockLease(...given: Parameters<Connector['lockLease']>): LockLeaseLike
+  numbers<Pool extends object>(
+    pool: NumbersOptions | Pool,
+    options?: Pick<NumbersOptions, 'onError'>,
+  ): Promise<NumbersLike<HandleOf<Pool>>>
+}
+
+/** The everyday calls of an {@link Owner}. */
+export interface OwnerLike
+  extends Pick<Owner, 'name' | 'reserveCode' | 'releaseCode' | 'releaseCodes' | 'release'> {
+  lock(...given: Parameters<Owner['lock']>): Promise<LockLike>
+  tryLock(...given: Parameters<Owner['tryLock']>): Promise<LockLike | undefined>
+  withLock<T>(
+    names: string | readonly string[],
+    work: (lock: LockLike) => T | Promise<T>,
+    options?: LockOptions,
+  ): Promise<T>
+  license(...given: Parameters<Owner['license']>): Promise<GrantLike>
+  withLicense<T>(
+    wanted: Wanted,
+    work: (grant: GrantLike) => T | Promise<T>,
+    options?: LicenseOptions,
+  ): Promise<T>
+  holdCode(...given: Parameters<Owner['holdCode']>): Promise<CodeLike>
+  sequence(...given: Parameters<Owner['sequence']>): SequenceLike
+}
+
+/**
+ * The calls of `Numbers` that draw by the name of a sequence.
+ *
+ * @typeParam Handle the driver's object for the connection of a transaction
+ */
+export interface NumbersLike<Handle = unknown> {
+  transaction<T>(work: (connection: Handle, draw: DrawsLike) => Promise<T>, options?: object): Promise<T>
+  draw(transaction: Query | object, name: string, options?: DrawOptions): Promise<DrawnNumber>
+  drawMany(
+    transaction: Query | object,
+    name: string,
+    count: number,
+    options?: DrawOptions,
+  ): Promise<DrawnNumbers>
+  close(): void
+}
+
+/** The `draw` argument that the callback of {@link NumbersLike.transaction} receives. */
+export interface DrawsLike extends Pick<Draws, 'lock'> {
+  (name: string, options?: DrawOptions): ReturnType<Draw>
+  many(name: string, count: number, options?: DrawOptions): ReturnType<Draws['many']>
+}
+
+/** The calls of a {@link Sequence} that take numbers. */
+export interface SequenceLike extends Pick<Sequence, 'name' | 'next'> {
+  reserve(...given: Parameters<Sequence['reserve']>): Promise<ReservationLike>
+}
+
+interface HeldLike extends Pick<Held, 'isHeld' | 'signal'>, AsyncDisposable {}
+
+/** The everyday members of a {@link Reservation}. */
+export interface ReservationLike
+  extends HeldLike,
+    SequenceNumber,
+    Pick<Reservation, 'reissued' | 'depart' | 'confirm' | 'rollback'> {}
+
+/** The everyday members of a {@link Lock}. */
+export interface LockLike extends HeldLike, Pick<Lock, 'names' | 'token' | 'release'> {}
+
+/** The everyday members of a {@link Grant}. */
+export interface GrantLike extends HeldLike, Pick<Grant, 'product' | 'status' | 'isEmergency' | 'release'> {}
+
+/** The everyday members of a {@link Code}. */
+export interface CodeLike extends HeldLike, Pick<Code, 'code' | 'release'> {}
+
+/** The public members of a {@link LockLease}. */
+export interface LockLeaseLike extends Pick<LockLease, keyof LockLease> {}
