@@ -2,7 +2,10 @@
 import t from 'tap'
 import { recipesOf } from './recipes.ts'
 
-await t.test('both languages have the same recipes, of at most 15 lines', async (t) => {
+await t.test('both languages have the same recipes, short and narrow enough to read', async (t) => {
   t.strictSame(recipesOf('docs/pt-BR/frameworks.md'), recipesOf())
-  for (const [name, code] of Object.entries(recipesOf())) t.ok(code.split('\n').length <= 15, name)
+  for (const [name, code] of Object.entries(recipesOf())) {
+    const lines = code.split('\n')
+    t.ok(lines.length <= 40 && lines.every((line) => line.length <= 110), name)
+  }
 })

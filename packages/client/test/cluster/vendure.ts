@@ -139,16 +139,20 @@ await t.test('NestJS starts without the cluster, and leaves nothing open at its 
   const { url, stop } = await withoutCluster(async () => {
     const server = await start('nest.js')
     t.equal(await post(server.url), 500)
+    const startMs = performance.now()
+    t.equal(await post(server.url), 500)
+    t.ok(performance.now() - startMs < 2_500, 'the second request does not wait for the cluster')
     return server
   })
+  const sessionCount = async () => (await tranca.request({ op: 'session.list' })).sessions.length
+  await until('the server has a session too', async () => (await sessionCount()) === 2)
   const statuses = await Promise.all(Array.from({ length: 30 }, () => post(url)))
   await stop()
   t.strictSame(statuses, Array(30).fill(201), 'more requests than connections')
   t.strictSame(await stored(), codesUpTo(30))
   const { reserved, inDoubt, free } = await counter()
   t.strictSame({ reserved, inDoubt, free }, { reserved: [], inDoubt: 0, free: 0 })
-  const { sessions } = await tranca.request({ op: 'session.list' })
-  t.equal(sessions.length, 1, 'only the session of this test is left')
+  t.equal(await sessionCount(), 1, 'only the session of this test is left')
 })
 
 for (const [engine, server] of Object.entries({ PostgreSQL: postgres, MariaDB: mariadb })) {
