@@ -6,11 +6,8 @@ import { type Reservation, Sequence, type SequenceTerms } from '../sequence.ts'
 /** The owner of all numbers that are drawn by the name of their sequence, as shown in the cluster's lists. */
 const OWNER = 'tranca.numbers'
 
-/**
- * The options of a draw. A draw by name also takes the options of `owner.sequence`, such as `company`, `branch` and
- * `spec`. A `Sequence` object already has these.
- */
-export type DrawOptions<Given = string> = Given extends string ? CallOptions & SequenceTerms : CallOptions
+/** The options of a draw by name: those of `owner.sequence`, such as `company` and `spec`, and those of any call. */
+export interface DrawOptions extends SequenceTerms, CallOptions {}
 
 /** Returns the `Sequence` object for a draw, which was given either that object or the name of the sequence. */
 export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {

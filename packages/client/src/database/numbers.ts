@@ -68,15 +68,10 @@ export interface DrawnNumber extends SequenceNumber {
   settleLater(options?: SettleOptions): void
 }
 
-/**
- * The function that draws one number inside a transaction of {@link Numbers.transaction}.
- *
- * @param sequence the name of the sequence, or the result of `owner.sequence`. A name without the option `spec` uses
- *   the existing sequence whatever its definition, or creates a gapless one of 9 digits.
- */
-export type Draw = <Given extends Sequence | string>(
-  sequence: Given,
-  options?: DrawOptions<Given>,
+/** The function that draws one number inside a transaction of {@link Numbers.transaction}. */
+export type Draw = (
+  sequence: Sequence,
+  options?: CallOptions,
 ) => Promise<Omit<DrawnNumber, 'verify' | 'settle' | 'settleLater'>>
 
 type Drawn = Awaited<ReturnType<Draw>>
@@ -86,12 +81,15 @@ type Drawn = Awaited<ReturnType<Draw>>
  * further methods.
  */
 export interface Draws extends Draw {
+  /**
+   * Draws one number of the sequence with this name. Without the option `spec`, an existing sequence is used whatever
+   * its definition, and a missing one is created as a gapless sequence of 9 digits.
+   */
+  (name: string, options?: DrawOptions): Promise<Drawn>
+  /** Draws up to 10,000 numbers of the sequence with this name, all or none. */
+  many(name: string, count: number, options?: DrawOptions): Promise<Drawn[]>
   /** Draws up to 10,000 numbers, all or none. Numbers that were issued earlier and returned unused come first. */
-  many<Given extends Sequence | string>(
-    sequence: Given,
-    count: number,
-    options?: DrawOptions<Given>,
-  ): Promise<Drawn[]>
+  many(sequence: Sequence, count: number, options?: CallOptions): Promise<Drawn[]>
   /**
    * Takes a named lock in the application's database, and holds it until the transaction ends. This needs the connector
    * option `emergency.database`. The lock is independent of a cluster lock with the same name from `owner.lock`.
@@ -219,7 +217,7 @@ export class Numbers<Handle = unknown> {
 
   #drawsOf(transaction: Transaction): Draws {
     const emergency = this.#emergency
-    const draw: Draw = (given: Sequence | string, options: DrawOptions = {}) => {
+    const draw = (given: Sequence | string, options: DrawOptions = {}) => {
       const sequence = sequenceOf(this.#caller, given, options)
       const fromCluster = (rest = options) => this.drawIn(transaction, sequence, rest)
       const asked = { transaction, sequence, count: 1, options }
@@ -264,15 +262,13 @@ export class Numbers<Handle = unknown> {
    *
    * @param transaction the driver's connection, the framework's transaction, or a function that runs a statement in
    *   that transaction
-   * @param sequence the name of the sequence, or the result of `owner.sequence`: see {@link Draw}
+   * @param name the name of the sequence: see {@link Draws}
    * @throws TrancaError `notInTransaction`, `wrongDatabase`; `database` if the table `tranca_numbers` is missing
    * @throws the database's own error if the number's row cannot be written; the transaction must then be rolled back
    */
-  draw<Given extends Sequence | string>(
-    transaction: Query | object,
-    sequence: Given,
-    options?: DrawOptions<Given>,
-  ): Promise<DrawnNumber>
+  draw(transaction: Query | object, name: string, options?: DrawOptions): Promise<DrawnNumber>
+  /** Draws a number of an owner's `Sequence` in a transaction that the application begins and ends. */
+  draw(transaction: Query | object, sequence: Sequence, options?: CallOptions): Promise<DrawnNumber>
   draw(
     transaction: Query | object,
     given: Sequence | string,
@@ -305,12 +301,9 @@ export class Numbers<Handle = unknown> {
    * Draws up to 10,000 numbers, all or none, in a transaction that the application begins and ends. Numbers that were
    * issued earlier and returned unused come first. See {@link draw} for the parameters and errors.
    */
-  drawMany<Given extends Sequence | string>(
-    transaction: Query | object,
-    sequence: Given,
-    count: number,
-    options?: DrawOptions<Given>,
-  ): Promise<DrawnNumbers>
+  drawMany(transaction: Query | object, name: string, count: number, options?: DrawOptions): Promise<DrawnNumbers>
+  /** Draws up to 10,000 numbers of an owner's `Sequence` in a transaction that the application begins and ends. */
+  drawMany(transaction: Query | object, sequence: Sequence, count: number, options?: CallOptions): Promise<DrawnNumbers>
   drawMany(
     transaction: Query | object,
     given: Sequence | string,

@@ -1,3 +1,4 @@
+import type { CallOptions } from '../caller.ts'
 import { TrancaError } from '../errors.ts'
 import type { Sequence } from '../sequence.ts'
 import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './awaited.ts'
@@ -30,17 +31,15 @@ const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
  * @throws TrancaError `notInTransaction`, `wrongDatabase`; `invalid` for a database other than PostgreSQL, MariaDB or
  *   MySQL
  */
-export function drawInTypeOrm<Given extends Sequence | string>(
-  numbers: Numbers,
-  manager: TypeOrmHandle,
-  sequence: Given,
-  options?: DrawOptions<Given>,
-): ReturnType<Draws> {
+export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, name: string, options?: DrawOptions): ReturnType<Draws>
+/** Draws a number of an owner's `Sequence` in a transaction that TypeORM begins and ends. */
+export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence, options?: CallOptions): ReturnType<Draws>
+export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence | string, options: DrawOptions = {}): ReturnType<Draws> {
   const drawing: ReturnType<Draws> = (async () => {
     const { verify, settle, settleLater, ...number } = await transactionFor(numbers, manager).draw(
       (query) => {
         throwIfReadWithoutAwait(drawing)
-        return numbers.draw(query, sequence, options)
+        return numbers.draw(query, sequence as Sequence, options)
       },
     )
     return number
@@ -52,17 +51,14 @@ export function drawInTypeOrm<Given extends Sequence | string>(
  * Draws up to 10,000 numbers, all or none, in a transaction that TypeORM begins and ends. See {@link drawInTypeOrm} for
  * the parameters and errors.
  */
-export function drawManyInTypeOrm<Given extends Sequence | string>(
-  numbers: Numbers,
-  manager: TypeOrmHandle,
-  sequence: Given,
-  count: number,
-  options?: DrawOptions<Given>,
-): ReturnType<Draws['many']> {
+export function drawManyInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, name: string, count: number, options?: DrawOptions): ReturnType<Draws['many']>
+/** Draws up to 10,000 numbers of an owner's `Sequence` in a transaction that TypeORM begins and ends. */
+export function drawManyInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence, count: number, options?: CallOptions): ReturnType<Draws['many']>
+export function drawManyInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence | string, count: number, options: DrawOptions = {}): ReturnType<Draws['many']> {
   const drawing: ReturnType<Draws['many']> = (async () => {
     const drawn = await transactionFor(numbers, manager).draw((query) => {
       throwIfReadWithoutAwait(drawing)
-      return numbers.drawMany(query, sequence, count, options)
+      return numbers.drawMany(query, sequence as Sequence, count, options)
     })
     return [...drawn.numbers]
   })()
