@@ -12,12 +12,14 @@ import type { Grant, LicenseOptions, Wanted } from './license.ts'
 import type { Lock, LockOptions } from './lock.ts'
 import type { LockLease } from './lock-lease.ts'
 import type { Owner } from './owner.ts'
+import type { Seat } from './seat.ts'
 import type { Reservation, Sequence, SequenceNumber } from './sequence.ts'
 
 /** The everyday calls of a {@link Connector}. Take only those that your code uses: `Pick<ConnectorLike, 'owner'>`. */
 export interface ConnectorLike
   extends Pick<Connector, 'namespace' | 'isConnected' | 'isEmergency' | 'close'> {
   owner(name: string): OwnerLike
+  seat(...given: Parameters<Connector['seat']>): SeatLike
   lockLease(...given: Parameters<Connector['lockLease']>): LockLeaseLike
   numbers<Pool extends object>(
     pool: NumbersOptions | Pool,
@@ -89,6 +91,9 @@ export interface GrantLike extends HeldLike, Pick<Grant, 'product' | 'status' | 
 
 /** The everyday members of a {@link Code}. */
 export interface CodeLike extends HeldLike, Pick<Code, 'code' | 'release'> {}
+
+/** The calls of a {@link Seat}. */
+export interface SeatLike extends Pick<Seat, 'acquire' | 'release'> {}
 
 /** The public members of a {@link LockLease}. */
 export interface LockLeaseLike extends Pick<LockLease, keyof LockLease> {}
