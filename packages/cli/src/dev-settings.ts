@@ -54,7 +54,8 @@ function noonOf(date: unknown): number {
 
 function checkedProducts(products: unknown): Products {
   const entries = isObject(products) ? Object.entries(products) : []
-  const isValid = ([id, units]: [string, unknown]) => /^[1-9]\d*$/.test(id) && Number.isSafeInteger(units) && Number(units) > 0
+  const isValid = ([id, units]: [string, unknown]) =>
+    /^[1-9]\d*$/.test(id) && Number.isSafeInteger(units) && Number(units) > 0
   if (entries.length > 0 && entries.every(isValid)) return products as Products
   throw wrong('products', products, '1 or more units for each product by its id, such as {"4000":5}')
 }

@@ -301,9 +301,19 @@ export class Numbers<Handle = unknown> {
    * Draws up to 10,000 numbers, all or none, in a transaction that the application begins and ends. Numbers that were
    * issued earlier and returned unused come first. See {@link draw} for the parameters and errors.
    */
-  drawMany(transaction: Query | object, name: string, count: number, options?: DrawOptions): Promise<DrawnNumbers>
+  drawMany(
+    transaction: Query | object,
+    name: string,
+    count: number,
+    options?: DrawOptions,
+  ): Promise<DrawnNumbers>
   /** Draws up to 10,000 numbers of an owner's `Sequence` in a transaction that the application begins and ends. */
-  drawMany(transaction: Query | object, sequence: Sequence, count: number, options?: CallOptions): Promise<DrawnNumbers>
+  drawMany(
+    transaction: Query | object,
+    sequence: Sequence,
+    count: number,
+    options?: CallOptions,
+  ): Promise<DrawnNumbers>
   drawMany(
     transaction: Query | object,
     given: Sequence | string,

@@ -31,10 +31,25 @@ const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
  * @throws TrancaError `notInTransaction`, `wrongDatabase`; `invalid` for a database other than PostgreSQL, MariaDB or
  *   MySQL
  */
-export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, name: string, options?: DrawOptions): ReturnType<Draws>
+export function drawInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  name: string,
+  options?: DrawOptions,
+): ReturnType<Draws>
 /** Draws a number of an owner's `Sequence` in a transaction that TypeORM begins and ends. */
-export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence, options?: CallOptions): ReturnType<Draws>
-export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence | string, options: DrawOptions = {}): ReturnType<Draws> {
+export function drawInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  sequence: Sequence,
+  options?: CallOptions,
+): ReturnType<Draws>
+export function drawInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  sequence: Sequence | string,
+  options: DrawOptions = {},
+): ReturnType<Draws> {
   const drawing: ReturnType<Draws> = (async () => {
     const { verify, settle, settleLater, ...number } = await transactionFor(numbers, manager).draw(
       (query) => {
@@ -51,10 +66,28 @@ export function drawInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence
  * Draws up to 10,000 numbers, all or none, in a transaction that TypeORM begins and ends. See {@link drawInTypeOrm} for
  * the parameters and errors.
  */
-export function drawManyInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, name: string, count: number, options?: DrawOptions): ReturnType<Draws['many']>
+export function drawManyInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  name: string,
+  count: number,
+  options?: DrawOptions,
+): ReturnType<Draws['many']>
 /** Draws up to 10,000 numbers of an owner's `Sequence` in a transaction that TypeORM begins and ends. */
-export function drawManyInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence, count: number, options?: CallOptions): ReturnType<Draws['many']>
-export function drawManyInTypeOrm(numbers: Numbers, manager: TypeOrmHandle, sequence: Sequence | string, count: number, options: DrawOptions = {}): ReturnType<Draws['many']> {
+export function drawManyInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  sequence: Sequence,
+  count: number,
+  options?: CallOptions,
+): ReturnType<Draws['many']>
+export function drawManyInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  sequence: Sequence | string,
+  count: number,
+  options: DrawOptions = {},
+): ReturnType<Draws['many']> {
   const drawing: ReturnType<Draws['many']> = (async () => {
     const drawn = await transactionFor(numbers, manager).draw((query) => {
       throwIfReadWithoutAwait(drawing)
