@@ -17,7 +17,7 @@ import type { Reservation, Sequence, SequenceNumber } from './sequence.ts'
 
 /** The everyday calls of a {@link Connector}. Take only those that your code uses: `Pick<ConnectorLike, 'owner'>`. */
 export interface ConnectorLike
-  extends Pick<Connector, 'namespace' | 'isConnected' | 'isEmergency' | 'close'> {
+  extends Pick<Connector, 'namespace' | 'isConnected' | 'isEmergency' | 'withLock' | 'close'> {
   owner(name: string): OwnerLike
   seat(...given: Parameters<Connector['seat']>): SeatLike
   lockLease(...given: Parameters<Connector['lockLease']>): LockLeaseLike
