@@ -1,7 +1,7 @@
 // Needs: kit, java, databases, openssl, time
 import { execFile, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { connect, openAdmin } from '@tranca/client'
@@ -111,14 +111,14 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     'Confirmations',
     'Engines',
     'OwnTransactions',
+    'WithLock',
+    'Connector',
+    'Quota',
   ].map((name) => `tranca.${name}Test`)
-  const junitRun = await run('java', [
-    ...quick,
-    ...defined,
-    ...classPath,
-    'org.junit.runner.JUnitCore',
-    ...tests,
-  ])
+  // EmptyNamespace runs the command `tranca` from the PATH.
+  const PATH = `${join(packageRoot, '../../node_modules/.bin')}${delimiter}${process.env.PATH}`
+  const junit = [...quick, ...defined, ...classPath, 'org.junit.runner.JUnitCore', ...tests]
+  const junitRun = await run('java', junit, { env: { ...process.env, PATH } })
     .then(({ stdout }) => stdout)
     .catch((error: { stdout?: string }) => error.stdout ?? String(error))
   t.match(junitRun, /^OK \(\d+ tests\)$/m)
@@ -133,6 +133,9 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
   const plain = await start('plain', false)
   t.teardown(() => plain.close())
   await plain.whenReady()
+  const installer = openAdmin(plain.addresses, { deadlineMs: 60_000 })
+  await installer.request({ op: 'key.install', file: exampleKey(vendor.privateKeyPem) })
+  await installer.close()
   for (const page of ['README.md', 'README.pt-BR.md']) {
     const source = join(directory, 'Example.java')
     const example = exampleOf(join(packageRoot, page), 'java', plain.addresses)
@@ -140,7 +143,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     const { stdout } = await run('java', [...quick, '-cp', `${classes}:${driver}`, source], {
       timeout: 600_000,
     })
-    t.match(stdout, /^\S+ \d{6}\ntoken \d+\n$/, page)
+    t.match(stdout, /^\S+ \d{9}\n$/, page)
   }
 })
 

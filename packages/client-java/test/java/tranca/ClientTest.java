@@ -251,7 +251,7 @@ public final class ClientTest {
     tranca.owner("other").lock(Duration.ZERO, "raw").close();
   }
 
-  private static void force(String lock) throws Exception {
+  static void force(String lock) throws Exception {
     SSLContext admin = Tls.files(file("ca"), file("adminCert"), file("adminKey"));
     try (Tranca other = at(ADDRESSES).tls(admin).connect()) {
       other.request("holding.forceRelease", Map.of("kind", "lock", "name", lock, "reason", "a test"));

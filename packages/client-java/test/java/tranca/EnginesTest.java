@@ -242,6 +242,18 @@ public final class EnginesTest {
   }
 
   @Test
+  public void springDrawsByName() {
+    Service draw = () -> numbers.draw(DataSourceUtils.getConnection(numbers.dataSource()), "order").text();
+    assertEquals("000000001", inSpring(draw));
+    assertThrows(Canceled.class, () -> inSpring(() -> {
+      draw.run();
+      throw new Canceled();
+    }));
+    assertEquals("000000002", inSpring(draw));
+    assertEquals("000000004", inSpring(() -> numbers.drawMany(DataSourceUtils.getConnection(numbers.dataSource()), "order", 2).get(1).text()));
+  }
+
+  @Test
   public void springsProxyNeverCommitsTheApplicationsWork() {
     DataSource proxy = new TransactionAwareDataSourceProxy(pool);
     numbers.close();

@@ -85,6 +85,21 @@ public final class NumbersTest {
   }
 
   @Test
+  public void aNameMeansTheExistingSequenceOrTheDefaultOne() throws SQLException {
+    assertEquals(List.of("000000001", "000000003", "000000001", "000001", "000002"), numbers.transaction((connection, draw) -> List.of(
+        draw.next("order").text(),
+        draw.many("order", 2).get(1).text(),
+        draw.next(Sequence.named("order").company("02")).text(),
+        draw.next(INVOICES).text(),
+        draw.next(Sequence.named("nf").company("01")).text())));
+    assertEquals(List.of("confirmed", "confirmed"), states("000001", "000002"));
+    Map<String, Numbers.Work<?, RuntimeException>> refused = Map.of(
+        "definitionDiffers", draw -> draw.next(INVOICES.gapless(3)),
+        "unknownSequence", draw -> draw.next(tranca.owner("ana"), Sequence.named("unknown")));
+    refused.forEach((code, work) -> assertEquals(code, assertThrows(RefusedException.class, () -> numbers.transaction(connection, work)).code()));
+  }
+
+  @Test
   public void aCommitThatTheDatabaseRefusesReturnsTheNumber() throws SQLException {
     SQLException error = assertThrows(SQLException.class, () -> numbers.transaction(connection, draw -> {
       execute("INSERT INTO invoice VALUES (NULL, 1), (NULL, 1)");

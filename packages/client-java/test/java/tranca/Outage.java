@@ -55,6 +55,10 @@ final class Outage {
     License kept = bia.license(4000, Map.of("user", "bia \"é\"", "group", "sales"));
     License refused = bia.license(4999, Map.of("user", "bia"));
     Assert.assertEquals(List.of("emergency", true, true), List.of(kept.status(), kept.isHeld(), refused.isHeld()));
+    Seat seat = tranca.seat(4000, Map.of("user", "eva", "group", "sales"));
+    Seat.Grant taken = seat.acquire(Duration.ofHours(1));
+    Assert.assertEquals(List.of(true, true, false), List.of(taken.isEmergency(), taken.isNew(), seat.acquire(Duration.ofHours(1)).isNew()));
+    Assert.assertEquals(List.of(true, false), List.of(seat.release(), seat.release()));
 
     ask("?start");
     until(tranca::isConnected);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /** This client as a driver of generated programs (packages/testing/client-kit/README.md). An instance plays one program. */
@@ -41,7 +42,7 @@ public final class Programs {
       if (request.get("op").equals("begin")) {
         for (BlockingQueue<Map<String, Object>> task : program.tasks.values()) task.add(Map.of("op", "leave"));
         program = new Programs();
-        answer(request, "ok", Map.of("taskLocks", List.of("exclusive", "shared")));
+        answer(request, "ok", Map.of("taskLocks", List.of("exclusive", "shared"), "fixedOrder", true));
       } else {
         program.accept(request);
       }
@@ -110,43 +111,73 @@ public final class Programs {
     for (;;) {
       Map<String, Object> request = next(requests);
       if (request.get("op").equals("leave")) return request;
-      Map<String, Object> last = request;
+      AtomicReference<Map<String, Object>> last = new AtomicReference<>(request);
+      Runnable block = () -> {
+        last.set(serve(requests));
+        if ((Boolean) last.get().get("throws")) throw new Thrown();
+      };
+      synchronized (asking) {
+        asking.put(request.get("handle"), Thread.currentThread());
+      }
       try {
-        Holdable handle = takeInterruptibly(request);
-        handles.put(request.get("handle"), handle);
-        boolean isNumber = handle instanceof ReservedNumber;
-        answer(request, "ok", isNumber ? Map.of("value", ((ReservedNumber) handle).value()) : Map.of("token", ((Held) handle).token()));
-        if (!(Boolean) request.get("block")) continue;
-        try (Held held = (Held) handle) {
-          last = serve(requests);
-          if ((Boolean) last.get("throws")) throw new Thrown();
+        if (!(Boolean) request.get("block")) {
+          grant(request, take(request));
+          continue;
         }
-        answer(last, "ok", Map.of());
+        if (request.get("kind").equals("lock")) {
+          runWithLock(request, block);
+        } else {
+          try (Held held = (Held) take(request)) {
+            grant(request, held);
+            block.run();
+          }
+        }
+        answer(last.get(), "ok", Map.of());
       } catch (RuntimeException error) {
-        fail(last, error);
+        stopAsking(request);
+        fail(last.get(), error);
       }
     }
   }
 
-  private Holdable takeInterruptibly(Map<String, Object> request) {
+  private void runWithLock(Map<String, Object> request, Runnable block) {
+    LockRequest exclusive = LockRequest.of(texts(request.get("names"))).waitAtMost(waitOf(request));
+    LockRequest locks = request.get("mode").equals("shared") ? exclusive.shared() : exclusive;
+    Connector.LockedWork<Void, RuntimeException> work = view -> {
+      grant(request, view.locks.get(0));
+      block.run();
+      return null;
+    };
+    if (request.containsKey("owner")) ownerOf(request).reentrant((Boolean) request.get("reentrant")).withLock(locks, work);
+    else clients.get(request.get("client")).withLock(locks.user((String) request.get("user")), work);
+  }
+
+  /** Stores the handle that a `take` has got, and answers the `take`. */
+  private void grant(Map<String, Object> request, Holdable handle) {
+    stopAsking(request);
+    handles.put(request.get("handle"), handle);
+    boolean isNumber = handle instanceof ReservedNumber;
+    answer(request, "ok", isNumber ? Map.of("value", ((ReservedNumber) handle).value()) : Map.of("token", ((Held) handle).token()));
+  }
+
+  /** Ends the time in which a `cancel` may interrupt the thread of this request. */
+  private void stopAsking(Map<String, Object> request) {
     synchronized (asking) {
-      asking.put(request.get("handle"), Thread.currentThread());
+      asking.remove(request.get("handle"));
+      Thread.interrupted();
     }
-    try {
-      return take(request);
-    } finally {
-      synchronized (asking) {
-        asking.remove(request.get("handle"));
-        Thread.interrupted();
-      }
-    }
+  }
+
+  private static Duration waitOf(Map<String, Object> request) {
+    long waitMs = (Long) request.get("waitMs");
+    return waitMs < 0 ? Owner.FOREVER : Duration.ofMillis(waitMs);
   }
 
   private Holdable take(Map<String, Object> request) {
     Owner owner = ownerOf(request);
     String name = (String) request.get("name");
     long waitMs = (Long) request.get("waitMs");
-    Duration wait = waitMs < 0 ? Owner.FOREVER : Duration.ofMillis(waitMs);
+    Duration wait = waitOf(request);
     switch ((String) request.get("kind")) {
       case "lock":
         Owner user = owner.reentrant((Boolean) request.get("reentrant"));

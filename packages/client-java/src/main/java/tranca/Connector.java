@@ -1,6 +1,7 @@
 package tranca;
 
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -12,29 +13,75 @@ import javax.sql.DataSource;
  *
  * <pre>{@code
  * Connector tranca = Tranca.at("10.0.0.10:5555").namespace("production").connector();
- * DataSource source = tranca.numbers(pool).dataSource();
+ * Numbers numbers = tranca.numbers(pool);
+ *
+ * tranca.seat(4000, Map.of("user", user, "group", "sales")).acquire(Duration.ofMinutes(30));
+ * tranca.withLock("order/" + id, lock -> numbers.transaction((connection, draw) -> insert(connection, draw.next("invoice").text())));
  * }</pre>
  *
  * <p>While no session is open, a call waits for {@link Tranca.Builder#patience}, and then throws {@link UnreachableException}.
+ * {@link Tranca.Builder#failFast} avoids that wait during an outage.
  */
 public final class Connector implements AutoCloseable {
+  /** The work that {@link Connector#withLock} runs while it holds the locks. */
+  @FunctionalInterface
+  public interface LockedWork<T, E extends Exception> {
+    T run(LockView lock) throws E;
+  }
+
   private final Sessions sessions;
   private final String namespace;
   /** Null: there is none. */
   private final EmergencyGateway gateway;
   private final Function<Session, Tranca> clientOf;
   private final Mutex.Entries mutexes = new Mutex.Entries();
+  private final ThreadLocker locker;
 
   Connector(Sessions sessions, String namespace, EmergencyGateway gateway, Function<Session, Tranca> clientOf) {
     this.sessions = sessions;
     this.namespace = namespace;
     this.gateway = gateway;
     this.clientOf = clientOf;
+    this.locker = new ThreadLocker(sessions);
   }
 
   /** A session is open. */
   public boolean isConnected() {
     return sessions.isOpen();
+  }
+
+  /**
+   * Returns the seat of a user for a product. This call sends nothing: {@link Seat#acquire} takes the seat.
+   *
+   * @param fields `user`, and optionally `group`, `company`, `host` and `about`
+   */
+  public Seat seat(long product, Map<String, ?> fields) {
+    return new Seat(sessions, gateway, "product", product, fields);
+  }
+
+  /** Returns the seat of a user for a feature, with the fields of {@link #seat(long, Map)}. */
+  public Seat seat(String feature, Map<String, ?> fields) {
+    return new Seat(sessions, gateway, "feature", feature, fields);
+  }
+
+  /**
+   * Waits for the lock, runs `work` on this thread, releases the lock, and returns the result of `work`. The lock excludes every other
+   * thread, also in this process. Only calls of `withLock` that `work` makes on this thread enter the lock again.
+   *
+   * @throws TrancaException `notHolder` or `sessionLost` if the lock was lost before `work` had ended
+   */
+  public <T, E extends Exception> T withLock(String name, LockedWork<T, E> work) throws E {
+    return withLock(LockRequest.of(name), work);
+  }
+
+  /** Runs `work` as {@link #withLock(String, LockedWork)} does, with all these names locked. An empty list locks nothing. */
+  public <T, E extends Exception> T withLock(Collection<String> names, LockedWork<T, E> work) throws E {
+    return withLock(LockRequest.of(names), work);
+  }
+
+  /** Runs `work` as {@link #withLock(String, LockedWork)} does, with the names and options of the request. */
+  public <T, E extends Exception> T withLock(LockRequest request, LockedWork<T, E> work) throws E {
+    return locker.withLock(request, work);
   }
 
   /** A user or thread. Each of its calls uses the session of that moment. */

@@ -44,17 +44,27 @@ final class EmergencyGateway {
 
   /** Takes the license from the cluster or from the gateway, whichever grants licenses first. */
   License license(Map<String, Object> asked, Function<Session, License> fromCluster) {
+    return route("license.checkout", asked, fromCluster, atGateway -> atGateway.checkOut(asked));
+  }
+
+  /** Sends a command for a seat to the cluster or to the gateway, whichever grants licenses first. */
+  Map<String, Object> request(String operation, Map<String, Object> asked) {
+    return route(operation, asked, live -> live.request(operation, asked), atGateway -> atGateway.command(operation, asked));
+  }
+
+  private <T> T route(String operation, Map<String, Object> asked, Function<Session, T> fromCluster, Function<GatewaySession, T> fromGateway) {
     try {
       if (sessions.isOpen()) return fromCluster.apply(withoutAbandoned(sessions.current()));
     } catch (SessionLostException error) {
-      // Whatever the session was granted has ended with it.
+      // The request is safe to repeat: a license has ended with the lost session, and a seat is never taken twice.
     }
     Session opening = sessions.current();
     // A wrong field is refused before the wait.
-    opening.pendingOf("license.checkout", asked);
+    opening.pendingOf(operation, asked);
     for (long sinceNs = System.nanoTime(); !opening.awaitOpen(grantsLicenses() ? MOMENT.atMost(0) : MOMENT); ) {
-      if (grantsLicenses()) return session.checkOut(asked);
-      if (System.nanoTime() - sinceNs >= sessions.patienceNs) throw opening.unreachable(Map.of(endpoint.url, problem));
+      if (grantsLicenses()) return fromGateway.apply(session);
+      boolean isOver = opening.isClusterDown() || System.nanoTime() - sinceNs >= sessions.patienceNs;
+      if (isOver) throw sessions.giveUp(opening, Map.of(endpoint.url, problem));
     }
     return fromCluster.apply(withoutAbandoned(opening));
   }

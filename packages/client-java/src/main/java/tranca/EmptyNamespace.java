@@ -1,11 +1,9 @@
 package tranca;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.time.LocalDate;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -15,22 +13,59 @@ import java.util.UUID;
  * <pre>{@code
  * Connector tranca = new EmptyNamespace().builder().connector();
  * }</pre>
+ *
+ * <p>Units and the date belong to a whole cluster. So {@link #withProducts} and {@link #withDate} each start a separate member, which
+ * {@link #close} stops. At most 8 separate members may run at once.
  */
-public final class EmptyNamespace {
-  private static final String COMMAND = "tranca dev --temporary";
-  /** The member runs while its input is open, so this object must not be collected. */
-  private static Process member;
-  private static String memberAddress;
+public final class EmptyNamespace implements AutoCloseable {
+  private static final int SEPARATE_MAX = 8;
+  /** The separate members that are running. A member stops when its object is collected as garbage, so this set keeps the objects. */
+  private static final Set<TemporaryMember> SEPARATE = new HashSet<>();
+  private static TemporaryMember shared;
 
-  private final String address = startMember();
+  private final TemporaryMember member;
+  private final boolean isSeparate;
   private final String name = "test-" + UUID.randomUUID();
 
   /** @throws TrancaException {@code unreachable} if the member does not start */
-  public EmptyNamespace() {}
+  public EmptyNamespace() {
+    this(sharedMember(), false);
+  }
+
+  private EmptyNamespace(TemporaryMember member, boolean isSeparate) {
+    this.member = member;
+    this.isSeparate = isSeparate;
+  }
+
+  /**
+   * Starts a separate member whose license has these products in place of the sample product. Units count by `user` and `group`.
+   *
+   * @param units the number of units for each product, such as {@code Map.of(4000, 5)}
+   */
+  public static EmptyNamespace withProducts(Map<? extends Number, Integer> units) {
+    return separate("products", Map.copyOf(units));
+  }
+
+  /** Starts a separate member with the sample license, which takes the periods of sequences from this date. */
+  public static EmptyNamespace withDate(LocalDate date) {
+    return separate("date", date.toString());
+  }
+
+  /**
+   * Sets the date from which the member takes the periods of sequences. Timeouts, leases, seats and the license keep real time.
+   *
+   * @throws TrancaException `invalid` if the namespace is on the shared member
+   */
+  public void setDate(LocalDate date) {
+    if (!isSeparate) {
+      throw new TrancaException("invalid", "setDate: the member is shared by all tests, expected a namespace of withDate or withProducts");
+    }
+    member.set("date", date.toString());
+  }
 
   /** The address of the member, for the settings of the application. */
   public String address() {
-    return address;
+    return member.address;
   }
 
   /** The name of the namespace. */
@@ -40,25 +75,41 @@ public final class EmptyNamespace {
 
   /** A builder that has the address and the namespace. */
   public Tranca.Builder builder() {
-    return Tranca.at(address).namespace(name);
+    return Tranca.at(member.address).namespace(name);
   }
 
-  private static synchronized String startMember() {
-    if (memberAddress != null) return memberAddress;
-    // On Windows, the command is a script for the shell.
-    boolean isWindows = System.getProperty("os.name").startsWith("Windows");
-    List<String> command = isWindows ? List.of("cmd", "/c", COMMAND) : List.of("sh", "-c", COMMAND);
+  /** Stops the namespace's member if that is a separate one. Close the connectors of the namespace first. */
+  @Override
+  public void close() {
+    if (forget(member)) member.close();
+  }
+
+  private static EmptyNamespace separate(String setting, Object value) {
+    EmptyNamespace namespace = new EmptyNamespace(startSeparate(), true);
     try {
-      member = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-      String line = new BufferedReader(new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8)).readLine();
-      if (line == null) {
-        String cure = "expected the command tranca on the PATH. If it is there, it has printed the reason";
-        throw new TrancaException("unreachable", COMMAND + " did not start: " + cure);
-      }
-      memberAddress = (String) ((List<?>) Json.read(line).get("addresses")).get(0);
-      return memberAddress;
-    } catch (IOException error) {
-      throw new UncheckedIOException(error);
+      namespace.member.set(setting, value);
+      return namespace;
+    } catch (RuntimeException error) {
+      namespace.close();
+      throw error;
     }
+  }
+
+  private static synchronized TemporaryMember sharedMember() {
+    if (shared == null) shared = new TemporaryMember();
+    return shared;
+  }
+
+  private static synchronized TemporaryMember startSeparate() {
+    if (SEPARATE.size() == SEPARATE_MAX) {
+      throw new TrancaException("invalid", SEPARATE_MAX + " namespaces with products or a date are open, expected fewer: close the earlier ones");
+    }
+    TemporaryMember member = new TemporaryMember();
+    SEPARATE.add(member);
+    return member;
+  }
+
+  private static synchronized boolean forget(TemporaryMember member) {
+    return SEPARATE.remove(member);
   }
 }

@@ -69,8 +69,9 @@ final class GatewaySession {
     Map<String, Object> body = new HashMap<>(fields);
     // In an emergency nobody waits in a queue.
     body.remove("waitMs");
-    String owner = URLEncoder.encode((String) body.remove("owner"), StandardCharsets.UTF_8).replace("+", "%20");
-    Map<String, String> headers = Map.of("Idempotency-Key", UUID.randomUUID().toString(), "Tranca-Owner", owner);
+    Map<String, String> headers = new HashMap<>(Map.of("Idempotency-Key", UUID.randomUUID().toString()));
+    String owner = (String) body.remove("owner");
+    if (owner != null) headers.put("Tranca-Owner", URLEncoder.encode(owner, StandardCharsets.UTF_8).replace("+", "%20"));
     for (int attempt = 1; ; attempt++) {
       try {
         return call("POST", "/v1/ops/" + operation, body, headers).fields;

@@ -25,6 +25,11 @@ final class Holding implements Holdable {
   volatile boolean isIntruder;
   /** By {@link Guarantee#elapsedNs}; null: it has no time to live. */
   volatile Long expiresNs;
+  /** True for a re-entrant lock of {@link Owner#withLock}. Requests list such a lock in `inside`, but not in `within`. */
+  boolean isSharedByThreads;
+  /** The names with which a lock was granted, for {@link ThreadLocks}. Only the thread that took the lock uses this list. */
+  List<String> grantedNames;
+  /** The session that has the grant, or null for a lock without names. */
   final Session session;
   /** Null, {@link #GIVEN_BACK} or the reason of the loss. */
   private final AtomicReference<String> end = new AtomicReference<>();
@@ -40,7 +45,7 @@ final class Holding implements Holdable {
 
   @Override
   public boolean isHeld() {
-    return session.remainingNs() > 0 && lossReason() == null && end.get() == null;
+    return (session == null || session.remainingNs() > 0) && lossReason() == null && end.get() == null;
   }
 
   @Override
@@ -54,7 +59,7 @@ final class Holding implements Holdable {
   @Override
   public String lossReason() {
     // The session's thread may not have run yet.
-    if (session.hasEnded()) lose(session.endReason());
+    if (session != null && session.hasEnded()) lose(session.endReason());
     if (expiresNs != null && session.guarantee.elapsedNs() - expiresNs >= 0) lose("expired");
     String reason = end.get();
     return GIVEN_BACK.equals(reason) ? null : reason;

@@ -14,11 +14,17 @@ public final class Lock extends Held {
     isReentry = ((List<?>) result.getOrDefault("counts", List.of())).stream().anyMatch(count -> (Long) count > 1);
   }
 
+  /** Returns the lock for an empty list of names. That lock has no session, and sends no request. */
+  static Lock empty(String owner) {
+    return new Lock(null, new Holding(null, "lock", owner, List.of()), Map.of(), Map.of());
+  }
+
   /**
    * Exclusive becomes shared: others read as well, and nobody gets in between. The name stays exclusive while the owner has another
    * exclusive lock on it.
    */
   public void downgrade() {
+    if (session == null) return;
     // The grants of one owner may share a token, so each request names the mode that this grant has now.
     closing.lock();
     try {
@@ -33,7 +39,8 @@ public final class Lock extends Held {
   @Override
   void giveBack() {
     try {
-      super.giveBack();
+      if (session == null) holding.giveBack();
+      else super.giveBack();
     } catch (RefusedException refusal) {
       List<?> names = (List<?>) fields.get("names");
       // The cluster releases all names or none.

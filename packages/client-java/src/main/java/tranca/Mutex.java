@@ -113,7 +113,9 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     // Each attempt has its own owner, so the cluster never takes it for the re-entry of another one.
     Owner owner = new Owner(session, "mutex#" + TURNS.incrementAndGet());
     try {
-      entries.put(key(), new Entry(owner.lock("exclusive", queued, wait, name)));
+      Lock lock = owner.lock("exclusive", queued, wait, name);
+      ThreadLocks.remember(lock.holding, name);
+      entries.put(key(), new Entry(lock));
       TURNS.incrementAndGet();
       return true;
     } catch (TrancaException error) {

@@ -20,7 +20,7 @@ import javax.sql.DataSource;
  *
  * <pre>{@code
  * Numbers numbers = tranca.numbers(dataSource);
- * numbers.transaction((connection, draw) -> insertOrder(connection, draw.next(maria, orders).text()));
+ * numbers.transaction((connection, draw) -> insertOrder(connection, draw.next("order").text()));
  * }</pre>
  */
 public final class Numbers implements AutoCloseable {
@@ -33,10 +33,35 @@ public final class Numbers implements AutoCloseable {
   private static final int SKIPS_MAX = 10_000;
   /** The connections that are inside {@link #transaction}, and each thread that is, with its pool. */
   private static final Set<Object> ENTERED = ConcurrentHashMap.newKeySet();
+  /** The owner for draws that name none. This owner has no session: its draws use the session of the `Numbers` object. */
+  private static final Owner DEFAULT_OWNER = new Owner(null, "tranca.numbers");
+  /** The number of digits of a sequence that a draw creates without a definition. */
+  private static final int DEFAULT_WIDTH = 9;
 
   /** Draws numbers in the transaction of {@link #transaction}. */
   public interface Draw {
+    /** Draws the next number of the sequence with this name. The first draw creates a gapless sequence that starts at 000000001. */
+    default DrawnNumber next(String name) throws SQLException {
+      return next(Sequence.named(name));
+    }
+
+    /** Draws as {@link #next(String)} does, from a sequence that may have a company, a branch or its own definition. */
+    default DrawnNumber next(Sequence sequence) throws SQLException {
+      return next(DEFAULT_OWNER, sequence);
+    }
+
+    /** Draws the next number for an owner. The sequence must exist, or have a definition such as {@link Sequence#gapless}. */
     DrawnNumber next(Owner owner, Sequence sequence) throws SQLException;
+
+    /** Draws up to 10,000 numbers, all or none, from the sequence that {@link #next(String)} uses. */
+    default DrawnNumbers many(String name, int count) throws SQLException {
+      return many(Sequence.named(name), count);
+    }
+
+    /** Draws up to 10,000 numbers, all or none, from the sequence that {@link #next(Sequence)} uses. */
+    default DrawnNumbers many(Sequence sequence, int count) throws SQLException {
+      return many(DEFAULT_OWNER, sequence, count);
+    }
 
     /** Up to 10,000 numbers. The library draws all or none, and much faster than this loop. */
     default DrawnNumbers many(Owner owner, Sequence sequence, int count) throws SQLException {
@@ -70,10 +95,12 @@ public final class Numbers implements AutoCloseable {
 
   final NumberTable table;
   final Settler settler;
+  private final Caller session;
   private final DataSource pool;
   private final DataSource tracked;
 
   Numbers(Caller session, DataSource source, Consumer<Exception> onError) throws SQLException {
+    this.session = session;
     pool = Spring.poolOf(source);
     tracked = TrackedConnection.around(pool);
     TableCheck check = new TableCheck(session);
@@ -165,6 +192,19 @@ public final class Numbers implements AutoCloseable {
   }
 
   /**
+   * Draws from the sequence with this name, in the application's transaction: see {@link #draw(Connection, Owner, Sequence)}. The first
+   * draw creates a gapless sequence that starts at 000000001.
+   */
+  public DrawnNumber draw(Connection connection, String name) throws SQLException {
+    return draw(connection, Sequence.named(name));
+  }
+
+  /** Draws as {@link #draw(Connection, String)} does, from a sequence that may have a company, a branch or its own definition. */
+  public DrawnNumber draw(Connection connection, Sequence sequence) throws SQLException {
+    return draw(connection, DEFAULT_OWNER, sequence);
+  }
+
+  /**
    * Draws a number in a transaction that the application, or its framework, begins and ends. Unless the connection comes from
    * {@link #dataSource}, call {@link DrawnNumber#verify} before the COMMIT, and {@link DrawnNumber#settle(boolean)} after the end. A
    * number that was drawn after a savepoint is void after a rollback to that savepoint.
@@ -184,7 +224,17 @@ public final class Numbers implements AutoCloseable {
     }
   }
 
-  /** As {@link #draw}, for up to 10,000 numbers: all or none. */
+  /** Draws up to 10,000 numbers, all or none, as {@link #draw(Connection, String)} draws one. */
+  public DrawnNumbers drawMany(Connection connection, String name, int count) throws SQLException {
+    return drawMany(connection, Sequence.named(name), count);
+  }
+
+  /** Draws up to 10,000 numbers, all or none, as {@link #draw(Connection, Sequence)} draws one. */
+  public DrawnNumbers drawMany(Connection connection, Sequence sequence, int count) throws SQLException {
+    return drawMany(connection, DEFAULT_OWNER, sequence, count);
+  }
+
+  /** As {@link #draw(Connection, Owner, Sequence)}, for up to 10,000 numbers: all or none. */
   public DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count) throws SQLException {
     List<DrawnNumber> reserved = new ArrayList<>();
     try {
@@ -320,9 +370,11 @@ public final class Numbers implements AutoCloseable {
     Map<String, Object> asked = owner.fields(sequence);
     asked.putAll(Map.of("ttlMs", ttlMs, "database", table.id));
     if (count > 1) asked.put("count", count);
+    Caller caller = owner == DEFAULT_OWNER ? session : owner.session;
+    boolean mayCreate = owner == DEFAULT_OWNER && !asked.containsKey("spec");
     Map<String, Object> result;
     try {
-      result = owner.session.request("sequence.reserve", asked);
+      result = mayCreate ? reserveOrCreate(sequence, asked) : caller.request("sequence.reserve", asked);
     } catch (RefusedException refusal) {
       if (count == 1 || !refusal.code().equals("levelTooLow")) throw refusal;
       return reserve(connection, owner, sequence, 1, ttlMs);
@@ -338,12 +390,30 @@ public final class Numbers implements AutoCloseable {
       Map<String, Object> fields = new HashMap<>(Map.of("owner", owner.name(), "scope", sequence.scopeIn(result.get("period"))));
       fields.putAll(Map.of("name", asked.get("name"), "value", one.get("value"), "id", one.get("id")));
       if (result.get("row") == null) {
-        owner.session.request("sequence.rollback", fields);
+        caller.request("sequence.rollback", fields);
         throw Mistake.of("levelTooLow");
       }
-      numbers.add(new DrawnNumber(this, connection, new BoundReservation(owner.session, fields, Fields.of(result.get("row"))), one));
+      numbers.add(new DrawnNumber(this, connection, new BoundReservation(caller, fields, Fields.of(result.get("row"))), one));
     }
     for (DrawnNumber number : numbers) number.reservation.cause = new RollbackCause(number, sequence);
     return numbers;
+  }
+
+  /** Reserves from the sequence whatever its definition is. Only a sequence that does not exist gets the default definition. */
+  private Map<String, Object> reserveOrCreate(Sequence sequence, Map<String, Object> asked) {
+    try {
+      return session.request("sequence.reserve", asked);
+    } catch (RefusedException refusal) {
+      if (!refusal.code().equals("unknownSequence")) throw refusal;
+    }
+    Map<String, Object> defining = new HashMap<>(asked);
+    defining.putAll(sequence.gapless(DEFAULT_WIDTH).fields);
+    try {
+      return session.request("sequence.reserve", defining);
+    } catch (RefusedException refusal) {
+      if (!refusal.code().equals("definitionDiffers")) throw refusal;
+      // Another process has defined the sequence between the two requests.
+      return session.request("sequence.reserve", asked);
+    }
   }
 }

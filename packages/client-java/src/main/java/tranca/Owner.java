@@ -27,12 +27,19 @@ public final class Owner implements AutoCloseable {
   private final EmergencyGateway gateway;
   private final String name;
   private final boolean isReentrant;
+  /** True for the copy of an owner that {@link #withLock} uses. The locks of that copy never leave the thread that took them. */
+  private final boolean isForBlock;
 
   Owner(Caller session, String name) {
     this(session, null, name, true);
   }
 
   Owner(Caller session, EmergencyGateway gateway, String name, boolean isReentrant) {
+    this(session, gateway, name, isReentrant, false);
+  }
+
+  private Owner(Caller session, EmergencyGateway gateway, String name, boolean isReentrant, boolean isForBlock) {
+    this.isForBlock = isForBlock;
     this.gateway = gateway;
     this.isReentrant = isReentrant;
     this.session = session;
@@ -64,7 +71,7 @@ public final class Owner implements AutoCloseable {
 
   // -- locks, codes and semaphores -----------------------------------------------------------------------------
 
-  /** One lock or several, all or none; waits until they are free. A repeated name counts once. */
+  /** One lock or several, all or none; waits until they are free. A repeated name counts once, and no name locks nothing. */
   public Lock lock(String... names) {
     return lock(FOREVER, names);
   }
@@ -77,6 +84,17 @@ public final class Owner implements AutoCloseable {
   /** Others may share it at the same time; nobody has it exclusively. */
   public Lock lockShared(Duration wait, String... names) {
     return lock("shared", wait, Wait.INTERRUPTIBLE, names);
+  }
+
+  /**
+   * Runs `work` while this owner holds the locks. Unlike with {@link #lock}, the cluster learns which thread holds a re-entrant lock.
+   * So threads that share an owner and nest their locks in one fixed order never get `deadlock`. The `user` of the request is ignored.
+   */
+  public <T, E extends Exception> T withLock(LockRequest request, Connector.LockedWork<T, E> work) throws E {
+    Owner forBlock = new Owner(session, gateway, name, isReentrant, true);
+    try (Lock lock = forBlock.lock(request.mode, request.waitLimit, Wait.INTERRUPTIBLE, request.names.toArray(new String[0]))) {
+      return work.run(new LockView(List.of(lock)));
+    }
   }
 
   /**
@@ -102,8 +120,14 @@ public final class Owner implements AutoCloseable {
   }
 
   Lock lock(String mode, Duration wait, Wait patience, String... names) {
+    if (names.length == 0) return Lock.empty(name);
     String[] distinct = names.length == 1 ? names : new LinkedHashSet<>(Arrays.asList(names)).toArray(new String[0]);
-    return lock(isReentrant ? Turns.Form.REENTRANT : Turns.Form.ALONE, mode, wait, patience, distinct);
+    Lock lock = lock(isReentrant ? Turns.Form.REENTRANT : Turns.Form.ALONE, mode, wait, patience, distinct);
+    if (isReentrant && isForBlock) {
+      lock.holding.isSharedByThreads = true;
+      ThreadLocks.remember(lock.holding, distinct);
+    }
+    return lock;
   }
 
   private Lock lock(Turns.Form form, String mode, Duration wait, Wait patience, String... names) {
@@ -111,7 +135,7 @@ public final class Owner implements AutoCloseable {
     long startedNs = System.nanoTime();
     // Made first in any case: a wrong name is refused before a wait.
     Pending request = lockRequest(live, form, mode, msOf(wait), names);
-    if (names.length == 0 || (form == Turns.Form.REENTRANT && Arrays.stream(names).noneMatch(one -> live.isHeldAlone(name, one)))) {
+    if (form == Turns.Form.REENTRANT && Arrays.stream(names).noneMatch(one -> live.isHeldAlone(name, one))) {
       Lock lock = lockOf(request, mode, patience, names);
       if (!request.grants.isIntruder) return lock;
       lock.close();
@@ -120,18 +144,26 @@ public final class Owner implements AutoCloseable {
   }
 
   private Lock lockInTurn(Session live, Turns.Form form, String mode, long waitMs, long startedNs, Wait patience, String... names) {
-    Turns.Turn turn = new Turns.Turn(name, List.of(names), form, waitMs != 0, ThreadLocks.tokensOf(live, name));
+    boolean holdsLocks = !ThreadLocks.namesOf(live).isEmpty();
+    Turns.Turn turn = new Turns.Turn(name, List.of(names), form, waitMs != 0, ThreadLocks.tokensOf(live, name), holdsLocks);
     Pending request = null;
     try {
-      for (int unexplained = 0; unexplained <= UNEXPLAINED_MAX; unexplained = turn.obstacle == null ? unexplained + 1 : 0) {
+      for (int unexplained = 0; unexplained <= UNEXPLAINED_MAX; unexplained = turn.obstacle == null && !turn.hasRival ? unexplained + 1 : 0) {
         turn.obstacle = null;
         Wait limited = waitMs <= 0 ? patience : patience.atMost(TimeUnit.MILLISECONDS.toNanos(restOf(waitMs, startedNs)));
         if (!live.enter(turn, limited)) throw turn.refusal("timeout");
         request = lockRequest(live, form, mode, waitMs <= 0 ? waitMs : restOf(waitMs, startedNs), names);
         request.grants.isAlone = form == Turns.Form.ALONE;
-        Lock lock = lockOf(request, mode, patience, names);
+        Lock lock;
+        try {
+          lock = lockOf(request, mode, patience, names);
+        } catch (RefusedException refusal) {
+          // Another thread of the owner got one of the names first, in shared mode. This call waits for that thread in the client.
+          if (turn.hasRival && turn.mayWait && List.of("upgrade", "held").contains(refusal.code())) continue;
+          throw refusal;
+        }
         if (!(form == Turns.Form.REENTRANT ? request.grants.isIntruder : lock.isReentry)) {
-          if (form != Turns.Form.REENTRANT) ThreadLocks.remember(request.grants);
+          if (form != Turns.Form.REENTRANT) ThreadLocks.remember(request.grants, names);
           return lock;
         }
         // Another call of the owner was on its way.
@@ -153,10 +185,17 @@ public final class Owner implements AutoCloseable {
       locks.add(Map.of("name", Objects.requireNonNull(one, "lock: null, expected a name"), "mode", mode));
     }
     Map<String, Object> asked = new HashMap<>(Map.of("owner", name, "locks", locks, "waitMs", waitMs));
-    if (form != Turns.Form.REENTRANT) asked.putAll(Map.of("ofTask", true, "scoped", true));
+    if (form != Turns.Form.REENTRANT) asked.put("ofTask", true);
+    // A re-entrant lock from `lock` may be handed to another thread, so the client cannot tell which thread holds it.
+    boolean isScoped = form != Turns.Form.REENTRANT || isForBlock;
+    if (isScoped) asked.put("scoped", true);
     List<Long> within = ThreadLocks.tokensOf(live, name);
     // An empty list says that the thread holds nothing.
     if (!within.isEmpty() || form != Turns.Form.REENTRANT) asked.put("within", within);
+    if (waitMs != 0) {
+      List<String> inside = ThreadLocks.namesOf(live, names);
+      if (isScoped || !inside.isEmpty()) asked.put("inside", inside);
+    }
     return granting(live, "lock.acquire", asked, "lock", names);
   }
 

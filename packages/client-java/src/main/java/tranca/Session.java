@@ -42,6 +42,8 @@ final class Session implements Caller, Line.Receiver {
   private static final long CLOCKS_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSE_TIMEOUT_MS = 5_000;
   private static final String REVOKED = "an administrator has revoked this client's certificate or token";
+  /** The interval at which a queued lock call of a thread that holds locks tries to overtake the other calls of its owner. */
+  private static final long OVERTAKE_NS = TimeUnit.SECONDS.toNanos(1);
   private static final int TAKEOVERS_MAX = 5;
   private static final int REISSUES_MAX = 3;
   /** The node has not done the request: it is asked again, elsewhere if need be. */
@@ -63,6 +65,8 @@ final class Session implements Caller, Line.Receiver {
   private final ReentrantLock inboxGuard = new ReentrantLock();
   private final LastAnswers answers = new LastAnswers();
   private final Pending opened;
+  /** Completes when the session has opened or failed to open, or earlier if the cluster is marked as down. */
+  private final CompletableFuture<Void> openedOrDown = new CompletableFuture<>();
   private final Pending closing = new Pending("session.close", Map.of());
 
   // Written by the session's thread, and read by all.
@@ -139,14 +143,17 @@ final class Session implements Caller, Line.Receiver {
     guarantee = new Guarantee(ttlNs - marginNs);
     openUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     opened = new Pending("session.open", this.terms);
+    opened.answer.whenComplete((result, error) -> openedOrDown.complete(null));
     Threads.start("tranca-session", this::run);
   }
 
   // -- for callers ---------------------------------------------------------------------------------------------
 
-  /** False: the time is over, and the session still looks for the leader. */
+  /** Waits until the session is open. Returns false if the time is over or the cluster is marked as down; the search goes on. */
   boolean awaitOpen(Wait wait) {
     try {
+      wait.on(openedOrDown);
+      if (!opened.answer.isDone()) return false;
       wait.on(opened.answer);
       return true;
     } catch (ExecutionException error) {
@@ -157,6 +164,15 @@ final class Session implements Caller, Line.Receiver {
     } catch (TimeoutException error) {
       return false;
     }
+  }
+
+  /** Ends all waits for the opening of this session, also future ones. The session goes on searching for the leader. */
+  void markClusterDown() {
+    openedOrDown.complete(null);
+  }
+
+  boolean isClusterDown() {
+    return openedOrDown.isDone() && !opened.answer.isDone();
   }
 
   /** @param others what else was asked, with its answer */
@@ -238,7 +254,16 @@ final class Session implements Caller, Line.Receiver {
     CompletableFuture<Map<String, Object>> ready = new CompletableFuture<>();
     if (!post(() -> holdings.turns.enter(turn, ready))) throw end.get();
     try {
-      wait.on(ready);
+      long leftNs = wait.limitNs;
+      for (; turn.holdsLocks && leftNs > OVERTAKE_NS; leftNs -= OVERTAKE_NS) {
+        try {
+          wait.atMost(OVERTAKE_NS).on(ready);
+          return true;
+        } catch (TimeoutException stillQueued) {
+          post(() -> holdings.turns.overtake(turn));
+        }
+      }
+      wait.atMost(leftNs).on(ready);
       return true;
     } catch (ExecutionException error) {
       throw causeOf(error);
@@ -317,6 +342,11 @@ final class Session implements Caller, Line.Receiver {
   @Override
   public boolean hasEnded() {
     return end != null;
+  }
+
+  /** Returns a new exception that says why the session has ended. Call this only after {@link #hasEnded} has returned true. */
+  TrancaException endError() {
+    return end.get();
   }
 
   LostSession unended() {
@@ -777,7 +807,7 @@ final class Session implements Caller, Line.Receiver {
       onTakeover();
     } else if (cause.equals("sessionUnknown") && isAboutThisSession(pending)) {
       lose("the cluster has no such session any more");
-    } else if (cause.equals("busy")) {
+    } else if (isBriefOverload(cause, detail)) {
       busyUntilNs.put(id, System.nanoTime() + BUSY_PAUSE_NS);
     } else if (cause.equals("staleRequest") && pending.reissues < REISSUES_MAX) {
       // It was never acknowledged and has no answer: so it was not done, and a later one was.
@@ -801,6 +831,12 @@ final class Session implements Caller, Line.Receiver {
     }
   }
 
+  /** Returns true for a `busy` that a retry cures. A credential's limit on sessions or leases gives `busy` too, but can last for hours. */
+  private static boolean isBriefOverload(String cause, Map<String, Object> detail) {
+    Object limit = detail.get("field");
+    return cause.equals("busy") && !"sessions".equals(limit) && !"leases".equals(limit);
+  }
+
   private boolean isAboutThisSession(Pending pending) {
     Object asked = pending.fields.get("session");
     return asked == null || ((Number) asked).longValue() == number;
@@ -808,7 +844,7 @@ final class Session implements Caller, Line.Receiver {
 
   private void onBindRefusal(String cause, Map<String, Object> detail) {
     if (isEndingLost()) onFarewell(cause);
-    else if (MOVED.contains(cause) || cause.equals("busy")) drop(cause);
+    else if (MOVED.contains(cause) || isBriefOverload(cause, detail)) drop(cause);
     else if (cause.equals("sessionUnknown")) lose("the cluster has no such session any more");
     else if (number == 0) finish(() -> new RefusedException("session.open", cause, detail));
     else lose("the session could not be resumed: " + cause);

@@ -21,6 +21,7 @@ final class Sessions implements Caller {
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   final long patienceNs;
+  private final boolean failsFast;
   private final Function<LostSession, Session> begin;
   /** Nobody waits for the cluster under it. A monitor would pin virtual threads. */
   private final ReentrantLock guard = new ReentrantLock();
@@ -30,9 +31,10 @@ final class Sessions implements Caller {
   private volatile boolean isClosed;
 
   /** @param begin gives a session that is being opened, after the end of the lost session that it gets */
-  Sessions(Function<LostSession, Session> begin, long patienceNs) {
+  Sessions(Function<LostSession, Session> begin, long patienceNs, boolean failsFast) {
     this.begin = begin;
     this.patienceNs = patienceNs;
+    this.failsFast = failsFast;
     replace(null);
   }
 
@@ -48,8 +50,19 @@ final class Sessions implements Caller {
   public Session live(Wait wait) {
     Session session = current();
     if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, patienceNs)))) return session;
-    if (wait.limitNs < patienceNs) throw new TrancaException(Wait.OVER, session.unreachable(Map.of()).getMessage());
-    throw session.unreachable(Map.of());
+    if (wait.limitNs >= patienceNs || session.isClusterDown()) throw giveUp(session, Map.of());
+    throw new TrancaException(Wait.OVER, session.unreachable(Map.of()).getMessage());
+  }
+
+  /**
+   * Returns the error for a call that has waited the connector's whole patience for a session. With `failFast`, no other call waits for
+   * that session any more.
+   *
+   * @param others the last response of each address that was tried beside the members
+   */
+  UnreachableException giveUp(Session opening, Map<String, String> others) {
+    if (failsFast) opening.markClusterDown();
+    return opening.unreachable(others);
   }
 
   @Override

@@ -1,21 +1,28 @@
 package tranca;
 
 import java.lang.ref.WeakReference;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The locks that are not re-entrant, by the thread that has taken them. The cluster knows owners, and not their threads. To tell a
- * deadlock from two threads that take one lock each, it needs to know inside which locks a request waits.
+ * The mutexes, non-reentrant locks and locks of `withLock` that each thread holds. The cluster knows owners, and not their threads. To
+ * tell a deadlock from two threads that take one lock each, it needs to know inside which locks a request waits.
  */
 final class ThreadLocks {
   private static final int WITHIN_MAX = 64;
+  private static final int INSIDE_MAX = 1_000;
+  /** An upper bound on the bytes that a name needs in a request beside its text: the headers of MessagePack, and the mode. */
+  private static final int NAME_OVERHEAD = 8;
+  /** The bytes of a lock request that may be filled with names. The other fields fit into the rest of a frame. */
+  private static final int NAMES_SIZE_MAX = 780_000;
   /** The innermost lock is the last. Weak, so that a thread of a pool keeps no class of an application that was undeployed. */
   private static final ThreadLocal<List<WeakReference<Holding>>> TAKEN = new ThreadLocal<>();
 
   private ThreadLocks() {}
 
-  static void remember(Holding holding) {
+  static void remember(Holding holding, String... names) {
+    holding.grantedNames = List.of(names);
     if (TAKEN.get() == null) TAKEN.set(new ArrayList<>());
     List<WeakReference<Holding>> taken = TAKEN.get();
     taken.removeIf(one -> !isHeld(one.get()));
@@ -30,9 +37,38 @@ final class ThreadLocks {
     List<Long> tokens = new ArrayList<>();
     for (WeakReference<Holding> one : taken) {
       Holding holding = one.get();
-      if (isHeld(holding) && holding.session == session && holding.owner.equals(owner)) tokens.add(holding.token);
+      if (!isHeld(holding) || holding.isSharedByThreads) continue;
+      if (holding.session == session && holding.owner.equals(owner)) tokens.add(holding.token);
     }
     return tokens;
+  }
+
+  /**
+   * Returns the field `inside` of a lock request: the names that this thread holds through any owner of the session, innermost first.
+   * The list is cut short where it would make the request too large.
+   *
+   * @param asked the names that the request asks for
+   */
+  static List<String> namesOf(Session session, String... asked) {
+    List<WeakReference<Holding>> taken = TAKEN.get();
+    List<String> names = new ArrayList<>();
+    if (taken == null) return names;
+    int size = 0;
+    for (String name : asked) size += sizeOf(name);
+    for (int at = taken.size() - 1; at >= 0; at--) {
+      Holding holding = taken.get(at).get();
+      if (!isHeld(holding) || holding.session != session) continue;
+      for (String name : holding.grantedNames) {
+        size += sizeOf(name);
+        if (names.size() == INSIDE_MAX || size > NAMES_SIZE_MAX) return names;
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  private static int sizeOf(String name) {
+    return name.getBytes(StandardCharsets.UTF_8).length + NAME_OVERHEAD;
   }
 
   private static boolean isHeld(Holding holding) {

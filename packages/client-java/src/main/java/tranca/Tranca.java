@@ -61,6 +61,7 @@ public final class Tranca implements AutoCloseable {
     private String token;
     private Boolean standby;
     private String emergencyGateway;
+    private boolean failsFast;
     private Consumer<SessionLostException> onLost;
 
     private Builder(String text) {
@@ -112,6 +113,15 @@ public final class Tranca implements AutoCloseable {
       return this;
     }
 
+    /**
+     * With true, an outage does not fill the application's threads. After one call of a {@link Connector} has waited for the whole
+     * {@link #patience}, all calls throw {@link UnreachableException} at once until the cluster answers again. Default: false.
+     */
+    public Builder failFast(boolean failsFast) {
+      this.failsFast = failsFast;
+      return this;
+    }
+
     /** For a cluster with TLS: see {@link Tls}. */
     public Builder tls(SSLContext tls) {
       this.tls = tls;
@@ -154,7 +164,7 @@ public final class Tranca implements AutoCloseable {
       GatewayEndpoint endpoint = emergencyGateway == null ? null : new GatewayEndpoint(emergencyGateway, dialing);
       String namespace = (String) terms.get("namespace");
       Duration limit = patience;
-      Sessions sessions = new Sessions(opener(dialing, ENDLESS_MS), TimeUnit.MILLISECONDS.toNanos(limit.toMillis()));
+      Sessions sessions = new Sessions(opener(dialing, ENDLESS_MS), TimeUnit.MILLISECONDS.toNanos(limit.toMillis()), failsFast);
       Map<String, Object> known = Map.of("namespace", namespace, "client", dialing.client, "type", terms.get("installation"));
       EmergencyGateway gateway = endpoint == null ? null : new EmergencyGateway(endpoint, sessions, known);
       return new Connector(sessions, namespace, gateway, session -> new Tranca(session, dialing, namespace, limit));
@@ -163,6 +173,7 @@ public final class Tranca implements AutoCloseable {
     /** Waits until a leader has opened the session. UnreachableException: none was found in time. */
     public Tranca connect() {
       if (emergencyGateway != null) throw new IllegalArgumentException("emergencyGateway: it needs connector(), not connect()");
+      if (failsFast) throw new IllegalArgumentException("failFast: it needs connector(), not connect()");
       DialOptions dialing = dialing();
       Session session = opener(dialing, patience.toMillis()).apply(null);
       try {

@@ -35,17 +35,26 @@ final class Turns {
     final boolean mayWait;
     /** The tokens of the locks that its thread holds. */
     final List<Long> within;
+    /** True if the calling thread holds a lock that {@link ThreadLocks} records, through any owner of the session. */
+    final boolean holdsLocks;
+    /** True if another call of the owner for one of the same names was in flight together with this call's last request. */
+    volatile boolean hasRival;
     /** Completes when the request may be sent. */
     volatile CompletableFuture<Map<String, Object>> ready;
     /** What a refusal says; null: it has not had to wait. */
     volatile Map<String, Object> obstacle;
 
-    Turn(String owner, List<String> names, Form form, boolean mayWait, List<Long> within) {
+    Turn(String owner, List<String> names, Form form, boolean mayWait, List<Long> within, boolean holdsLocks) {
       this.owner = owner;
       this.names = names;
       this.form = form;
       this.mayWait = mayWait;
       this.within = within;
+      this.holdsLocks = holdsLocks;
+    }
+
+    boolean isSent() {
+      return ready.isDone() && !ready.isCompletedExceptionally();
     }
 
     RefusedException refusal(String cause) {
@@ -77,6 +86,7 @@ final class Turns {
   /** A turn that enters again keeps its place. */
   void enter(Turn turn, CompletableFuture<Map<String, Object>> ready) {
     turn.ready = ready;
+    turn.hasRival = false;
     Set<Turn> queue = owners.computeIfAbsent(turn.owner, any -> new LinkedHashSet<>());
     if (queue.size() >= OF_OWNER_MAX && !queue.contains(turn)) ready.completeExceptionally(turn.refusal("queueFull"));
     else queue.add(turn);
@@ -111,6 +121,39 @@ final class Turns {
       if (turn.form == Form.ALONE) askedAlone.addAll(turn.names);
     }
     if (!waiting.isEmpty()) pass(owner);
+    markRivals(owner);
+  }
+
+  /**
+   * Lets a queued call send its request if no grant of its owner blocks the call. The calls ahead may wait in the cluster for a lock
+   * that the calling thread holds, and only the cluster can resolve that.
+   */
+  void overtake(Turn turn) {
+    if (turn.ready.isDone() || !blockersOf(turn).isEmpty()) return;
+    turn.ready.complete(Map.of());
+    markRivals(turn.owner);
+  }
+
+  private void markRivals(String owner) {
+    if (owners.get(owner).size() == 1) return;
+    Map<String, Turn> sentByName = new HashMap<>();
+    for (Turn turn : owners.get(owner)) {
+      if (!turn.isSent()) continue;
+      for (String name : turn.names) {
+        Turn rival = sentByName.put(name, turn);
+        if (rival == null) continue;
+        rival.hasRival = true;
+        turn.hasRival = true;
+      }
+    }
+  }
+
+  /** Returns the grants of the call's owner that must be released before the call can get its names. */
+  private List<Holding> blockersOf(Turn turn) {
+    List<Holding> holders = new ArrayList<>();
+    for (String name : turn.names) holders.addAll(grants.apply(turn.owner, name));
+    if (turn.form == Form.REENTRANT) holders.removeIf(one -> !one.isAlone);
+    return holders;
   }
 
   /** A thread whose lock keeps a call waiting passes the calls that wait here. Otherwise its place could cause a deadlock. */
@@ -120,12 +163,10 @@ final class Turns {
     List<Turn> free = new ArrayList<>();
     for (Turn turn : owners.get(owner)) {
       if (turn.ready.isDone()) {
-        if (!turn.ready.isCompletedExceptionally()) sent.addAll(turn.names);
+        if (turn.isSent()) sent.addAll(turn.names);
         continue;
       }
-      List<Holding> holders = new ArrayList<>();
-      for (String name : turn.names) holders.addAll(grants.apply(owner, name));
-      if (turn.form == Form.REENTRANT) holders.removeIf(one -> !one.isAlone);
+      List<Holding> holders = blockersOf(turn);
       if (holders.isEmpty()) free.add(turn);
       awaited.addAll(holders);
     }

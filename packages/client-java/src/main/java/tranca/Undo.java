@@ -19,6 +19,7 @@ final class Undo {
       "lock.release",
       "owner.release",
       "request.cancel",
+      "seat.release",
       "semaphore.release",
       "sequence.confirm",
       "sequence.link",

@@ -1,0 +1,85 @@
+package tranca;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A license that belongs to a user's name for a time. Any process takes, renews or ends a seat, and the seat outlives a deploy and a
+ * failover. Objects with the same product or feature, `user`, `group`, `company` and `host` mean the same seat.
+ *
+ * <pre>{@code
+ * tranca.seat(4000, Map.of("user", user, "group", "sales")).acquire(Duration.ofMinutes(30));
+ * }</pre>
+ */
+public final class Seat {
+  /** The result of {@link Seat#acquire}. This value is not updated when the seat ends. */
+  public static final class Grant {
+    private final Map<String, Object> result;
+
+    private Grant(Map<String, Object> result) {
+      this.result = result;
+    }
+
+    /** Returns true if the call took a new seat, and false if the call renewed a seat that the user had. */
+    public boolean isNew() {
+      return (Boolean) result.get("isNew");
+    }
+
+    /** Returns true if the emergency gateway granted the seat without the cluster, and so without counting units. */
+    public boolean isEmergency() {
+      return (Long) result.get("grant") == 0;
+    }
+
+    /** Returns the licensed product. For a feature, that is one of the products in the feature's list. */
+    public long product() {
+      return (Long) result.get("product");
+    }
+
+    /** Returns how the seat is counted, with the words of {@link License#status}. */
+    public String status() {
+      return (String) result.get("status");
+    }
+
+    /** Returns the fencing token of the seat, or 0 for a seat that was granted in emergency mode. */
+    public long token() {
+      return (Long) result.get("token");
+    }
+  }
+
+  private final Caller caller;
+  /** The emergency gateway, or null if the connector has none. */
+  private final EmergencyGateway gateway;
+  private final Map<String, Object> fields;
+
+  /** @param kind `product` or `feature`: the field of the request that gets the value `wanted` */
+  Seat(Caller caller, EmergencyGateway gateway, String kind, Object wanted, Map<String, ?> fields) {
+    this.caller = caller;
+    this.gateway = gateway;
+    this.fields = new HashMap<>(fields);
+    this.fields.put(kind, wanted);
+  }
+
+  /**
+   * Takes the seat, or renews the seat that the user has. One call is one request to the cluster, and never waits for a free unit.
+   *
+   * @param duration the time from now until the seat ends: 1 s to 7 days
+   * @throws RefusedException with the causes of {@link Owner#license(long, Map)}, such as `exhausted`; `levelTooLow` below feature level 9
+   */
+  public Grant acquire(Duration duration) {
+    Map<String, Object> asked = new HashMap<>(fields);
+    asked.put("durationMs", Owner.msOf(duration));
+    return new Grant(request("seat.acquire", asked));
+  }
+
+  /** Ends the seat, whichever process took it. Returns false if the user had no such seat. */
+  public boolean release() {
+    Map<String, Object> asked = new HashMap<>(fields);
+    asked.remove("about");
+    return (Boolean) request("seat.release", asked).get("wasHeld");
+  }
+
+  private Map<String, Object> request(String operation, Map<String, Object> asked) {
+    return gateway == null ? caller.request(operation, asked) : gateway.request(operation, asked);
+  }
+}

@@ -1,0 +1,133 @@
+package tranca;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertThrows;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.function.ThrowingRunnable;
+import org.junit.rules.Timeout;
+
+/** Tests seats, `failFast`, and the empty namespace with products and a date. */
+public final class ConnectorTest {
+  private static final String ADDRESS = System.getProperty("addresses");
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @Rule public final Timeout patience = Timeout.seconds(120);
+
+  @Test
+  public void aSeatOutlivesItsConnectorAndEndsAtAnyOther() throws Exception {
+    Map<String, Object> ana = Map.of("user", "ana", "group", "sales", "about", Map.of("routine", "shop"));
+    long product = Long.getLong("product");
+    Seat.Grant first;
+    try (Connector tranca = ClientTest.at(ADDRESS).connector()) {
+      first = tranca.seat(product, ana).acquire(HOUR);
+    }
+    assertEquals(List.of(true, false, product, "inUse"), List.of(first.isNew(), first.isEmergency(), first.product(), first.status()));
+    try (Connector tranca = ClientTest.at(ADDRESS).connector()) {
+      Seat seat = tranca.seat(product, ana);
+      Seat.Grant again = seat.acquire(HOUR);
+      assertEquals(List.of(false, first.token()), List.of(again.isNew(), again.token()));
+      assertTrue(seat.release());
+      assertFalse(seat.release());
+      assertEquals("unknownFeature", codeOf(() -> tranca.seat("no such feature", ana).acquire(HOUR)));
+      assertThrows(RefusedException.class, () -> seat.acquire(Duration.ofDays(8)));
+    }
+  }
+
+  @Test
+  public void aTestSetsItsProductsAndItsDate() {
+    Map<String, ?> spec = Map.of("kind", "gapless", "digits", "decimal", "width", 2, "start", "01", "reset", "year");
+    Sequence yearly = Sequence.named("nf").spec(spec);
+    try (EmptyNamespace test = EmptyNamespace.withProducts(Map.of(4010, 1)); Connector tranca = test.builder().connector()) {
+      tranca.seat(4010, Map.of("user", "ana", "group", "sales")).acquire(HOUR);
+      assertEquals("exhausted", codeOf(() -> tranca.seat(4010, Map.of("user", "bia", "group", "sales")).acquire(HOUR)));
+      for (int year : List.of(2031, 2032)) {
+        test.setDate(LocalDate.of(year, 12, 31));
+        ReservedNumber number = tranca.owner("ana").reserve(yearly);
+        assertEquals(List.of("" + year, "01"), List.of(number.period(), number.text()));
+      }
+      assertEquals("invalid", codeOf(() -> test.setDate(LocalDate.MAX)));
+    }
+  }
+
+  @Test
+  public void anEmptyListOfNamesNeedsNoCluster() throws Exception {
+    try (ServerSocket silent = listen(); Connector tranca = through(silent).connector()) {
+      assertEquals(List.of(true, 0L), tranca.withLock(List.of(), lock -> List.<Object>of(lock.isHeld(), lock.token())));
+      Lock lock = tranca.owner("ana").lock();
+      lock.downgrade();
+      assertTrue(lock.isHeld());
+      lock.close();
+      assertFalse(lock.isHeld());
+    }
+  }
+
+  @Test
+  public void afterOneFullWaitCallsFailAtOnceUntilTheClusterIsBack() throws Exception {
+    try (ServerSocket silent = listen();
+        Connector patient = through(silent).connector();
+        Connector fast = through(silent).failFast(true).connector()) {
+      assertTrue(waitsForSession(fast));
+      for (Connector tranca : List.of(patient, fast)) assertEquals("unreachable", codeOf(() -> tranca.withLock("a", lock -> null)));
+      assertTrue(waitsForSession(patient));
+      assertFalse(waitsForSession(fast));
+      Threads.start("test", () -> forwardToMember(silent));
+      while (!fast.isConnected()) Thread.yield();
+      assertTrue(fast.withLock("a", LockView::isHeld));
+    }
+    assertThrows(IllegalArgumentException.class, () -> ClientTest.at(ADDRESS).failFast(true).connect());
+  }
+
+  /** Makes a call on an interrupted thread. Only a call that waits notices the interrupt, so no clock is needed. */
+  private static boolean waitsForSession(Connector tranca) {
+    Thread.currentThread().interrupt();
+    String code = codeOf(() -> tranca.withLock("a", lock -> null));
+    Thread.interrupted();
+    assertTrue(code, List.of("aborted", "unreachable").contains(code));
+    return code.equals("aborted");
+  }
+
+  private static ServerSocket listen() throws IOException {
+    return new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+  }
+
+  private static Tranca.Builder through(ServerSocket server) throws Exception {
+    return ClientTest.at("127.0.0.1:" + server.getLocalPort()).patience(Duration.ofMillis(100));
+  }
+
+  private static void forwardToMember(ServerSocket server) {
+    try {
+      while (true) {
+        Socket client = server.accept();
+        Socket member = new Socket("127.0.0.1", Address.parse(ADDRESS).port);
+        Threads.start("test", () -> copy(client, member));
+        Threads.start("test", () -> copy(member, client));
+      }
+    } catch (IOException error) {
+      // The test has closed the server socket.
+    }
+  }
+
+  private static void copy(Socket from, Socket to) {
+    try (Socket source = from; Socket target = to) {
+      source.getInputStream().transferTo(target.getOutputStream());
+    } catch (IOException error) {
+      // The client or the member has closed the connection.
+    }
+  }
+
+  private static String codeOf(ThrowingRunnable call) {
+    return assertThrows(TrancaException.class, call).code();
+  }
+}

@@ -1,0 +1,41 @@
+package tranca;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertThrows;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.Test;
+
+/** Tests the limits on a credential's sessions and leases. This class uses up those of the administrator, so it must run last. */
+public final class QuotaTest {
+  private static final int MAX = 10_000;
+
+  @Test(timeout = 120_000)
+  public void aRefusalNamesTheLimit() throws Exception {
+    Tranca.Builder admin = ClientTest.at(System.getProperty("addresses"))
+        .tls(Tls.files(ClientTest.file("ca"), ClientTest.file("adminCert"), ClientTest.file("adminKey")));
+    try (Tranca tranca = admin.connect()) {
+      fill(tranca, "lease");
+      RefusedException lease = assertThrows(RefusedException.class, () -> tranca.lockLease("job").tryAcquire(Duration.ofHours(1)));
+      assertEquals(Map.of("field", "leases", "max", (long) MAX), lease.detail());
+      admin.connect().close();
+      fill(tranca, "program");
+      assertEquals(Map.of("field", "sessions", "max", (long) MAX), assertThrows(RefusedException.class, admin::connect).detail());
+    }
+  }
+
+  /** Opens sessions without connections under this client name, as many as the credential may have. */
+  private static void fill(Tranca tranca, String client) {
+    Caller session = tranca.owner(client).session;
+    List<Pending> sent = new ArrayList<>();
+    for (int at = 0; at < MAX; at++) {
+      byte[] key = ByteBuffer.allocate(16).putInt(at).putInt(client.hashCode()).array();
+      sent.add(session.start("session.begin", Map.of("key", key, "client", client, "installation", "production", "ttlMs", 600_000)));
+    }
+    for (Pending one : sent) one.answer.exceptionally(refusal -> null).join();
+  }
+}
