@@ -49,6 +49,8 @@ final class Sessions implements Caller {
   @Override
   public Session live(Wait wait) {
     Session session = current();
+    // A session that was lost just before `close` gets no successor, and would report its loss to every later call.
+    if (isClosed && session.isLost()) throw new ClosedException();
     if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, patienceNs)))) return session;
     if (wait.limitNs >= patienceNs || session.isClusterDown()) throw giveUp(session, Map.of());
     throw new TrancaException(Wait.OVER, session.unreachable(Map.of()).getMessage());
