@@ -234,6 +234,7 @@ class ModuleTest(unittest.TestCase):
                 answer = sequence.of(env).onchange({"tranca_enabled": is_enabled}, ["tranca_enabled"], shown)
             self.assertEqual("no receipt" in answer.get("warning", {}).get("message", ""), warns)
             self.assertEqual(answer["value"], {})
+            self.assertEqual(bool(sequence.read("tranca_warning")), code == "pos.order")
 
     def test_another_series_of_odoo_does_not_load_the_module(self) -> None:
         version = ast.literal_eval(Path(file_path("tranca_sequence/__manifest__.py")).read_text(encoding="utf-8"))["version"]

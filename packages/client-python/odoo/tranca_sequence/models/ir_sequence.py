@@ -21,6 +21,8 @@ class IrSequence(models.Model):
         help="Users do not wait for each other, and the number of a failed document goes to the next one. "
         "So a newer document can have a smaller number.",
     )
+    # Odoo saves a tick in the list without calling `onchange`, so the list shows the warning about tills in a column.
+    tranca_warning = fields.Char("Warning", compute="_compute_tranca_warning")
     tranca_counter = fields.Char("Counter in Tranca", compute="_compute_tranca_details")
     tranca_report = fields.Text("Last Counter in Tranca", compute="_compute_tranca_details")
 
@@ -84,6 +86,10 @@ class IrSequence(models.Model):
             "Leave the sequence unticked if your tills must keep selling."
         )
         return {"warning": {"message": message}}
+
+    def _compute_tranca_warning(self) -> None:
+        for sequence in self:
+            sequence.tranca_warning = tills.is_used_by_till(sequence) and self.env._("If ticked, an outage stops tills")
 
     def _compute_tranca_details(self) -> None:
         reports = counters.reports(self.env.cr)

@@ -22,6 +22,7 @@
     <field name="arch" type="xml">
       <field name="implementation" position="after">
         <field name="tranca_enabled" string="Tranca" widget="boolean_toggle"/>
+        <field name="tranca_warning" class="text-warning" width="260px"/>
       </field>
     </field>
   </record>
