@@ -55,7 +55,7 @@ export async function buildPackage(folder) {
 }
 
 /**
- * Translates all sources and tests, and renews the pages and bundles that these programs can use.
+ * Translates all sources and tests and the client's example, and renews the pages and bundles that these programs can use.
  *
  * @param {readonly string[]} [programs] compiled files, from the root; default: any program
  * @returns {Promise<void>}
@@ -63,6 +63,7 @@ export async function buildPackage(folder) {
 export async function buildFor(programs) {
   const folders = packageFolders(home).map((folder) => join(home, folder))
   await Promise.all(folders.flatMap((folder) => [translate(folder, 'src'), translate(folder, 'test')]))
+  await translate(inPackage(home, 'client'), 'example')
   const stale = artifacts.filter(isStale)
   if (programs === undefined || stale.length === 0) return renew(stale)
   const modules = modulesOf(programs)

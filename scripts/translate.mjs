@@ -30,7 +30,7 @@ export function filesIn(folder) {
  * Translates the files that are newer than their translation, and removes each translation whose source is gone.
  *
  * @param {string} folder of a package
- * @param {'src' | 'test'} part
+ * @param {'src' | 'test' | 'example'} part
  * @returns {Promise<void>}
  */
 export async function translate(folder, part) {

@@ -52,10 +52,10 @@ async function run(command: string, ...words: string[]): Promise<string> {
 
 await t.test('the program prints what the page says', async (t) => {
   const program = blocksOf('connect-an-erp.md', 'js').join('')
-  const here = program.replace(/addresses: \[.*\]/, `addresses: ${JSON.stringify(addresses)}`)
+  const here = program.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
   const printed = await run(process.execPath, '--input-type=module', '--eval', here)
   const shown = [...program.matchAll(/^\/\/ (.*)$/gm)].map(([, line]) => line)
-  t.equal(shown.length, 4)
+  t.equal(shown.length, 6)
   t.strictSame(printed.trimEnd().split('\n'), shown)
   t.strictSame(await postgres.query('SELECT number FROM invoice'), [{ number: '000000001' }])
 })

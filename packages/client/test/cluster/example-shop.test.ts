@@ -1,0 +1,212 @@
+// Needs: postgres, curl
+// The shop of the folder example, on two servers and three members: first as its README shows it, then with 200 users.
+import { execFile } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { openAdmin } from '@tranca/client'
+import { startDevCluster } from '@tranca/dev-cluster'
+import { Postgres } from '@tranca/drills/postgres'
+import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
+import { exampleLicense, fullProduct } from '@tranca/license-key/example'
+import { until } from '@tranca/tool/until'
+import t from 'tap'
+import { type Reply, ShopServers } from './shop-servers.ts'
+
+t.setTimeout(300_000)
+
+const USERS = 200
+/** The id and the stock of the product that sells out, as in schema.sql. Lower ids have enough stock. */
+const SCARCE = { product: 21, units: 5 }
+/** The number of purchases between one disturbance (a deploy, or the loss of the leader) and the next. */
+const PURCHASES_BETWEEN = 50
+
+const exampleFile = (name: string) =>
+  readFileSync(new URL(`../../../example/${name}`, import.meta.url), 'utf8')
+
+const directory = t.testdir()
+const vendor = generateKeyPair()
+const vendorPublicKey = join(directory, 'vendor.pem')
+writeFileSync(vendorPublicKey, vendor.publicKeyPem)
+const cluster = await startDevCluster({
+  directory: join(directory, 'cluster'),
+  ports: 'free',
+  vendorPublicKey,
+})
+t.teardown(() => cluster.close())
+const postgres = await Postgres.open()
+t.teardown(() => postgres.close())
+await postgres.query(exampleFile('schema.sql'))
+await cluster.whenReady()
+const admin = openAdmin(cluster.addresses)
+t.teardown(() => admin.close())
+const products = [{ ...fullProduct(USERS), consumerKey: ['user', 'group'] as const }]
+const file = formatKeyFile(signKey(exampleLicense({ products }), vendor.privateKeyPem))
+await admin.request({ op: 'key.install', file })
+const servers = new ShopServers({ ...postgres.env, TRANCA_ADDRESSES: cluster.addresses.join() })
+t.teardown(() => servers.kill())
+await servers.start()
+
+/** The invoice number that the shop has answered for each order. */
+const answered = new Map<number, string>()
+let purchases = 0
+
+/** Returns the text of a successful reply, and throws for any other reply, such as a `deadlock`. */
+function textOf({ status, text }: Reply): string {
+  if (status !== 200) throw new Error(`the shop answered ${status} ${text}\n${servers.errors}`)
+  return text
+}
+
+/** A simulated user, who signs in at one server and signs out at the other. */
+class User {
+  readonly id: number
+  readonly name: string
+  token: string | undefined
+  #visits = 0
+
+  constructor(id: number) {
+    this.id = id
+    this.name = `user${id}`
+  }
+
+  async signIn(): Promise<void> {
+    this.token = textOf(await servers.post(this.id, `/sign-in?user=${this.name}`))
+  }
+
+  async signOut(): Promise<void> {
+    textOf(await servers.post(this.id + 1, '/sign-out', this.token))
+    this.token = undefined
+  }
+
+  /** Orders a product, and asks for its invoice three times at once: twice at one server, and once at the other. */
+  async buy(product = this.#nextProduct()): Promise<void> {
+    const order = await this.#order(product)
+    const replies = await Promise.all([0, 0, 1].map((other) => this.#invoice(order, other)))
+    purchases += 1
+    if (product === SCARCE.product && replies.every(({ status }) => status === 409)) return
+    const numbers = new Set(replies.map(textOf))
+    if (numbers.size > 1) throw new Error(`the order ${order} has the invoices ${[...numbers]}`)
+    answered.set(order, replies[0]!.text)
+  }
+
+  /** Signs out in one tab while another tab asks for an invoice. The invoice is either made or refused with 401. */
+  async signOutWhileBuying(): Promise<void> {
+    const order = await this.#order(this.#nextProduct())
+    const [reply] = await Promise.all([this.#invoice(order, 0), this.signOut()])
+    if (reply.status !== 401) answered.set(order, textOf(reply))
+  }
+
+  #nextProduct(): number {
+    return 1 + ((this.id + this.#visits++) % (SCARCE.product - 1))
+  }
+
+  async #order(product: number): Promise<number> {
+    return Number(textOf(await servers.post(this.id, `/order?product=${product}`, this.token)))
+  }
+
+  #invoice(order: number, serverOffset: number): Promise<Reply> {
+    return servers.post(this.id + serverOffset, `/invoice?order=${order}`, this.token)
+  }
+}
+
+const users = Array.from({ length: USERS }, (_, id) => new User(id))
+const signedIn = () => users.filter(({ token }) => token !== undefined)
+
+/** Returns the number of license units in use, and the sorted names of their holders. */
+async function seats(): Promise<{ used: number; names: string[] }> {
+  const { products } = await admin.request({ op: 'license.list', installation: 'production' })
+  const { grants } = await admin.request({ op: 'license.grants', limit: 1000 })
+  return { used: products[0]!.used, names: grants.map(({ user }) => user).sort() }
+}
+
+const seatsOf = (holders: User[]) => ({ used: holders.length, names: holders.map(({ name }) => name).sort() })
+
+/** Waits until each drawn number is confirmed or returned, and then returns the state of the invoice counter. */
+function settledCounter() {
+  const scope = { company: '', branch: '' }
+  const read = async () => {
+    const counter = await admin.request({ op: 'sequence.get', namespace: 'shop', name: 'invoice', scope })
+    return counter.reserved.length + counter.inDoubt === 0 && counter
+  }
+  return until('all numbers are settled', read, { timeoutMs: 60_000 })
+}
+
+await t.test('the calls of the README print what it says', async (t) => {
+  const [, calls] = /```sh\n(AUTH=.*?)```/s.exec(exampleFile('README.md'))!
+  const script = calls!.replace(/127\.0\.0\.1:300([12])/g, (_, digit) => servers.urls[digit - 1]!)
+  const env = { ...process.env, no_proxy: '*' }
+  const { stdout } = await promisify(execFile)('bash', ['-ec', script], { env })
+  const shown = [...script.matchAll(/# (.*)$/gm)].map(([, line]) => line)
+  t.strictSame(stdout.trimEnd().split('\n'), shown)
+  answered.set(1, shown[0]!)
+})
+
+await t.test('200 users take all units, and the next user gets a ticket', async (t) => {
+  await Promise.all(users.map((user) => user.signIn()))
+  t.strictSame(await seats(), seatsOf(users))
+  t.match(await servers.post(0, '/sign-in?user=late'), { status: 403, text: /exhausted.* \w{4}-\w{4}\.$/ })
+})
+
+await t.test('no request fails during a rolling deploy and the loss of the leader', async (t) => {
+  const end = new AbortController()
+  const visit = async (user: User) => {
+    await user.buy(user.id % 10 === 0 ? SCARCE.product : undefined)
+    // A quarter of the users stay signed in without further requests, so nothing would take their seats again.
+    if (user.id % 4 === 0) return
+    while (!end.signal.aborted) {
+      await user.signOutWhileBuying()
+      await user.signIn()
+      await user.buy(user.id % 10 === 1 ? SCARCE.product : undefined)
+    }
+    if (user.id % 4 === 1) await user.signOutWhileBuying()
+  }
+  const morePurchases = (count: number) => {
+    const goal = purchases + count
+    return until(`${goal} purchases`, () => purchases >= goal, { signal: end.signal })
+  }
+  const disturb = async () => {
+    await morePurchases(USERS)
+    t.equal(await servers.deploy(0), 0, 'the first server ends cleanly')
+    await morePurchases(PURCHASES_BETWEEN)
+    await cluster.kill((await cluster.leader()).name)
+    await morePurchases(PURCHASES_BETWEEN)
+    t.equal(await servers.deploy(1), 0, 'the second server ends cleanly')
+    end.abort()
+  }
+  await Promise.all([disturb(), ...users.map(visit)]).finally(() => end.abort())
+  t.equal(servers.errors, '')
+})
+
+await t.test('the units in use equal the users who are signed in', async (t) => {
+  t.equal(signedIn().length, USERS * 0.75)
+  t.strictSame(await seats(), seatsOf(signedIn()))
+})
+
+await t.test('no order has two invoices, and no number is missing', async (t) => {
+  // The last purchases may have been rolled back. Their numbers go to the next invoices, so some more are needed.
+  const { free } = await settledCounter()
+  for (let count = 0; count < free; count += 1) await signedIn()[0]!.buy()
+  const invoices = await postgres.query<{ number: string; order_id: number; product: number }>(
+    'SELECT * FROM invoice ORDER BY number',
+  )
+  t.comment(`${invoices.length} invoices`)
+  t.equal(new Set(invoices.map(({ order_id }) => order_id)).size, invoices.length)
+  t.strictSame(
+    invoices.filter(({ number, order_id }) => answered.get(order_id) !== number),
+    [],
+  )
+  t.equal(invoices.length, answered.size)
+  t.strictSame(
+    invoices.filter(({ number }, index) => Number(number) !== index + 1),
+    [],
+  )
+  t.equal(invoices.filter(({ product }) => product === SCARCE.product).length, SCARCE.units)
+  const counter = await settledCounter()
+  t.strictSame([Number(counter.next), counter.free, counter.gaps], [invoices.length + 1, 0, 0])
+})
+
+await t.test('no unit is in use after all users have signed out', async (t) => {
+  await Promise.all(signedIn().map((user) => user.signOut()))
+  t.strictSame(await seats(), seatsOf([]))
+  t.equal(servers.errors, '')
+})
