@@ -118,3 +118,8 @@ await t.test('a missing command is named', async (t) => {
   })
   await t.rejects(without, /did not start: expected the command tranca on the PATH\. If it is there/)
 })
+
+await t.test('python: a test has its own products, and moves the date', async (t) => {
+  const program = join(home, 'packages/client-python/test/own_member.py')
+  t.strictSame(await run('python3', '-B', program), { stdout: 'done\n', stderr: '' })
+})
