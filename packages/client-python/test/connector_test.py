@@ -8,7 +8,10 @@ import secrets
 import sqlite3
 import sys
 import tempfile
+import threading
+import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
@@ -16,11 +19,14 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 import tranca
 from tranca import aio
-from tranca._line import Line
+from tranca._line import OK, REFUSED, Line
 from tranca._loop_wait import wait_in_loop
+from tranca._session import Session
 
 ADDRESSES = os.environ["TRANCA_ADDRESSES"]
+PRODUCT = int(os.environ["TRANCA_PRODUCT"])
 PATIENCE_S = 120
+HOUR_MS = 3_600_000
 
 
 class Case(unittest.IsolatedAsyncioTestCase):
@@ -113,6 +119,205 @@ class DrawByName(Case):
         self.assertRaisesRegex(TypeError, "^firm: no such option", self.draw, "a", firm="01")
         self.assertRaisesRegex(TypeError, "^company: given with a Sequence", self.draw, self.connector.owner("ana").sequence("a"), company="01")
         self.assertRaisesRegex(TypeError, "^sequence: 7, expected a name", self.draw, 7)
+
+
+class Seats(Case):
+    async def test_a_seat_outlives_its_connector_and_any_other_ends_it(self) -> None:
+        first, second = self.blocking(), self.awaited()
+        taken = first.seat(PRODUCT, user="ana", group="sales").acquire(HOUR_MS + 0.5)
+        first.close()
+        seat = second.seat(PRODUCT, user="ana", group="sales")
+        kept = await seat.acquire(HOUR_MS)
+        self.assertEqual((taken.is_new, kept.is_new, kept.grant, kept.product, kept.is_emergency), (True, False, taken.grant, PRODUCT, False))
+        self.assertFalse(await second.seat(PRODUCT, user="bia", group="sales").release())
+        self.assertEqual([await seat.release(), await seat.release()], [True, False])
+
+    def test_wrong_arguments_are_named(self) -> None:
+        connector = self.blocking()
+        self.assertRaisesRegex(ValueError, "^duration_ms: 30, expected", connector.seat(PRODUCT, user="ana").acquire, 30)
+        self.assertRaisesRegex(tranca.Refused, "unknownFeature", connector.seat("none", user="ana").acquire, HOUR_MS)
+        self.assertRaisesRegex(tranca.Refused, "invalid", connector.seat(user="ana").acquire, HOUR_MS)
+
+    def test_a_limit_on_sessions_is_reported_and_not_waited_for(self) -> None:
+        receive, limit = Session._on_message, {"field": "sessions", "max": 10_000}
+
+        def refuse(session: Session, message: list[Any]) -> None:
+            receive(session, [REFUSED, message[1], "busy", limit] if message[0] == OK and message[1] != 0 else message)
+
+        connector = self.blocking()
+        connector.client()
+        with mock.patch.object(Session, "_on_message", refuse):
+            for call in (lambda: tranca.connect(ADDRESSES, self.namespace), lambda: connector.lock_lease("a").try_acquire(HOUR_MS)):
+                with self.assertRaises(tranca.Refused) as caught:
+                    call()
+                self.assertEqual((caught.exception.code, caught.exception.detail), ("busy", limit))
+
+
+class Locks(Case):
+    def holders(self, connector: tranca.Connector, name: str) -> list[str]:
+        return [holder["owner"] for holder in connector.request("lock.get", name=name).get("holders", ())]
+
+    def until_queued(self, connector: tranca.Connector, name: str, count: int) -> None:
+        deadline = time.monotonic() + PATIENCE_S
+        while len(connector.request("lock.get", name=name).get("queue", ())) < count:
+            self.assertLess(time.monotonic(), deadline, f"nobody waits for {name}")
+
+    def threads(self) -> ThreadPoolExecutor:
+        """Call it before `blocking`: the connector is then closed first, which ends the waits of the threads."""
+        threads = ThreadPoolExecutor(10)
+        self.addCleanup(threads.shutdown)
+        return threads
+
+    def test_threads_exclude_each_other_also_with_one_object(self) -> None:
+        threads, connector, invoices = self.threads(), self.blocking(), []
+        order = connector.lock("order/1", user="ana")
+
+        def click(_: int) -> None:
+            with order:
+                if not invoices:
+                    invoices.append(self.holders(connector, "order/1"))
+
+        list(threads.map(click, range(10)))
+        self.assertRegex(str(invoices), r"^\[\['ana \(task \d+\)'\]\]$")
+        self.assertEqual(self.holders(connector, "order/1"), [])
+
+    def test_only_nested_blocks_get_in_again(self) -> None:
+        threads, connector = self.threads(), self.blocking()
+        with connector.lock("a", user="ana", company="01") as outer:
+            with connector.lock(["a@01/", "b"], wait_ms=0) as inner:
+                self.assertEqual((inner.names, inner.is_held, inner.token > outer.token), (["a@01/", "b"], True, True))
+            connector.owner("ana").release()
+            self.assertEqual((inner.is_held, outer.is_held, self.holders(connector, "b")), (False, True, []))
+            self.assertEqual(threads.submit(connector.lock("a@01/", user="ana", wait_ms=0).__enter__).exception().code, "held")
+        with connector.lock("a", mode="shared"):
+            self.assertRaisesRegex(tranca.Refused, "upgrade", connector.lock("a").__enter__)
+        self.assertEqual(self.holders(connector, "a"), [])
+        self.assertRaisesRegex(ValueError, "^user", connector.lock, "a", user="é" * 101)
+
+    def test_a_loss_reaches_each_block(self) -> None:
+        connector, lost = self.blocking(), threading.Event()
+        with self.assertRaisesRegex(tranca.Refused, "notHolder"), connector.lock("a") as outer:
+            with self.assertRaisesRegex(tranca.Refused, "notHolder"), connector.lock("a") as inner:
+                inner.on_lost(lambda _: lost.set())
+                connector.request("holding.forceRelease", kind="lock", name="a", reason="test")
+                self.assertTrue(outer.wait_lost(PATIENCE_S) and lost.wait(PATIENCE_S))
+            self.assertEqual((outer.is_held, outer.loss_reason), (False, "forced"))
+            self.assertRaisesRegex(tranca.Refused, "notHolder", connector.lock("a").__enter__)
+
+    async def test_a_task_shares_the_lock_only_if_it_enters_before_the_outer_block_ends(self) -> None:
+        connector = self.awaited()
+        has_entered, has_left, may_leave = asyncio.Event(), asyncio.Event(), asyncio.Event()
+
+        async def early() -> None:
+            async with connector.lock("a", wait_ms=0):
+                has_entered.set()
+                await may_leave.wait()
+
+        async def late() -> None:
+            await has_left.wait()
+            async with connector.lock("a", wait_ms=0):
+                pass
+
+        async with connector.lock("a"):
+            first, second = asyncio.create_task(early()), asyncio.create_task(late())
+            await asyncio.wait_for(has_entered.wait(), PATIENCE_S)
+        has_left.set()
+        with self.assertRaisesRegex(tranca.Refused, "held"):
+            await second
+        may_leave.set()
+        await first
+        await late()
+
+    async def test_a_canceled_task_holds_nothing(self) -> None:
+        connector, other = self.awaited(), self.blocking()
+
+        async def work() -> None:
+            async with connector.lock("a"), connector.lock(["a", "b"]):
+                pass
+
+        with other.lock("b"):
+            task = asyncio.create_task(work())
+            await asyncio.to_thread(self.until_queued, other, "b", 1)
+            task.cancel()
+            await asyncio.wait([task])
+        async with connector.lock(["a", "b"], wait_ms=1_000 * PATIENCE_S):
+            self.assertTrue(task.cancelled())
+
+    async def test_an_empty_list_needs_no_cluster(self) -> None:
+        with mock.patch.object(Line, "dial", side_effect=ConnectionRefusedError("refused")):
+            connector, tasks = self.blocking(patience_ms=1), self.awaited(patience_ms=1)
+            with connector.lock([]) as one, connector.owner("ana").lock([], reentrant=False) as other:
+                other.downgrade()
+                self.assertEqual([(lock.token, lock.is_held) for lock in (one, other)], [(0, True), (0, True)])
+            async with tasks.lock([]), tasks.owner("ana").lock([]) as last:
+                pass
+        self.assertEqual([(lock.is_held, lock.loss_reason) for lock in (one, other, last)], [(False, None)] * 3)
+
+    def test_threads_with_one_lock_each_are_no_deadlock(self) -> None:
+        threads, first, second = self.threads(), self.blocking(), self.blocking()
+
+        def work(connector: tranca.Connector, name: str) -> None:
+            with connector.owner("app").lock(name):
+                pass
+
+        with first.owner("app").lock("a"), second.owner("app").lock("b"):
+            waiting = [threads.submit(work, first, "b")]
+            self.until_queued(first, "b", 1)
+            waiting.append(threads.submit(work, second, "a"))
+            self.until_queued(first, "a", 1)
+        self.assertEqual([one.result(PATIENCE_S) for one in waiting], [None, None])
+
+    async def test_tasks_with_one_lock_each_are_no_deadlock(self) -> None:
+        first, second, watcher, may_ask = self.awaited(), self.awaited(), self.blocking(), asyncio.Event()
+
+        async def work(connector: aio.Connector, name: str) -> None:
+            await may_ask.wait()
+            async with connector.owner("app").lock(name):
+                pass
+
+        waiting = asyncio.gather(work(first, "b"), work(second, "a"))
+        async with first.owner("app").lock("a"), second.owner("app").lock("b"):
+            may_ask.set()
+            for name in "ab":
+                await asyncio.to_thread(self.until_queued, watcher, name, 1)
+        await waiting
+
+    async def test_a_deadlock_through_child_tasks_is_found_after_a_long_wait(self) -> None:
+        connector, is_held = self.awaited(), {"a": asyncio.Event(), "b": asyncio.Event()}
+
+        async def nest(outer: str, inner: str) -> None:
+            async with connector.owner(outer).lock(outer, reentrant=False):
+                is_held[outer].set()
+                await is_held[inner].wait()
+                await (await asyncio.create_task(connector.owner(outer).lock(inner))).release()
+
+        with mock.patch("tranca.owner.OVERDUE_MS", 20):
+            ends = await asyncio.wait_for(asyncio.gather(nest("a", "b"), nest("b", "a"), return_exceptions=True), PATIENCE_S)
+        self.assertEqual([end.code for end in ends if end is not None], ["deadlock"])
+
+    def test_a_lock_without_a_block_belongs_to_all_threads_of_its_owner(self) -> None:
+        threads, connector = self.threads(), self.blocking()
+        ana, bia = connector.owner("ana"), connector.owner("bia")
+        ana.lock("a")
+        bia.lock("b")
+        threads.submit(ana.lock, "b")
+        self.until_queued(connector, "b", 1)
+        self.assertEqual(threads.submit(bia.lock, "a").exception(PATIENCE_S).code, "deadlock")
+
+    def test_a_nested_call_passes_a_call_of_its_owner_that_only_waits(self) -> None:
+        threads, connector = self.threads(), self.blocking()
+
+        def work(owner: str, names: list[str]) -> None:
+            with connector.owner(owner).lock(names, reentrant=False):
+                pass
+
+        with connector.owner("ana").lock("a", reentrant=False):
+            waiting = [threads.submit(work, "bia", ["a", "b"])]
+            self.until_queued(connector, "b", 1)
+            waiting.append(threads.submit(work, "ana", ["b"]))
+            self.until_queued(connector, "b", 2)
+            connector.owner("ana").lock("b", reentrant=False, wait_ms=1_000 * PATIENCE_S).release()
+        self.assertEqual([one.result(PATIENCE_S) for one in waiting], [None, None])
 
 
 if __name__ == "__main__":

@@ -76,6 +76,8 @@ maria.release()
 print("signed out")
 kept, refused = bia.license(4000, user="bia", group="sales"), bia.license(4999, user="bia")
 assert (kept.status, kept.is_held, refused.is_held) == ("emergency", True, True)
+seat = connector.seat(4000, user="eva", group="sales")
+assert seat.acquire(60_000).is_emergency and seat.release()
 
 start()
 # The lost session had this lock, and all units of the contract.

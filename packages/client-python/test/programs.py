@@ -48,6 +48,8 @@ class Program:
         return self.clients[request["client"]].owner(request["owner"])
 
     def take(self, request: Request) -> Any:
+        if "owner" not in request:
+            return self.clients[request["client"]].lock(request["names"], user=request["user"], mode=request["mode"], wait_ms=request["waitMs"])
         owner, kind, wait_ms = self.owner(request), request["kind"], request["waitMs"]
         if kind == "lock":
             return owner.lock(request["names"], request["mode"], wait_ms, reentrant=request["reentrant"])
@@ -139,13 +141,16 @@ class Tasks(Program):
         self.asking: dict[int, Any] = {}
 
     def accept(self, request: Request) -> None:
-        if request["op"] not in ("take", "leave"):
+        if request["op"] not in ("take", "leave", "fork"):
             self.running.append(asyncio.create_task(self.perform(request)))
             return
         if request["task"] not in self.tasks:
-            self.tasks[request["task"]] = asyncio.Queue()
-            self.running.append(asyncio.create_task(self.serve(self.tasks[request["task"]])))
+            self.start(request["task"])
         self.tasks[request["task"]].put_nowait(request)
+
+    def start(self, task: str) -> None:
+        self.tasks[task] = asyncio.Queue()
+        self.running.append(asyncio.create_task(self.serve(self.tasks[task])))
 
     async def perform(self, request: Request) -> None:
         try:
@@ -168,6 +173,10 @@ class Tasks(Program):
 
     async def serve(self, requests: asyncio.Queue[Request]) -> Request:
         while (request := await requests.get())["op"] != "leave":
+            if request["op"] == "fork":
+                self.start(request["child"])
+                answer(request, {})
+                continue
             last = request
             self.asking[request["handle"]] = asyncio.current_task()
             try:
@@ -196,7 +205,7 @@ async def main(kind: type[Threads] | type[Tasks]) -> None:
         for task in program.tasks:
             program.accept({"op": "leave", "task": task})
         program = kind()
-        answer(request, {"taskLocks": ["exclusive", "shared"]})
+        answer(request, {"taskLocks": ["exclusive", "shared"], "fixedOrder": True, "forks": kind is Tasks})
 
 
 asyncio.run(main({"threads": Threads, "asyncio": Tasks}[sys.argv[1]]))

@@ -71,7 +71,7 @@ t.test('the client reads the golden vectors, and does what its README says', { s
     )
     const options = { cwd: directory, env: { ...env, PYTHONPATH: `${folder}..` }, timeout: 600_000 }
     const run = promisify(execFile)('python3', ['-c', code], options)
-    t.match((await run).stdout, /^token \d+\n\S+ \d{6}\n$/, page)
+    t.match((await run).stdout, /^\S+ 000000001\n\D+ 000000001\n$/, page)
   }
 })
 

@@ -1,9 +1,9 @@
 """Tranca's client for Python: locks, licenses, numbers, permits, codes and events, with failover inside.
 
-    from tranca import connect
+    from tranca import Connector
 
-    with connect("10.0.0.1:5555,10.0.0.2:5555", namespace="producao") as tranca:
-        with tranca.owner("maria").lock("SA1000001") as lock:
+    with Connector("10.0.0.1:5555,10.0.0.2:5555", namespace="producao") as tranca:
+        with tranca.lock("SA1000001") as lock:
             save(record, fence=lock.token)
 
 Python 3.9 or newer, standard library only. Any number of threads may use one client. `tranca.aio` is the form for asyncio.
@@ -20,7 +20,9 @@ from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 from .held import Code, Grant, Lock, Number, Permits
 from .lock_lease import LockLease
 from .owner import Owner, spec
+from .seat import Seat, SeatGrant
 from .sequence import Sequence
+from .task_lock import HeldLock, TaskLock
 from .watch import Watch
 
 __all__ = [
@@ -31,6 +33,7 @@ __all__ = [
     "DrawnNumber",
     "DrawnNumbers",
     "Grant",
+    "HeldLock",
     "Lock",
     "LockLease",
     "Number",
@@ -38,8 +41,11 @@ __all__ = [
     "Owner",
     "Permits",
     "Refused",
+    "Seat",
+    "SeatGrant",
     "Sequence",
     "SessionLost",
+    "TaskLock",
     "TrancaError",
     "Transaction",
     "Unreachable",

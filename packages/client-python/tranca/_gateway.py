@@ -177,7 +177,9 @@ class GatewaySession:
         answer.settle(result)
 
     def _command(self, operation: str, fields: Fields) -> Fields:
-        headers = {"Idempotency-Key": str(uuid.uuid4()), "Tranca-Owner": quote(fields["owner"], safe="")}
+        headers = {"Idempotency-Key": str(uuid.uuid4())}
+        if "owner" in fields:
+            headers["Tranca-Owner"] = quote(fields["owner"], safe="")
         # In an emergency nobody waits in a queue.
         body = {name: value for name, value in fields.items() if name not in ("owner", "waitMs")}
         for _ in range(ATTEMPTS - 1):

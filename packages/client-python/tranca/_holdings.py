@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
 from ._clock import Moment
@@ -31,6 +31,9 @@ class Holding:
         self.token: int | None = None
         # A lock that re-entrant calls of its owner do not enter.
         self.is_alone = False
+        # Only for a re-entrant lock of a blocking call: its thread, and a future that is done when its `with` block has begun.
+        self.thread: object = None
+        self.entered: Future | None = None
         # When a reservation was asked for, and its seconds.
         self.lifetime: tuple[Moment, float] | None = None
 
@@ -42,7 +45,7 @@ Question = list[tuple[Key, list[Holding]]]
 
 
 class Holdings:
-    """It belongs to the session's thread. Any thread may call `lose_all` and `expire`."""
+    """It belongs to the session's thread. Any thread may call `of_owner`, `lose_all` and `expire`."""
 
     def __init__(self, on_free: Callable[[Key], None]) -> None:
         """`on_free` is called when the last holding of a key goes."""
@@ -56,6 +59,10 @@ class Holdings:
 
     def of(self, key: Key) -> list[Holding]:
         return list(self._by_owner.get(key.owner, {}).get(key, ()))
+
+    def of_owner(self, owner: str) -> Iterator[Holding]:
+        for holdings in list(self._by_owner.get(owner, {}).values()):
+            yield from holdings.copy()
 
     def keys_of(self, owner: str, kind: str | None = None) -> list[Key]:
         return [key for key in self._by_owner.get(owner, ()) if kind in (None, key.kind)]

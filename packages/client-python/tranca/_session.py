@@ -43,6 +43,7 @@ BUSY_PAUSE_S = 0.1
 CLOSE_TIMEOUT_S = 5.0
 TAKEOVERS_MAX = 5
 REISSUES_MAX = 3
+UNKNOWN_GRANTS_MAX = 3
 # After a jump of the clocks, the cluster has this long to answer: the clock may only have been set.
 AFTER_JUMP_S = 2.0
 # The node has not done the request: it is asked again, elsewhere if need be.
@@ -82,6 +83,8 @@ class Session:
         self._jumped = (None, 0.0)
         self._before = before
         self._given_up = None
+        # True once a thread has kept a re-entrant lock without `with`: see `has_lock_without_block`.
+        self.has_locks_without_block = False
         # All below belongs to the session's thread.
         # When the lost session, which this connection has resumed, is closed.
         self._farewell_at = None
@@ -768,18 +771,32 @@ class Session:
 
     def _yield_turn(self, pending: Pending, had: "list[Key]") -> None:
         """The owner had the lock already: another request was on its way, or no object has it."""
+        unknown = self._without_rival(pending, had)
         self._undo(pending)
-        releasing = {
-            Key("lock", one.fields["owner"], name)
-            for one in list(self._table.values())[:-1]
-            if one.operation == "lock.release"
-            for name in one.fields["names"]
-        }
-        unknown = [key for key in had if not self._holdings.of(key) and key not in releasing]
         if unknown and pending.form != REENTRANT:
             self._turns.refuse(pending, "held", unknown[0])
         else:
             self._turns.add(pending)
+
+    def _without_rival(self, pending: Pending, keys: "list[Key]") -> "list[Key]":
+        """Returns the keys for which no other call of this client explains that the owner has the lock."""
+        others = [one for one in self._table.values() if one is not pending]
+        releases = [one.fields for one in others if one.operation == "lock.release"]
+        known = {Key("lock", fields["owner"], name) for fields in releases for name in fields["names"]}
+        unknown = [key for key in keys if not self._holdings.of(key) and key not in known]
+        if unknown and pending.unknown_grants < UNKNOWN_GRANTS_MAX:
+            # After a resume, the answer to an earlier grant may come later.
+            pending.unknown_grants += 1
+            asked = {key for one in others if one.form is not None for key in lock_keys(one.fields)}
+            return [key for key in unknown if key not in asked]
+        return unknown
+
+    def _has_met_rival(self, pending: Pending, cause: str) -> bool:
+        """Returns True if a waiting lock request was refused only because another task of its owner got one of its names first."""
+        if pending.form not in (ALONE, CHAIN) or cause not in ("upgrade", "held") or pending.abandoned or not pending.fields["waitMs"]:
+            return False
+        keys = lock_keys(pending.fields)
+        return len(self._without_rival(pending, keys)) < len(keys)
 
     def _answered(self, identity):
         pending = self._table.pop(identity, None)
@@ -823,13 +840,15 @@ class Session:
             self._on_takeover()
         elif cause == "sessionUnknown" and pending.fields.get("session", self.number) == self.number:
             self._lose("the cluster has no such session any more")
-        elif cause == "busy":
+        elif cause == "busy" and not (pending.operation == "session.begin" and detail.get("field") in ("sessions", "leases")):
             self._answers[self._line.address] = cause
             self._busy.append((time.monotonic() + BUSY_PAUSE_S, identity))
         elif cause == "staleRequest" and pending.reissues < REISSUES_MAX:
             self._reissue(identity, pending)
         elif cause == "levelTooLow" and self._confirmations.unload(pending):
             self._enter(self._answered(identity))
+        elif self._has_met_rival(pending, cause):
+            self._turns.add(self._answered(identity))
         else:
             self._answered(identity)
             if cause not in _contract.NODE_CAUSES and not pending.is_detached:
@@ -850,7 +869,7 @@ class Session:
     def _on_bind_refusal(self, cause, detail):
         if self._before is not None:
             self._on_farewell(cause)
-        elif cause in MOVED or cause == "busy":
+        elif cause in MOVED or (cause == "busy" and detail.get("field") != "sessions"):
             self._drop(cause)
         elif cause == "sessionUnknown":
             self._lose("the cluster has no such session any more")

@@ -1,4 +1,4 @@
-"""The locks that are not re-entrant, by the thread or task that has taken them.
+"""The locks that each thread or task holds.
 
 The cluster knows owners, and not their tasks. To tell a deadlock from two tasks that take one lock each, it needs to know inside
 which locks a request waits.
@@ -7,35 +7,69 @@ which locks a request waits.
 from __future__ import annotations
 
 from contextvars import ContextVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from ._holdings import Holding
+from ._steps import Future, Steps
+
+if TYPE_CHECKING:
+    from ._session import Session
 
 WITHIN_MAX = 64
+INSIDE_MAX = 1_000
+# The limit on the characters of all names of a request that has `inside`. With more, the request might not fit into a frame.
+NAMES_LENGTH_MAX = 160_000
+# The time that a thread gets between the return of `lock` and the start of its `with` block.
+ENTER_S = 0.1
+# The wait after which a task that was started inside a block counts as a part of that block. The cluster has the same limit.
+OVERDUE_MS = 10_000
 
-# A new task of asyncio gets a copy of the context, so each entry names its task. The innermost lock is the last.
-_taken: ContextVar[tuple[tuple[object, str, Holding], ...]] = ContextVar("tranca_task_locks", default=())
+
+class _Taken(NamedTuple):
+    task: object
+    owner: str
+    holding: Holding
+    # True for a lock that `async with` has asked for. The cluster counts a request as within it only if the request names it.
+    is_scoped: bool
+
+
+# True while `async with` awaits a call, whose result is then certainly used as a block.
+is_entering: ContextVar[bool] = ContextVar("tranca_is_entering", default=False)
+# The locks that are not re-entrant, with the innermost last. A new task of asyncio gets a copy, so each entry names its task.
+_taken: ContextVar[tuple[_Taken, ...]] = ContextVar("tranca_task_locks", default=())
+# The lock names of all blocks around the running code, each with a future that is done when its block has ended.
+_blocks: ContextVar[tuple[tuple[Future, list[str]], ...]] = ContextVar("tranca_lock_blocks", default=())
 # The locks of asyncio that no `async with` has entered, each with its owner. `wait_for` and `gather` hide which task holds them.
 _plain: dict[Holding, str] = {}
 
 
-def remember(task: object, owner: str, holding: Holding) -> None:
-    """The task has got the lock."""
-    _name(task, owner, holding)
-    if not isinstance(task, int):
+def remember(task: object, owner: str, holding: Holding, is_block: bool) -> None:
+    """Records that the task has got a lock that is not re-entrant."""
+    is_async = not isinstance(task, int)
+    _name(_Taken(task, owner, holding, is_async and is_block))
+    if is_async and not is_block:
         _plain[holding] = owner
         holding.end.listen(lambda: _plain.pop(holding, None))
 
 
-def enter(task: object, holding: Holding) -> None:
+def enter(task: object, holding: Holding, names: list[str]) -> None:
     """The task begins the block of the lock, so it is the holder."""
+    if holding.entered is not None:
+        holding.entered.settle()
     if (owner := _plain.pop(holding, None)) is not None:
-        _name(task, owner, holding)
+        _name(_Taken(task, owner, holding, False))
+    enter_block(holding.end, names)
+
+
+def enter_block(end: Future, names: list[str]) -> None:
+    """Records that the running code is inside the locks with these names, until `end` is done."""
+    _blocks.set((*(block for block in _blocks.get() if not block[0].is_done), (end, names))[-INSIDE_MAX:])
 
 
 def within_of(task: object, owner: str, is_of_task: bool) -> list[int | None] | None:
     """The field `within` of a request of this task. An empty list says that it certainly holds nothing, and None says nothing."""
-    around = [(taker, holding) for taker, name, holding in _taken.get() if name == owner and not holding.end.is_done]
-    if tokens := [holding.token for taker, holding in around if taker == task]:
+    around = [one for one in _taken.get() if one.owner == owner and not one.holding.end.is_done]
+    if tokens := [one.holding.token for one in around if one.task == task]:
         return tokens
     if isinstance(task, int):
         return [] if is_of_task else None
@@ -43,6 +77,34 @@ def within_of(task: object, owner: str, is_of_task: bool) -> list[int | None] | 
     return None if around or owner in list(_plain.values()) else []
 
 
-def _name(task: object, owner: str, holding: Holding) -> None:
-    held = [entry for entry in _taken.get() if not entry[2].end.is_done and entry[2] is not holding]
-    _taken.set((*held, (task, owner, holding))[-WITHIN_MAX:])
+def inherited_of(task: object, owner: str) -> list[int | None]:
+    """Returns the tokens of the locks in whose `async with` blocks this task of asyncio was started, and that are still held."""
+    around = [one for one in _taken.get() if one.owner == owner and not one.holding.end.is_done]
+    return [one.holding.token for one in around if one.is_scoped and one.task != task]
+
+
+def inside_of(wanted: list[str]) -> list[str] | None:
+    """Returns the field `inside` of a request for the `wanted` names, or None if the request has no space for the field."""
+    inside = list(dict.fromkeys(name for end, names in _blocks.get() if not end.is_done for name in names))[-INSIDE_MAX:]
+    return inside if sum(map(len, [*wanted, *inside])) <= NAMES_LENGTH_MAX else None
+
+
+def has_lock_without_block(session: Session, owner: str, thread: object) -> Steps[bool]:
+    """Returns True if a thread has taken a re-entrant lock for the owner without `with`. Any thread may continue the work under such a
+    lock, so no request of the owner can say inside which locks it waits."""
+    for holding in session._holdings.of_owner(owner):
+        entered = holding.entered
+        if entered is None or entered.is_done or holding.end.is_done:
+            continue
+        # The other thread may be about to enter its block. A program that also takes locks without `with` waits only once.
+        if holding.thread != thread and not session.has_locks_without_block:
+            yield entered, ENTER_S
+        if not entered.is_done:
+            session.has_locks_without_block = True
+            return True
+    return False
+
+
+def _name(taken: _Taken) -> None:
+    held = [one for one in _taken.get() if not one.holding.end.is_done and one.holding is not taken.holding]
+    _taken.set((*held, taken)[-WITHIN_MAX:])

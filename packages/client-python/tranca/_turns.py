@@ -16,6 +16,8 @@ from ._real_time import time
 from .errors import Refused
 
 REENTRANT, ALONE, CHAIN = "reentrant", "alone", "chain"
+# The interval at which a waiting call that holds other locks checks whether it may pass the calls ahead of it.
+PASS_S = 1.0
 OWN_LOCK = ": the same owner holds or awaits this lock, in this task or another, and one of the calls is not re-entrant"
 
 
@@ -29,6 +31,8 @@ class Turns:
         self._changed: dict[Key, None] = {}
         self._lists: set[Pending] = set()
         self._next_deadline = math.inf
+        # The time of the next check of each call that holds other locks, with the earliest first.
+        self._checks: dict[Pending, float] = {}
 
     def add(self, pending: Pending) -> None:
         """A request that is added again keeps its place and its deadline."""
@@ -39,6 +43,8 @@ class Turns:
             self._queues.setdefault(key, {})[pending] = None
         if len(pending.fields["locks"]) > 1:
             self._lists.add(pending)
+        if pending.fields.get("inside") or pending.fields.get("within"):
+            self._check_later(pending)
         pending.identity = pending.sent = pending.first_sent = None
         self._next_deadline = min(self._next_deadline, self._deadlines[pending])
         for key in lock_keys(pending.fields):
@@ -48,6 +54,7 @@ class Turns:
         if self._deadlines.pop(pending, None) is None:
             return
         self._lists.discard(pending)
+        self._checks.pop(pending, None)
         for key in dict.fromkeys(lock_keys(pending.fields)):
             del self._queues[key][pending]
             if not self._queues[key]:
@@ -66,7 +73,7 @@ class Turns:
     @property
     def due(self) -> float:
         """When `advance` has something to do."""
-        return 0.0 if self._changed else self._next_deadline
+        return 0.0 if self._changed else min(self._next_deadline, next(iter(self._checks.values()), math.inf))
 
     def advance(self) -> Iterator[Pending]:
         """Gives the requests whose turn has come, with the rest of their wait. Refuses those whose wait is over."""
@@ -79,6 +86,7 @@ class Turns:
             for owner in owners & {one.fields["owner"] for one in self._lists}:
                 yield from map(self._with_rest, self._passers(owner))
         now = time.monotonic()
+        yield from map(self._with_rest, self._late_passers(now))
         if now >= self._next_deadline:
             waiting = {one: deadline for one, deadline in self._deadlines.items() if one.identity is None}
             for pending, deadline in waiting.items():
@@ -110,6 +118,21 @@ class Turns:
             if any(within is None or not holding.is_alone or holding.token in within for holding in awaited):
                 sent.update(lock_keys(pending.fields))
                 yield pending
+
+    def _late_passers(self, now: float) -> Iterator[Pending]:
+        """Returns the calls that hold other locks, and after `PASS_S` still wait only for calls ahead of them. Those calls may wait
+        in the cluster for one of these other locks."""
+        for pending in list(takewhile(lambda one: self._checks[one] <= now, self._checks)):
+            if pending.identity is None and self._holders(pending):
+                self._check_later(pending)
+                continue
+            del self._checks[pending]
+            if pending.identity is None:
+                yield pending
+
+    def _check_later(self, pending: Pending) -> None:
+        self._checks.pop(pending, None)
+        self._checks[pending] = time.monotonic() + PASS_S
 
     def _holders(self, pending: Pending) -> list[Holding]:
         held = (holding for key in lock_keys(pending.fields) for holding in self._holdings_of(key))

@@ -36,6 +36,7 @@ ALWAYS_FIT = frozenset(
         "lock.release",
         "owner.release",
         "request.cancel",
+        "seat.release",
         "semaphore.release",
         "sequence.confirm",
         "sequence.link",

@@ -2,8 +2,8 @@
 
     from tranca import aio
 
-    async with aio.connect("10.0.0.1:5555", namespace="producao") as tranca:
-        async with tranca.owner("maria").lock("SA1000001") as lock:
+    async with aio.Connector("10.0.0.1:5555", namespace="producao") as tranca:
+        async with tranca.lock("SA1000001") as lock:
             await save(record, fence=lock.token)
 
 A task that is canceled leaves the queue, and holds nothing. The session has a thread, so a busy loop does not lose it.
@@ -19,6 +19,7 @@ from typing import Any
 
 from ._loop_wait import wait_in_loop
 from ._steps import Steps
+from ._task_locks import is_entering
 from ._threads import log
 from .client import Client
 from .connector import BaseConnector
@@ -57,7 +58,11 @@ class Call(Coroutine[Any, Any, Any]):
         """Without it, `with` would not reach the error of `__enter__`."""
 
     async def __aenter__(self) -> Any:
-        self._block = await self._coroutine
+        is_entering.set(True)
+        try:
+            self._block = await self._coroutine
+        finally:
+            is_entering.set(False)
         return await self._block.__aenter__()
 
     async def __aexit__(self, *error: Any) -> None:
@@ -94,7 +99,7 @@ def connect(addresses: str | Iterable[str], namespace: str, **options: Any) -> C
 
 
 class Connector(BaseConnector):
-    """As `tranca.Connector`: each call is awaited, except `owner`, `lock_lease` and `numbers`."""
+    """As `tranca.Connector`: each call is awaited, except `owner`, `seat`, `lock_lease` and `numbers`. `lock` needs `async with`."""
 
     _runner = _Asyncio()
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 from ._databases import Databases
@@ -18,7 +20,9 @@ from .client import Client
 from .database import Numbers
 from .errors import SessionLost
 from .lock_lease import LockLease
-from .owner import Owner
+from .owner import WAIT_FOREVER, Owner, full_names
+from .seat import Seat
+from .task_lock import TaskLock
 
 # A call that waits for a session looks this often whether the gateway grants licenses.
 LOOK_S = 0.05
@@ -57,6 +61,42 @@ class BaseConnector(Block):
         """A user or thread. Each of its calls uses the session of that moment, also after a fork."""
         return _ConnectorOwner(self, name)
 
+    def lock(
+        self,
+        names: str | Iterable[str],
+        *,
+        user: str = "",
+        mode: str = "exclusive",
+        wait_ms: float = WAIT_FOREVER,
+        priority: int = 0,
+        company: str | None = None,
+        branch: str | None = None,
+    ) -> TaskLock:
+        """A lock for the block of `with` or `async with`. The call alone takes nothing.
+
+        The block excludes every other thread and task, also in this process. Only blocks that are nested in it get its names again,
+        including those of asyncio tasks that it starts, until it ends. `user` is shown in the monitor. The other arguments are
+        those of `Owner.lock`."""
+        return TaskLock(self, full_names(names, company, branch), user, mode, wait_ms, priority)
+
+    def seat(
+        self,
+        what: int | str | None = None,
+        *,
+        user: str,
+        group: str = "",
+        company: str = "",
+        host: str = "",
+        module: int | None = None,
+        about: dict[str, Any] | None = None,
+    ) -> Seat:
+        """Names the license of a user for a product (its number), a feature (text) or a `module`. The object alone takes nothing.
+
+        All arguments but `about` identify the seat, so the sign-out needs the same values as the sign-in."""
+        wanted = {"product" if isinstance(what, int) else "feature": what, "module": module}
+        identity = {name: value for name, value in wanted.items() if value is not None}
+        return Seat(self._ask_granter, self._runner, {**identity, "user": user, "group": group, "company": company, "host": host}, about)
+
     def lock_lease(self, names: str | Iterable[str], key: str | None = None) -> LockLease:
         """As `Client.lock_lease`."""
         return LockLease(self.owner("")._live, self._runner, self.namespace, names, key)
@@ -71,6 +111,9 @@ class BaseConnector(Block):
         """As `Client.request`."""
         client = yield from self._client()
         return (yield from client._session.ask(operation, fields))
+
+    def _ask_granter(self, operation: str, fields: dict[str, Any]) -> Steps[Any]:
+        return (yield from self._listening().with_granter(lambda session: session.ask(operation, fields)))
 
     def _client(self) -> Steps[Client]:
         return (yield from self._listening().sessions.live())
@@ -142,6 +185,8 @@ class _Process:
         self.lock = threading.RLock()
         self.link: _Link | None = None
         self.tables: dict[Any, Table] = {}
+        # The numbers in the names of the owners that `lock` makes.
+        self.tasks = itertools.count(1)
 
 
 class _Link:
@@ -151,6 +196,18 @@ class _Link:
         self.sessions = sessions
         self.databases = Databases(sessions, tables)
         self.gateway = gateway
+
+    def with_granter(self, ask: Callable[[Any], Steps[Any]]) -> Steps[Any]:
+        """Runs `ask` with the session that grants licenses: the one at the cluster, or in an emergency the one at the gateway."""
+        sessions, gateway = self.sessions, self.gateway
+        if gateway is None:
+            return (yield from ask((yield from sessions.live())._session))
+        if sessions.is_connected:
+            # A license ends with a lost session, and a seat may be asked for twice. So the request can be repeated.
+            with suppress(SessionLost):
+                yield from gateway.end_abandoned(sessions.current()._session)
+                return (yield from ask((yield from sessions.live())._session))
+        return (yield from ask((yield from _granter(sessions, gateway))))
 
     def close(self) -> Steps[None]:
         gateway = self.gateway
@@ -175,16 +232,8 @@ class _ConnectorOwner(Owner):
         return (yield from self._connector._client())._session
 
     def _hold(self, operation: str, fields: dict[str, Any], form: str | None = None, session: Any = None) -> Steps[Any]:
-        link = self._connector._listening()
-        if operation != "license.checkout" or link.gateway is None:
-            return (yield from super()._hold(operation, fields, form))
-        if link.sessions.is_connected:
-            # If the session is lost meanwhile, so is whatever it was granted.
-            with suppress(SessionLost):
-                yield from link.gateway.end_abandoned(link.sessions.current()._session)
-                return (yield from super()._hold(operation, fields, form))
-        granter = yield from _granter(link.sessions, link.gateway)
-        return (yield from super()._hold(operation, fields, form, granter))
+        hold = partial(super()._hold, operation, fields, form)
+        return (yield from self._connector._listening().with_granter(hold) if operation == "license.checkout" else hold(session))
 
     def _exit(self, has_failed: bool) -> Steps[None]:
         """Without a session an owner holds nothing there, so a user can sign out during an outage."""

@@ -145,7 +145,7 @@ class Lock(Held):
             own.settle()
 
     def _enter(self) -> Steps[Any]:
-        enter(self._runner.caller(), self._holding)
+        enter(self._runner.caller(), self._holding, self.names)
         return super()._enter()
 
     def _release(self) -> Steps[None]:
@@ -163,6 +163,30 @@ class Lock(Held):
                     self._session.send(self._RELEASE, fields)
                 self._session.send(self._RELEASE, last, self._holding)
             raise
+
+
+class EmptyLock(Lock):
+    """The lock of an empty list of names. It needs no session, and cannot be lost."""
+
+    def __init__(self, runner: Runner) -> None:
+        no_session: Any = None
+        super().__init__(no_session, runner, Holding(), {"names": []}, {"token": 0})
+
+    @property
+    def is_held(self) -> bool:
+        return not self._holding.end.is_done
+
+    @property
+    def loss_reason(self) -> None:
+        return None
+
+    @call
+    def downgrade(self) -> Steps[None]:
+        yield from ()
+
+    def _release(self) -> Steps[None]:
+        self._holding.end.settle(None)
+        yield from ()
 
 
 class Permits(Held):
@@ -274,7 +298,7 @@ class Chain(Block):
             # It would wait for its own caller.
             raise Refused("sequence.reserve", "chainOpen", {"name": outer.names[0]})
         self._lock = _chains[key] = yield from self._take_lock()
-        enter(self._runner.caller(), self._lock._holding)
+        enter(self._runner.caller(), self._lock._holding, self._lock.names)
         try:
             self._number = yield from self._reserve()
         except BaseException as error:

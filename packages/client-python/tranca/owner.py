@@ -3,15 +3,15 @@
 With a client of `tranca.aio`, each call is awaited.
 """
 
-from collections.abc import Callable
-from typing import Any, Optional
+from collections.abc import Callable, Iterable
+from typing import Any, Optional, Union
 
 from ._holdings import Holding
-from ._steps import BLOCKING, Block, Steps, call
-from ._task_locks import remember, within_of
+from ._steps import BLOCKING, Block, Future, Steps, call
+from ._task_locks import OVERDUE_MS, has_lock_without_block, inherited_of, inside_of, is_entering, remember, within_of
 from ._turns import ALONE, CHAIN, REENTRANT
-from .errors import Closed
-from .held import Chain, Code, Grant, Held, Lock, Number, Permits
+from .errors import Closed, Refused
+from .held import Chain, Code, EmptyLock, Grant, Held, Lock, Number, Permits
 from .sequence import Sequence
 
 __all__ = ["WAIT_FOREVER", "Grant", "Held", "Lock", "Number", "Owner", "Permits", "spec"]
@@ -56,38 +56,60 @@ class Owner(Block):
 
     @call
     def lock(self, names, mode="exclusive", wait_ms=WAIT_FOREVER, priority=0, company=None, branch=None, reentrant=True):
-        """One lock or several, all or none. A repeated name counts once. Refused `held` with `wait_ms=0`, `timeout` when the wait
-        is over. With `company` and `branch`, it is a lock of that company or branch.
+        """One lock or several, all or none. A repeated name counts once, and an empty list locks nothing. Refused `held` with
+        `wait_ms=0`, `timeout` when the wait is over. With `company` and `branch`, it is a lock of that company or branch.
 
         An owner that has a lock gets it again at once. With `reentrant=False` it waits like anybody else, and the owner's other
         calls wait for it, so two requests of one user exclude each other."""
         return self._lock(names, mode, wait_ms, priority, company, branch, REENTRANT if reentrant else ALONE)
 
     def _lock(self, names, mode, wait_ms, priority, company, branch, form):
-        names = [names] if isinstance(names, str) else list(names)
-        if company is not None or branch is not None:
-            names = [f"{name}@{(company or '').strip(' ')}/{(branch or '').strip(' ')}" for name in names]
+        names = full_names(names, company, branch)
+        if not names:
+            return EmptyLock(self._runner)
         has_texts, has_wait = all(isinstance(name, str) for name in [self.name, *names]), isinstance(wait_ms, (int, float))
         if has_texts:
             names = list(dict.fromkeys(names))
-        locks = [{"name": name, "mode": mode} for name in names]
         if form == REENTRANT and not (has_texts and (has_wait or wait_ms is None)):
             form = None  # The cluster says what is wrong.
         if form in (ALONE, CHAIN) and not has_texts:
             raise ValueError(f"owner {self.name!r} and names {names!r}: expected texts")
-        if form in (ALONE, CHAIN) and not (names and has_wait):
-            raise ValueError(f"names {names!r} and wait_ms {wait_ms!r}: expected at least one name, and a number")
-        fields = {"locks": locks, "waitMs": wait_ms, "priority": priority}
+        if form in (ALONE, CHAIN) and not has_wait:
+            raise ValueError(f"wait_ms: {wait_ms!r}, expected a number")
         task, is_of_task = self._runner.caller(), form in (ALONE, CHAIN)
+        # A blocking call cannot see whether `with` follows, so each of its locks counts as that of its thread at first.
+        is_thread, is_block = isinstance(task, int), form == CHAIN or is_entering.get()
+        hints = {"ofTask": is_of_task or None, "scoped": is_thread or is_block or None}
+        hints["within"] = within_of(task, self.name, is_of_task)
+        session = yield from self._live()
+        if form is not None and wait_ms and not (yield from has_lock_without_block(session, self.name, task)):
+            inside = inside_of(names)
+            hints["inside"] = inside if inside or hints["scoped"] else None
+        # The block that started this task may not wait for it. So the request names that block only after a long wait.
+        is_child = form is not None and not is_thread and isinstance(wait_ms, int) and wait_ms == WAIT_FOREVER and inherited_of(task, self.name)
+        try:
+            lock = yield from self._request_lock(session, names, mode, OVERDUE_MS if is_child else wait_ms, priority, form, hints)
+        except Refused as refusal:
+            if not is_child or refusal.code != "timeout":
+                raise
+            hints["within"] = [*(hints["within"] or ()), *inherited_of(task, self.name)] or None
+            lock = yield from self._request_lock(session, names, mode, wait_ms, priority, form, hints)
         if is_of_task:
-            fields["ofTask"] = True
-            if isinstance(task, int):
-                fields["scoped"] = True
-        if (within := within_of(task, self.name, is_of_task)) is not None:
-            fields["within"] = within
-        session, holding, result = yield from self._hold("lock.acquire", fields, form)
-        if is_of_task:
-            remember(task, self.name, holding)
+            remember(task, self.name, lock._holding, is_block)
+        elif is_thread:
+            lock._holding.thread, lock._holding.entered = task, Future()
+        return lock
+
+    def _lock_for_block(self, names: list[str], mode: str, wait_ms: float, priority: int, within: list[int]) -> Steps[Lock]:
+        """Takes the names for a block of `Connector.lock`, which keeps track of its own locks."""
+        hints = {"ofTask": True, "scoped": True, "within": within, "inside": inside_of(names) if wait_ms else None}
+        return (yield from self._request_lock((yield from self._live()), names, mode, wait_ms, priority, ALONE, hints))
+
+    def _request_lock(
+        self, session: Any, names: list[str], mode: str, wait_ms: float, priority: int, form: Optional[str], hints: dict[str, Any]
+    ) -> Steps[Lock]:
+        fields = {"locks": [{"name": name, "mode": mode} for name in names], "waitMs": wait_ms, "priority": priority, **hints}
+        _, holding, result = yield from self._hold("lock.acquire", fields, form, session)
         release = {"owner": self.name, "names": names, "token": result.get("token"), "mode": mode}
         return Lock(session, self._runner, holding, release, result)
 
@@ -210,6 +232,14 @@ class Owner(Block):
     def _block(self, name, count, company, branch, spec, seed, period):
         scope = {"company": company, "branch": branch, "period": period}
         return self._ask("sequence.next", name=name, scope=scope, count=count, spec=spec, seedIfAbsent=seed)
+
+
+def full_names(names: Union[str, Iterable[str]], company: Optional[str], branch: Optional[str]) -> list[str]:
+    """Returns the lock names as the cluster has them. A lock of one company or branch is `NAME@COMPANY/BRANCH`."""
+    names = [names] if isinstance(names, str) else list(names)
+    if company is None and branch is None:
+        return names
+    return [f"{name}@{(company or '').strip(' ')}/{(branch or '').strip(' ')}" for name in names]
 
 
 def spec(kind="gapless", digits="decimal", width=9, start=None, **more):

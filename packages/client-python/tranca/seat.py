@@ -1,0 +1,61 @@
+"""A license that belongs to a user's name for a time. Any process takes, renews or ends it, and it outlives the process."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from ._steps import Runner, Steps, call
+
+DURATION_MIN_MS = 1_000
+DURATION_MAX_MS = 604_800_000
+
+Fields = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class SeatGrant:
+    """The result of `Seat.acquire`. `is_new` is False if the user had the seat already. The other fields are those of the
+    operation `license.checkout`."""
+
+    is_new: bool
+    grant: int
+    product: int
+    status: str
+    units: int
+    unit: int
+    token: int
+
+    @property
+    def is_emergency(self) -> bool:
+        """True if the emergency gateway has granted the seat without the cluster, and so without counting it."""
+        return self.grant == 0
+
+
+class Seat:
+    """The result of `Connector.seat`. Objects with the same arguments are the same seat, in every process."""
+
+    def __init__(self, ask: Callable[[str, Fields], Steps[Fields]], runner: Runner, identity: Fields, about: Fields | None) -> None:
+        self._ask = ask
+        self._runner = runner
+        self._identity = identity
+        self._about = about
+
+    @call
+    def acquire(self, duration_ms: float) -> Steps[SeatGrant]:
+        """Takes the seat, or keeps the one that the user has. The seat then ends `duration_ms` from now: 1 s to 7 days.
+
+        The call costs one request, and waits in no queue. Its refusals are those of `Owner.license`. After another error, or a
+        cancelation, the seat may be held."""
+        if not isinstance(duration_ms, (int, float)) or not DURATION_MIN_MS <= duration_ms <= DURATION_MAX_MS:
+            raise ValueError(f"duration_ms: {duration_ms!r}, expected {DURATION_MIN_MS} to {DURATION_MAX_MS}")
+        about = {} if self._about is None else {"about": self._about}
+        result = yield from self._ask("seat.acquire", {**self._identity, **about, "durationMs": math.ceil(duration_ms)})
+        return SeatGrant(result["isNew"], *(result[name] for name in ("grant", "product", "status", "units", "unit", "token")))
+
+    @call
+    def release(self) -> Steps[bool]:
+        """Ends the seat. Returns False if the user did not have it."""
+        return bool((yield from self._ask("seat.release", self._identity))["wasHeld"])
