@@ -19,6 +19,12 @@ namespace Tranca
         /// <summary>Two threads that wait for the slim form keep Mono's <c>Environment.Exit</c> from ending.</summary>
         private readonly ManualResetEvent stopped = new ManualResetEvent(false);
 
+        /// <summary>
+        /// True once the runtime shuts down, which is after the handlers of <c>ProcessExit</c>. Mono then aborts each background thread
+        /// once, and waits for its end. A thread that is in a request can survive that abort, so its loops must check this property.
+        /// </summary>
+        internal static bool IsProcessEnding => Environment.HasShutdownStarted;
+
         internal Keeper(Caller caller, Grants grants, TimeSpan pause, Action onLost)
         {
             this.caller = caller;
@@ -34,7 +40,7 @@ namespace Tranca
             Start("tranca-holdings", () =>
             {
                 do Survive(() => grants.Watch.Run(stopped));
-                while (!stopped.WaitOne(LookMs));
+                while (!IsProcessEnding && !stopped.WaitOne(LookMs));
             });
         }
 
@@ -47,7 +53,7 @@ namespace Tranca
         {
             var alive = new Request(HttpMethod.Put, "/v1/sessions/" + caller.Session + "/alive");
             // After an odd answer of something between, the next one may be right.
-            while (WaitHandle.WaitAny(new WaitHandle[] { stopped, woken }, pause) != 0) Survive(() => caller.Send(alive));
+            while (!IsProcessEnding && WaitHandle.WaitAny(new WaitHandle[] { stopped, woken }, pause) != 0) Survive(() => caller.Send(alive));
         }
 
         private void Watch()

@@ -34,7 +34,7 @@ namespace Tranca
         /// <summary>On a thread of its own, because the application may fill the pool.</summary>
         internal void Run(WaitHandle stopped)
         {
-            for (var pauseMs = 0; !stopped.WaitOne(pauseMs);)
+            for (var pauseMs = 0; !Keeper.IsProcessEnding && !stopped.WaitOne(pauseMs);)
             {
                 // A gateway without its cluster could only refuse, and must not be left for that.
                 pauseMs = PauseMs;
