@@ -133,7 +133,7 @@ namespace Tranca
                             var isFresh = Learn(request, answer, sentMs, jumps) && loss == null && LeftMs > 0;
                             if (!isFresh || answer.StatusCode == HttpStatusCode.Accepted) continue;
                             var text = await TextOfAsync(answer).ConfigureAwait(false);
-                            var read = IsPassing(answer.StatusCode) ? null : Read(request, answer, text);
+                            var read = IsPassing(answer.StatusCode) && !IsOverQuota(request, text) ? null : Read(request, answer, text);
                             if (read != null) return read;
                             failure = "answered " + (int)answer.StatusCode + CauseOf(text);
                             retryMs = (int)(answer.Headers.RetryAfter?.Delta?.TotalMilliseconds ?? 0);
@@ -153,6 +153,7 @@ namespace Tranca
                 {
                     if (line != null) gateways.Return(line, failure, leftMs() < PauseMinMs);
                 }
+                if (Keeper.IsProcessEnding) break;
                 failures++;
                 var delayMs = (int)Math.Min(Math.Max(pauseMs, retryMs), leftMs());
                 if (blocks) Thread.Sleep(delayMs);
@@ -311,6 +312,25 @@ namespace Tranca
             return status == HttpStatusCode.BadGateway
                 || status == HttpStatusCode.ServiceUnavailable
                 || status == HttpStatusCode.GatewayTimeout;
+        }
+
+        /// <summary>
+        /// Returns true if a new session was refused because the credential has too many sessions or leases. That refusal has the status
+        /// 503, but another gateway would give the same answer.
+        /// </summary>
+        private static bool IsOverQuota(Request request, string text)
+        {
+            if (!request.OpensSession) return false;
+            try
+            {
+                var problem = Json.Parse(text);
+                var field = problem["field"]?.ToString();
+                return problem["type"]?.ToString() == "busy" && (field == "sessions" || field == "leases");
+            }
+            catch (JsonException)
+            {
+                return false;
+            }
         }
 
         internal static bool IsBreak(Exception error)

@@ -156,15 +156,15 @@ namespace Tranca
         /// <summary>The same, with a function that makes a new connection, open or not. The library disposes of it.</summary>
         public Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
         {
-            return NumbersAsync(caller, connect, onError);
+            return NumbersAsync(caller, Owner(Numbers.OwnerName), connect, onError);
         }
 
-        internal static async Task<Numbers> NumbersAsync(ICaller caller, Func<DbConnection> connect, Action<Exception> onError)
+        internal static async Task<Numbers> NumbersAsync(ICaller caller, Owner owner, Func<DbConnection> connect, Action<Exception> onError)
         {
             onError = onError ?? (error => Trace.TraceInformation("Tranca: a number is settled later: {0}", error.Message));
             var log = Settler.Harmless(onError);
             var check = new TableCheck(caller, log);
-            var numbers = new Numbers(caller, await NumberTable.OpenAsync(connect, check).ConfigureAwait(false), check, log);
+            var numbers = new Numbers(caller, owner, await NumberTable.OpenAsync(connect, check).ConfigureAwait(false), check, log);
             await numbers.WaitForFirstRoundAsync().ConfigureAwait(false);
             return numbers;
         }

@@ -27,6 +27,13 @@ namespace Tranca
         /// </summary>
         public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(30);
 
+        /// <summary>
+        /// If true, calls of a <see cref="Connector"/> fail at once with <c>unreachable</c> while the cluster is known to be down, so
+        /// that an outage does not fill the application's workers. That state lasts from the moment at which one call has waited the
+        /// whole <see cref="Patience"/> until a session opens. While the gateway is in emergency mode, only licenses and seats work.
+        /// </summary>
+        public bool FailFast { get; set; }
+
         /// <summary>The language of refusals: <c>pt-BR</c> or <c>en</c>.</summary>
         public string Language { get; set; } = "pt-BR";
 

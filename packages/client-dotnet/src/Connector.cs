@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Data.Common;
 using System.Threading;
 using System.Threading.Tasks;
@@ -17,6 +18,7 @@ namespace Tranca
     {
         private readonly Sessions sessions;
         private readonly string @namespace;
+        private readonly TaskLocker locker;
 
         /// <param name="gateways">Addresses of one or several nodes, with commas between them.</param>
         /// <param name="namespace">Names of locks and sequences are apart in each namespace.</param>
@@ -25,6 +27,7 @@ namespace Tranca
         {
             this.@namespace = @namespace;
             sessions = new Sessions(gateways, @namespace, options ?? new ClientOptions(), () => Lost?.Invoke(this, EventArgs.Empty));
+            locker = new TaskLocker(sessions);
         }
 
         /// <summary>Raised for each lost session, from a thread of its own. The connector opens a new one.</summary>
@@ -32,6 +35,65 @@ namespace Tranca
 
         /// <summary>A session is open, and its gateway is in no emergency.</summary>
         public bool IsConnected => sessions.Open?.Caller.IsAlone == false;
+
+        /// <summary>Returns the seat of a user: a license that belongs to the user's name for a time. The object alone takes nothing.</summary>
+        public Seat Seat(int product, string user, string group = "", string company = "")
+        {
+            return Seat(new { product, user, group, company });
+        }
+
+        /// <summary>Returns a seat with any fields of <c>seat.acquire</c>, such as <c>new { feature = "fiscal", user }</c>.</summary>
+        public Seat Seat(object fields)
+        {
+            return new Seat(sessions, fields);
+        }
+
+        /// <summary>
+        /// Runs the work under a lock, and returns the work's result. Every other task waits, also in this process. Only
+        /// calls that are nested in the work get the lock again. If the lock was lost meanwhile, the call throws after the work.
+        /// </summary>
+        /// <param name="name">The name of the lock. <see cref="Tranca.Owner.Scoped"/> makes a name for one company and branch.</param>
+        /// <param name="work">The work. Put a database transaction inside it, so that the next holder sees the committed rows.</param>
+        /// <param name="user">The user whom the monitor shows as the holder. A nested call keeps the user of the outer call.</param>
+        /// <param name="wait">After this time the call is refused with <c>timeout</c>; with zero, at once with <c>held</c>. Null: no limit.</param>
+        /// <param name="shared">If true, other shared holders work at the same time. A nested exclusive call is refused with <c>upgrade</c>.</param>
+        /// <param name="cancellationToken">Cancels the wait for the lock, and not the work.</param>
+        public Task<T> WithLockAsync<T>(
+            string name, Func<LockScope, Task<T>> work, string user = null, TimeSpan? wait = null, bool shared = false,
+            CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken);
+        }
+
+        /// <summary>Runs work without a result under a lock.</summary>
+        public Task WithLockAsync(
+            string name, Func<LockScope, Task> work, string user = null, TimeSpan? wait = null, bool shared = false,
+            CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken);
+        }
+
+        /// <summary>Runs the work under several locks, which it takes all at once. An empty list locks nothing.</summary>
+        public Task<T> WithLockAsync<T>(
+            IEnumerable<string> names, Func<LockScope, Task<T>> work, string user = null, TimeSpan? wait = null, bool shared = false,
+            CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return locker.RunAsync(names, work, user, wait, shared, cancellationToken);
+        }
+
+        /// <summary>Runs work without a result under several locks.</summary>
+        public Task WithLockAsync(
+            IEnumerable<string> names, Func<LockScope, Task> work, string user = null, TimeSpan? wait = null, bool shared = false,
+            CancellationToken cancellationToken = default(CancellationToken))
+        {
+            if (work == null) throw new ArgumentNullException(nameof(work));
+            Func<LockScope, Task<bool>> withResult = async scope =>
+            {
+                await work(scope).ConfigureAwait(false);
+                return true;
+            };
+            return locker.RunAsync(names, withResult, user, wait, shared, cancellationToken);
+        }
 
         /// <summary>A user or a thread. Each of its calls uses the session of that moment.</summary>
         public Owner Owner(string name)
@@ -62,7 +124,7 @@ namespace Tranca
         /// <summary>The same, with a function that makes a new connection, open or not. The library disposes of it.</summary>
         public Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
         {
-            return Client.NumbersAsync(sessions, connect, onError);
+            return Client.NumbersAsync(sessions, Owner(Numbers.OwnerName), connect, onError);
         }
 
         /// <summary>The session of the moment, for example for <c>GetAsync</c>. Do not keep it, and do not close it.</summary>

@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>The numbers of one call of <see cref="Numbers.DrawManyAsync"/>. They are verified and settled together.</summary>
+    /// <summary>The numbers of one call of <c>Numbers.DrawManyAsync</c>. They are verified and settled together.</summary>
     public sealed class DrawnNumbers : IReadOnlyList<DrawnNumbers.Entry>
     {
         private readonly List<Entry> entries;

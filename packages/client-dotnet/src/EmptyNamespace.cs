@@ -1,5 +1,7 @@
 using System;
-using System.Diagnostics;
+using System.Collections.Generic;
+using System.Globalization;
+using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
@@ -11,32 +13,84 @@ namespace Tranca
     /// var empty = new EmptyNamespace();
     /// var tranca = new Connector(empty.Gateway, empty.Name);
     /// </code></example>
-    public sealed class EmptyNamespace
+    public sealed class EmptyNamespace : IDisposable
     {
-        private const string Command = "tranca dev --temporary";
-        private static readonly Lazy<string> MemberGateway = new Lazy<string>(StartMember);
-        // The member runs while its input is open, so this object must not be collected.
-        private static Process member;
+        private const int OwnMembersMax = 8;
+        private static readonly Lazy<TemporaryMember> Shared = new Lazy<TemporaryMember>(() => new TemporaryMember());
+        /// <summary>The running members that belong to one namespace each. The list keeps them from the garbage collector.</summary>
+        private static readonly List<TemporaryMember> OwnMembers = new List<TemporaryMember>();
+
+        /// <summary>The member that belongs to this namespace alone; null if the namespace is on the shared member.</summary>
+        private readonly TemporaryMember own;
 
         /// <summary>The address of the member's gateway.</summary>
-        public string Gateway { get; } = MemberGateway.Value;
+        public string Gateway => (own ?? Shared.Value).Gateway;
 
         /// <summary>The name of the namespace.</summary>
         public string Name { get; } = "test-" + Guid.NewGuid();
 
-        private static string StartMember()
+        /// <summary>Makes a namespace on the member that all tests of this process share.</summary>
+        public EmptyNamespace() : this(null, null)
         {
-            // On Windows, the command is a script for the shell.
-            var start = Environment.OSVersion.Platform == PlatformID.Win32NT
-                ? new ProcessStartInfo("cmd", "/c " + Command)
-                : new ProcessStartInfo("sh", "-c \"" + Command + "\"");
-            start.UseShellExecute = false;
-            start.RedirectStandardInput = start.RedirectStandardOutput = true;
-            member = Process.Start(start);
-            var line = member.StandardOutput.ReadLine();
-            if (line != null) return (string)Json.Parse(line)["http"];
-            const string cure = "expected the command tranca on the PATH. If it is there, it has printed the reason";
-            throw new TrancaException("unreachable", Command + " did not start: " + cure);
+        }
+
+        /// <summary>
+        /// Makes a namespace with settings. Units and the date belong to a whole cluster, so each such namespace starts a separate
+        /// member, which takes a few seconds. <see cref="Dispose"/> ends that member, and at most eight may run at once.
+        /// </summary>
+        /// <param name="products">The units of each product id, in place of the sample product.</param>
+        /// <param name="date">The day from which sequences take their periods. Timeouts, leases and seats keep real time.</param>
+        /// <exception cref="TrancaException"><c>invalid</c>; <c>levelTooLow</c> if the command <c>tranca</c> is too old.</exception>
+        public EmptyNamespace(IDictionary<int, int> products = null, DateTime? date = null)
+        {
+            if (products == null && date == null)
+            {
+                GC.KeepAlive(Shared.Value);
+                return;
+            }
+            lock (OwnMembers)
+            {
+                if (OwnMembers.Count == OwnMembersMax)
+                {
+                    throw new TrancaException("invalid", OwnMembersMax + " namespaces with settings are open: dispose of the earlier ones.");
+                }
+                OwnMembers.Add(own = new TemporaryMember());
+            }
+            try
+            {
+                var settings = new JObject();
+                if (products != null) settings["products"] = Json.From(products);
+                if (date != null) settings["date"] = DayOf(date.Value);
+                own.Apply(settings);
+            }
+            catch
+            {
+                Dispose();
+                throw;
+            }
+        }
+
+        /// <summary>Moves the day from which sequences take their periods, in either direction.</summary>
+        /// <exception cref="InvalidOperationException">The namespace was made without products and without a date.</exception>
+        public void SetDate(DateTime date)
+        {
+            if (own == null) throw new InvalidOperationException("The shared member keeps the real date: use new EmptyNamespace(date: ...).");
+            own.Apply(new JObject { ["date"] = DayOf(date) });
+        }
+
+        /// <summary>Ends the member of a namespace with settings. The shared member keeps running.</summary>
+        public void Dispose()
+        {
+            lock (OwnMembers)
+            {
+                if (!OwnMembers.Remove(own)) return;
+            }
+            own.Stop();
+        }
+
+        private static string DayOf(DateTime date)
+        {
+            return date.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -10,6 +11,7 @@ namespace Tranca
     public sealed partial class Held : IDisposable
     {
         private readonly Owner owner;
+        /// <summary>Null for the lock of an empty list of names, which needs no session.</summary>
         private readonly Grants grants;
         private readonly Holding holding;
         private readonly string operation;
@@ -28,16 +30,20 @@ namespace Tranca
         public JObject Result { get; }
 
         /// <summary>False once it is given back or lost, and while the session is not sure, as after a sleep of the machine.</summary>
-        public bool IsHeld => grants.Holdings.IsHeld(holding);
+        public bool IsHeld => grants?.Holdings.IsHeld(holding) ?? holding.IsOpen;
 
         /// <summary>Canceled at once when it is lost, not when it is given back. Pass it to the work.</summary>
-        public CancellationToken Lost => grants.Holdings.TokenOf(holding);
+        public CancellationToken Lost => grants?.Holdings.TokenOf(holding) ?? CancellationToken.None;
 
         /// <summary>
         /// <c>forced</c>, <c>idle</c>, <c>excluded</c>, <c>expired</c>, <c>ownerReleased</c>, <c>sessionLost</c>, <c>closed</c>
         /// or <c>unknown</c>. Null: it is not lost.
         /// </summary>
         public string LossReason => holding.LossReason;
+
+        internal Holding Holding => holding;
+
+        internal IEnumerable<string> Names => holding.Entries.Keys;
 
         /// <summary><paramref name="operation"/> has asked for it with the fields <paramref name="asked"/>.</summary>
         internal Held(Owner owner, Grants grants, Holding holding, string operation, JObject asked, JObject result)
@@ -51,6 +57,14 @@ namespace Tranca
             fields = Undo.FieldsOf(operation, asked, result);
         }
 
+        /// <summary>Returns the lock of an empty list of names. It holds nothing, and sends no request.</summary>
+        internal static Held Nothing(Owner owner)
+        {
+            var asked = new JObject { ["locks"] = new JArray() };
+            var result = new JObject { ["token"] = 0, ["counts"] = new JArray() };
+            return new Held(owner, null, Holding.Of("lock.acquire", owner.Name, asked, result, 0), "lock.acquire", asked, result);
+        }
+
         /// <summary>
         /// An exclusive lock becomes shared: others read as well, and nobody gets in between. The name stays exclusive while the
         /// owner has another exclusive lock on it.
@@ -58,6 +72,7 @@ namespace Tranca
         public Task DowngradeAsync()
         {
             if (operation != "lock.acquire") throw new InvalidOperationException("Only a lock can be downgraded.");
+            if (grants == null) return Task.CompletedTask;
             lock (fields) return downgrading = DowngradeAfterAsync(downgrading, holding.IsGivenBack);
         }
 
@@ -94,7 +109,19 @@ namespace Tranca
 
         internal bool IsOf(Owner other, string name)
         {
-            return IsOf(other) && holding.Entries.ContainsKey(name);
+            return IsOf(other) && Has(name);
+        }
+
+        internal bool Has(string name)
+        {
+            return holding.Entries.ContainsKey(name);
+        }
+
+        /// <summary>Throws the error that a release would throw if the lock is lost.</summary>
+        internal void ThrowIfLost()
+        {
+            if (LossReason == null) return;
+            throw grants.Holdings.EndError ?? RefusedException.Local("notHolder", "'" + Names.First() + "' was lost before: " + LossReason);
         }
 
         private async Task DowngradeAfterAsync(Task before, bool isGivenBack)
@@ -121,6 +148,7 @@ namespace Tranca
 
         private async Task GiveBackAsync(bool blocks)
         {
+            if (grants == null) holding.IsGivenBack = holding.IsReleased = true;
             if (holding.IsReleased) return;
             grants.Holdings.GiveBack(holding);
             try

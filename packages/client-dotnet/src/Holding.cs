@@ -14,6 +14,8 @@ namespace Tranca
         internal long Token;
         /// <summary>A lock that re-entrant calls of its owner do not enter.</summary>
         internal bool IsAlone;
+        /// <summary>True for a lock that a re-entrant call has returned to its caller.</summary>
+        internal bool IsReentrant;
         /// <summary>By <see cref="Deadline.ElapsedMs"/>.</summary>
         internal long ExpiresMs = long.MaxValue;
         /// <summary>From the call that gives it back.</summary>

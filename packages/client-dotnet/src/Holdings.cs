@@ -22,6 +22,10 @@ namespace Tranca
         internal LockForm Form;
         /// <summary>The tokens of the locks that its task holds; null: it does not wait.</summary>
         internal long[] Within;
+        /// <summary>True if the call was sent before, and collided with another call of its owner.</summary>
+        internal bool IsRepeated;
+        /// <summary>True if another grant or call of the owner, for one of these names, has ended since this turn began.</summary>
+        internal bool HasOutlivedRival;
         internal readonly TaskCompletionSource<bool> Begun = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
@@ -132,6 +136,7 @@ namespace Tranca
                     var key = Tuple.Create(holding.Kind, holding.Owner, one);
                     if (table.TryGetValue(key, out var same) && same.Remove(holding) && same.Count == 0) table.Remove(key);
                 }
+                if (holding.Kind == "lock") NoteEndOfRival(holding.Owner, holding.Entries.Keys);
                 BeginTurns(holding.Owner);
             }
         }
@@ -197,17 +202,49 @@ namespace Tranca
         }
 
         /// <summary>End it with <see cref="Leave"/>, once its grant is added.</summary>
-        internal Turn Queue(string owner, string[] names, LockForm form, long[] within, bool isFirst)
+        internal Turn Queue(string owner, string[] names, LockForm form, long[] within)
         {
             var turn = new Turn { Owner = owner, Names = new HashSet<string>(names), Form = form, Within = within };
             lock (table)
             {
                 if (EndError != null) throw EndError;
                 if (!turns.ContainsKey(owner)) turns[owner] = new List<Turn>();
-                turns[owner].Insert(isFirst ? 0 : turns[owner].Count, turn);
+                turns[owner].Add(turn);
                 BeginTurns(owner);
             }
             return turn;
+        }
+
+        /// <summary>Replaces the turn of a call that must wait again. A re-entrant call queues last, and any other call first.</summary>
+        internal Turn Repeat(Turn before)
+        {
+            var turn = new Turn { Owner = before.Owner, Names = before.Names, Form = before.Form, Within = before.Within, IsRepeated = true };
+            lock (table)
+            {
+                if (EndError != null) throw EndError;
+                var queue = turns[turn.Owner];
+                queue.Insert(turn.Form == LockForm.Reentrant ? queue.Count : 0, turn);
+                Leave(before);
+            }
+            return turn;
+        }
+
+        /// <summary>Lets a waiting call pass all other calls of its owner, sent or not, unless a grant of the owner blocks the call.</summary>
+        internal void BeginUnlessHeld(Turn turn)
+        {
+            lock (table)
+            {
+                if (!HoldersOf(turn).Any()) turn.Begun.TrySetResult(true);
+            }
+        }
+
+        /// <summary>
+        /// Returns true if another call of this client may have had one of the turn's names while the turn's request was in flight.
+        /// <paramref name="own"/> is the grant that the request got, or null.
+        /// </summary>
+        internal bool HadRival(Turn turn, Holding own)
+        {
+            lock (table) return turn.HasOutlivedRival || HasSentRival(turn) || HoldersOf(turn).Any(one => one != own);
         }
 
         /// <summary>Whether a re-entrant call must wait. Null: it has no turn, and so comes last.</summary>
@@ -217,6 +254,8 @@ namespace Tranca
             {
                 var isHeld = table.TryGetValue(Tuple.Create("lock", owner, name), out var same);
                 if (isHeld && same.Any(one => one.IsAlone)) return true;
+                // The call may come from the task that holds the name re-entrantly, and would then wait for itself.
+                if (isHeld && same.Any(one => one.IsReentrant && one.IsOpen)) return false;
                 if (!turns.TryGetValue(owner, out var queue)) return false;
                 Func<Turn, bool> bars = one => one.Form == LockForm.Alone && one.Names.Contains(name);
                 // It passes those that wait for a re-entrant holder: it may be that holder's own call.
@@ -224,17 +263,19 @@ namespace Tranca
             }
         }
 
-        /// <summary>Before the turn is left.</summary>
-        internal void KeepAlone(Turn turn, long token)
+        /// <summary>
+        /// Marks a new grant as accepted, unless it is shared with a task that must be excluded. <paramref name="reentered"/> has the
+        /// names that the owner already held. Call this before the turn is left; a re-entrant call may have no turn.
+        /// </summary>
+        internal bool TryKeep(Holding holding, IEnumerable<string> reentered, Turn turn)
         {
+            var form = turn?.Form ?? LockForm.Reentrant;
             lock (table)
             {
-                foreach (var name in turn.Names)
-                {
-                    if (!table.TryGetValue(Tuple.Create("lock", turn.Owner, name), out var same)) continue;
-                    // A re-entrant grant that came in between has the same token. It is being given back.
-                    foreach (var holding in same.Where(one => one.Token == token)) holding.IsAlone = true;
-                }
+                if (reentered.Any(name => form != LockForm.Reentrant || BarsReentry(holding.Owner, name, turn))) return false;
+                holding.IsReentrant = form == LockForm.Reentrant;
+                if (form == LockForm.Alone) KeepAlone(turn, holding.Token);
+                return true;
             }
         }
 
@@ -243,6 +284,7 @@ namespace Tranca
             lock (table)
             {
                 if (turns.TryGetValue(turn.Owner, out var queue) && queue.Remove(turn) && queue.Count == 0) turns.Remove(turn.Owner);
+                if (turn.Begun.Task.IsCompleted) NoteEndOfRival(turn.Owner, turn.Names);
                 BeginTurns(turn.Owner);
             }
         }
@@ -263,6 +305,28 @@ namespace Tranca
             }
         }
 
+        private void KeepAlone(Turn turn, long token)
+        {
+            foreach (var name in turn.Names)
+            {
+                if (!table.TryGetValue(Tuple.Create("lock", turn.Owner, name), out var same)) continue;
+                // A re-entrant grant that came in between has the same token. It is being given back.
+                foreach (var holding in same.Where(one => one.Token == token)) holding.IsAlone = true;
+            }
+        }
+
+        /// <summary>Returns true if another call of the owner has been sent for one of the turn's names.</summary>
+        private bool HasSentRival(Turn turn)
+        {
+            return turns[turn.Owner].Any(other => other != turn && other.Begun.Task.IsCompleted && other.Names.Overlaps(turn.Names));
+        }
+
+        private void NoteEndOfRival(string owner, IEnumerable<string> names)
+        {
+            if (!turns.TryGetValue(owner, out var queue)) return;
+            foreach (var turn in queue.Where(one => one.Begun.Task.IsCompleted && one.Names.Overlaps(names))) turn.HasOutlivedRival = true;
+        }
+
         private bool HasLock(string owner, string name)
         {
             return table.ContainsKey(Tuple.Create("lock", owner, name));
@@ -276,7 +340,7 @@ namespace Tranca
             {
                 var mustWait = turn.Form == LockForm.Reentrant
                     ? turn.Names.Any(name => BarsReentry(owner, name, turn))
-                    : turn.Names.Any(name => wanted.Contains(name) || HasLock(owner, name));
+                    : turn.Names.Any(name => wanted.Contains(name) || HasLock(owner, name)) || (turn.IsRepeated && HasSentRival(turn));
                 if (!mustWait) turn.Begun.TrySetResult(true);
                 wanted.UnionWith(turn.Names);
             }

@@ -18,11 +18,15 @@ namespace Tranca
     /// </summary>
     /// <example><code>
     /// var numbers = await tranca.NumbersAsync(SqlClientFactory.Instance, settings);
-    /// await numbers.TransactionAsync(async (transaction, draw) =>
-    ///     InsertOrder(transaction, (await draw(maria, "orders", width: 6)).Text));
+    /// await numbers.TransactionAsync(async (transaction, _) =>
+    ///     InsertOrder(transaction, (await numbers.DrawAsync(transaction, "orders")).Text));
     /// </code></example>
     public sealed class Numbers : IDisposable
     {
+        /// <summary>The owner that the cluster's lists show for numbers that are drawn without an owner.</summary>
+        internal const string OwnerName = "tranca.numbers";
+
+        private readonly Owner defaultOwner;
         private readonly NumberTable table;
         private readonly Settler settler;
         /// <summary>The transactions that this object has begun and will end, by their connections.</summary>
@@ -30,8 +34,9 @@ namespace Tranca
         /// <summary>The transaction whose work has made this call.</summary>
         private readonly AsyncLocal<Draws> outer = new AsyncLocal<Draws>();
 
-        internal Numbers(ICaller caller, NumberTable table, TableCheck check, Action<Exception> onError)
+        internal Numbers(ICaller caller, Owner defaultOwner, NumberTable table, TableCheck check, Action<Exception> onError)
         {
+            this.defaultOwner = defaultOwner;
             this.table = table;
             settler = new Settler(caller, table, check, onError);
             _ = NumberTable.WithoutContext(settler.RunAsync);
@@ -80,6 +85,37 @@ namespace Tranca
         public Task TransactionAsync(DbConnection connection, Func<DbTransaction, Draw, Task> work, IsolationLevel? isolation = null)
         {
             return TransactionAsync(connection, WithResult(work), isolation);
+        }
+
+        /// <summary>
+        /// Draws the next number of the named sequence. An existing sequence is used with whatever definition it has, and a missing
+        /// sequence is created as gapless with nine digits. <c>TransactionAsync</c> settles the numbers of its transaction. In any other
+        /// transaction, call <see cref="DrawnNumber.VerifyAsync"/> before the COMMIT, and <see cref="DrawnNumber.SettleLater(bool)"/>
+        /// after the end.
+        /// </summary>
+        /// <exception cref="ArgumentException">The transaction is null, or has ended.</exception>
+        public Task<DrawnNumber> DrawAsync(
+            DbTransaction transaction, string sequence, string company = "", string branch = "",
+            CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return DrawAsync(transaction, new Sequence(sequence) { Company = company, Branch = branch }, cancellationToken);
+        }
+
+        /// <summary>
+        /// Draws a number without an owner, for any period and any definition. A <see cref="Sequence.Spec"/> may leave out <c>kind</c>
+        /// and <c>width</c>, which are then gapless and 9.
+        /// </summary>
+        public Task<DrawnNumber> DrawAsync(
+            DbTransaction transaction, Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return DrawAsync(transaction, defaultOwner, Sequence.WithDefaults(sequence), cancellationToken);
+        }
+
+        /// <summary>Draws up to 10,000 numbers without an owner: all or none.</summary>
+        public Task<DrawnNumbers> DrawManyAsync(
+            DbTransaction transaction, Sequence sequence, int count, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return DrawManyAsync(transaction, defaultOwner, Sequence.WithDefaults(sequence), count, cancellationToken);
         }
 
         /// <summary>

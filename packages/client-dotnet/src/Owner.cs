@@ -38,7 +38,7 @@ namespace Tranca
         /// <summary>For requests that any session may send.</summary>
         private ICaller AnySession => (ICaller)sessions ?? caller;
 
-        /// <summary>One lock or several, all or none; waits until they are free. A repeated name counts once.</summary>
+        /// <summary>One lock or several, all or none; waits until they are free. A repeated name counts once. An empty list locks nothing.</summary>
         public Task<Held> LockAsync(params string[] names)
         {
             return LockAsync(Timeout.InfiniteTimeSpan, names);
@@ -74,17 +74,16 @@ namespace Tranca
         public Task<Held> LockAsync(LockOptions options, CancellationToken cancellationToken, params string[] names)
         {
             var form = options.Reentrant ? LockForm.Reentrant : LockForm.Alone;
-            return LockAsync(form, "exclusive", Ms(options.Wait), names, cancellationToken);
+            return LockAsync(form, options.Mode, Ms(options.Wait), names, cancellationToken);
         }
 
         /// <summary>
-        /// Runs the work while it holds the lock. Use it for long work with <c>Reentrant = false</c>: the cluster then knows which
-        /// task holds the lock, and never takes the wait of another task for a deadlock.
+        /// Runs the work while it holds the lock. The request tells the cluster which task holds the lock, so the wait of
+        /// another task of this owner is not taken for a deadlock. A re-entrant lock needs feature level 9 for that.
         /// </summary>
         public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {
-            var form = options.Reentrant ? LockForm.Reentrant : LockForm.Alone;
-            var held = await LockAsync(form, "exclusive", Ms(options.Wait), names, cancellationToken, true);
+            var held = await LockForWorkAsync(options, names, cancellationToken);
             try
             {
                 await work(held).ConfigureAwait(false);
@@ -128,9 +127,13 @@ namespace Tranca
         {
             var fields = Json.From(new { locks = names.Select(name => new { name, mode }), waitMs });
             if (form != LockForm.Reentrant) fields["ofTask"] = true;
-            if (form == LockForm.Chain || (form == LockForm.Alone && isScoped)) fields["scoped"] = true;
+            isScoped |= form == LockForm.Chain;
+            if (isScoped) fields["scoped"] = true;
             var within = TaskLocks.TokensOf(this);
             if (within.Length > 0) fields["within"] = new JArray(within);
+            if (waitMs == 0) return fields;
+            var inside = TaskLocks.Names(names.Length);
+            if (isScoped || inside.Length > 0) fields["inside"] = new JArray(inside);
             return fields;
         }
 

@@ -192,11 +192,22 @@ namespace Tranca
             asked["seedIfAbsent"] = sequence.StartAfter;
             var spec = sequence.Spec ?? (sequence.Width == null ? null : new { kind, width = sequence.Width });
             if (spec != null) asked["spec"] = Json.From(spec);
+            var mayCreate = sequence.IsCreatedByDefault;
             while (true)
             {
                 try
                 {
                     return await CommandAsync("sequence." + verb, path, asked, cancellation).ConfigureAwait(false);
+                }
+                catch (RefusedException refusal) when (refusal.Code == "unknownSequence" && mayCreate)
+                {
+                    mayCreate = false;
+                    asked["spec"] = Sequence.DefaultSpec();
+                }
+                catch (RefusedException refusal) when (refusal.Code == "definitionDiffers" && sequence.IsCreatedByDefault)
+                {
+                    // Another program has defined the sequence between the two requests, so use that definition.
+                    if (!asked.Remove("spec")) throw;
                 }
                 catch (RefusedException refusal) when (refusal.Code == "definitionDiffers" && sequence.Spec == null)
                 {

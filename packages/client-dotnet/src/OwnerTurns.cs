@@ -11,12 +11,27 @@ namespace Tranca
     {
         /// <summary>So often the owner may have the lock without an object, as after <c>RequestAsync</c>. Nothing tells its end.</summary>
         private const int StrangersMax = 3;
+        /// <summary>The interval at which a waiting task that holds locks tries to pass the other calls of its owner.</summary>
+        private const int PassMs = 1000;
+
+        /// <summary>Takes a lock for a block of work. The calling method must run that work, and release the lock.</summary>
+        internal Task<Held> LockForWorkAsync(LockOptions options, string[] names, CancellationToken cancellation)
+        {
+            var form = options.Reentrant ? LockForm.Reentrant : LockForm.Alone;
+            return LockAsync(form, options.Mode, Ms(options.Wait), names, cancellation, true);
+        }
 
         private Task<Held> LockAsync(
             LockForm form, string mode, long waitMs, string[] names, CancellationToken cancellation, bool isScoped = false)
         {
-            var call = TakeAsync(form, mode, waitMs, names.Distinct().ToArray(), isScoped, cancellation);
+            var different = names.Distinct().ToArray();
+            if (different.Length == 0)
+            {
+                return cancellation.IsCancellationRequested ? Task.FromCanceled<Held>(cancellation) : Task.FromResult(Held.Nothing(this));
+            }
+            var call = TakeAsync(form, mode, waitMs, different, isScoped, cancellation);
             if (form != LockForm.Reentrant) TaskLocks.Remember(call);
+            else if (isScoped) TaskLocks.RememberReentrant(call);
             return call;
         }
 
@@ -32,13 +47,13 @@ namespace Tranca
             Func<long> leftMs = () => waitMs <= 0 ? waitMs : Math.Max(1, endMs - caller.Deadline.NowMs);
             if (form == LockForm.Reentrant && !names.Any(name => holdings.BarsReentry(Name, name, null)))
             {
-                var held = await HoldAsync("lock.acquire", LockFields(form, mode, waitMs, names, false), cancellation)
+                var held = await HoldAsync("lock.acquire", LockFields(form, mode, waitMs, names, isScoped), cancellation)
                     .ConfigureAwait(false);
-                if (!IsShared(held, names, null)) return held;
+                if (TryKeep(held, names, null)) return held;
                 await held.ReleaseAsync().ConfigureAwait(false);
             }
             var within = waitMs == 0 ? null : TaskLocks.TokensOf(this);
-            var turn = holdings.Queue(Name, names, form, within, false);
+            var turn = holdings.Queue(Name, names, form, within);
             // After a cancellation, until the grant that was on its way is back.
             var abandoned = Task.CompletedTask;
             try
@@ -47,18 +62,22 @@ namespace Tranca
                 {
                     await WaitAsync(turn, leftMs, cancellation).ConfigureAwait(false);
                     var fields = LockFields(form, mode, leftMs(), names, isScoped);
-                    var held = await HoldAsync("lock.acquire", fields, cancellation, task => abandoned = task).ConfigureAwait(false);
-                    if (!IsShared(held, names, turn))
+                    Held held;
+                    try
                     {
-                        if (form == LockForm.Alone) holdings.KeepAlone(turn, (long)held.Result["token"]);
-                        return held;
+                        held = await HoldAsync("lock.acquire", fields, cancellation, task => abandoned = task).ConfigureAwait(false);
                     }
+                    catch (RefusedException refusal) when (waitMs != 0 && form != LockForm.Reentrant && IsDueToRival(refusal, turn))
+                    {
+                        turn = holdings.Repeat(turn);
+                        continue;
+                    }
+                    if (TryKeep(held, names, turn)) return held;
                     // Another call was on its way.
+                    var hadRival = holdings.HadRival(turn, held.Holding);
                     await held.ReleaseAsync().ConfigureAwait(false);
-                    var before = turn;
-                    turn = holdings.Queue(Name, names, form, within, form != LockForm.Reentrant);
-                    holdings.Leave(before);
-                    if (turn.Begun.Task.IsCompleted && ++strangers == StrangersMax) throw holdings.Refusal("held", turn);
+                    turn = holdings.Repeat(turn);
+                    if (!hadRival && turn.Begun.Task.IsCompleted && ++strangers == StrangersMax) throw holdings.Refusal("held", turn);
                 }
             }
             finally
@@ -69,11 +88,16 @@ namespace Tranca
             }
         }
 
-        /// <summary>Whether two tasks would work under this grant that must not.</summary>
-        private bool IsShared(Held held, string[] names, Turn turn)
+        /// <summary>Accepts a grant. Returns false if the grant is shared with another task of this owner that must be excluded.</summary>
+        private bool TryKeep(Held held, string[] names, Turn turn)
         {
-            var mayEnter = turn == null || turn.Form == LockForm.Reentrant;
-            return names.Where((name, at) => (!mayEnter || holdings.BarsReentry(Name, name, turn)) && (int)held.Result["counts"][at] > 1).Any();
+            return holdings.TryKeep(held.Holding, names.Where((name, at) => (int)held.Result["counts"][at] > 1), turn);
+        }
+
+        /// <summary>Returns true if another call of this owner, which got the name first, explains the refusal.</summary>
+        private bool IsDueToRival(RefusedException refusal, Turn turn)
+        {
+            return (refusal.Code == "upgrade" || refusal.Code == "held") && holdings.HadRival(turn, null);
         }
 
         private async Task WaitAsync(Turn turn, Func<long> leftMs, CancellationToken cancellation)
@@ -82,13 +106,17 @@ namespace Tranca
             {
                 var ms = leftMs();
                 if (ms == 0) throw holdings.Refusal("held", turn);
+                var holdsLocks = TaskLocks.Names(turn.Names.Count).Length > 0;
+                var stepMs = (int)Math.Min(ms < 0 ? long.MaxValue : ms, holdsLocks ? PassMs : int.MaxValue);
                 using (var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
                 {
-                    await Task.WhenAny(turn.Begun.Task, Task.Delay((int)Math.Min(ms, int.MaxValue), timer.Token)).ConfigureAwait(false);
+                    await Task.WhenAny(turn.Begun.Task, Task.Delay(stepMs, timer.Token)).ConfigureAwait(false);
                     timer.Cancel();
                 }
                 cancellation.ThrowIfCancellationRequested();
-                if (!turn.Begun.Task.IsCompleted && ms <= int.MaxValue) throw holdings.Refusal("timeout", turn);
+                if (!turn.Begun.Task.IsCompleted && stepMs == ms) throw holdings.Refusal("timeout", turn);
+                // The calls ahead may be waiting, through the cluster's queue, for a lock that this task holds.
+                if (holdsLocks) holdings.BeginUnlessHeld(turn);
             }
             await turn.Begun.Task.ConfigureAwait(false);
         }

@@ -25,6 +25,8 @@ namespace Tranca
 
         internal bool IsForEvents => Path.StartsWith("/v1/events", StringComparison.Ordinal);
 
+        internal bool OpensSession => Path == "/v1/sessions";
+
         internal bool IsConfirmation =>
             Path.StartsWith("/v1/reservations/", StringComparison.Ordinal) && Path.EndsWith("/confirm", StringComparison.Ordinal);
 
@@ -50,7 +52,7 @@ namespace Tranca
         internal bool DropHint(RefusedException refusal)
         {
             var field = (string)refusal.Problem["field"];
-            var isHint = Path == "/v1/ops/lock.acquire" ? field == "scoped"
+            var isHint = Path == "/v1/ops/lock.acquire" ? field == "scoped" || field == "inside"
                 : Path.EndsWith("/rollback", StringComparison.Ordinal) ? field == "cause"
                 : field == "mode" && (Path == "/v1/ops/lock.release" || Path == "/v1/ops/lock.downgrade");
             var fields = isHint ? Json.Parse(Encoding.UTF8.GetString(Body)) : null;

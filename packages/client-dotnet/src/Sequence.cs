@@ -1,6 +1,7 @@
 using System;
 using System.Data.Common;
 using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
@@ -33,7 +34,8 @@ namespace Tranca
 
         /// <summary>
         /// In place of <see cref="Width"/>, a whole definition of docs/protocol.md:
-        /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. Without both, the sequence must exist.
+        /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. Without both, the sequence must exist, except in a draw
+        /// without an owner, which creates a gapless sequence of nine digits.
         /// </summary>
         public object Spec { get; set; }
 
@@ -48,6 +50,28 @@ namespace Tranca
         /// may run in the background. It must use the connection that it gets, and leave it open.
         /// </summary>
         public Func<DbConnection, DrawnNumber, Task<bool>> HasDocument { get; set; }
+
+        /// <summary>True if a missing sequence is created with <see cref="DefaultSpec"/>.</summary>
+        internal bool IsCreatedByDefault { get; private set; }
+
+        /// <summary>Returns the default definition. The gateway adds decimal digits and the start at 1.</summary>
+        internal static JObject DefaultSpec()
+        {
+            return new JObject { ["kind"] = "gapless", ["width"] = 9 };
+        }
+
+        /// <summary>Returns a copy for a draw without an owner, in which the default definition fills in what the caller left out.</summary>
+        internal static Sequence WithDefaults(Sequence sequence)
+        {
+            var copy = (Sequence)(sequence ?? throw new ArgumentNullException(nameof(sequence))).MemberwiseClone();
+            copy.IsCreatedByDefault = copy.Spec == null && copy.Width == null;
+            if (copy.Spec == null) return copy;
+            var spec = DefaultSpec();
+            if (copy.Width != null) spec["width"] = copy.Width;
+            foreach (var field in Json.From(copy.Spec)) spec[field.Key] = field.Value;
+            copy.Spec = spec;
+            return copy;
+        }
 
         internal Sequence In(string period)
         {

@@ -27,6 +27,11 @@ namespace Tranca
         private readonly object guard = new object();
         /// <summary>It fails only if the cluster refuses the session, or the connector is closed.</summary>
         private TaskCompletionSource<Client> opened = NewSource();
+        /// <summary>
+        /// With <see cref="ClientOptions.FailFast"/>, this task completes when a call has waited the whole patience for
+        /// <see cref="opened"/>. Both are replaced together.
+        /// </summary>
+        private TaskCompletionSource<Client> knownDown = NewSource();
         /// <summary>Of the latest attempt. It knows what each address has answered.</summary>
         private volatile Caller searching;
         /// <summary>It is ended before each new session, until the cluster itself has opened one. Null: there is none.</summary>
@@ -59,17 +64,24 @@ namespace Tranca
         internal async Task<Client> LiveAsync(CancellationToken cancellation, int limitMs = int.MaxValue)
         {
             if (HasEnded) throw TrancaException.Closed();
-            var current = Current();
+            Task<Client> current;
+            TaskCompletionSource<Client> down;
+            lock (guard)
+            {
+                current = Current();
+                down = knownDown;
+            }
             if (current.IsCompleted) return await current.ConfigureAwait(false);
             using (var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
             {
                 var patienceMs = (int)Math.Max(0, Math.Min(options.Patience.TotalMilliseconds, limitMs));
-                await Task.WhenAny(current, Task.Delay(patienceMs, timer.Token)).ConfigureAwait(false);
+                await Task.WhenAny(current, down.Task, Task.Delay(patienceMs, timer.Token)).ConfigureAwait(false);
                 timer.Cancel();
             }
             cancellation.ThrowIfCancellationRequested();
-            if (!current.IsCompleted) throw searching.Unreachable();
-            return await current.ConfigureAwait(false);
+            if (current.IsCompleted) return await current.ConfigureAwait(false);
+            if (options.FailFast && limitMs >= options.Patience.TotalMilliseconds) down.TrySetResult(null);
+            throw searching.Unreachable();
         }
 
         /// <summary>The same, for what a gateway does not do in an emergency. There the request would wait all day.</summary>
@@ -77,11 +89,14 @@ namespace Tranca
         {
             var waited = Stopwatch.StartNew();
             Func<int> leftMs = () => (int)(Math.Min(options.Patience.TotalMilliseconds, limitMs) - waited.ElapsedMilliseconds);
-            while (true)
+            for (var waitMs = limitMs; ; waitMs = leftMs())
             {
-                var client = await LiveAsync(cancellation, leftMs()).ConfigureAwait(false);
+                var client = await LiveAsync(cancellation, waitMs).ConfigureAwait(false);
                 if (!client.Caller.IsAlone) return client;
-                if (leftMs() <= 0) throw new TrancaException("unreachable", "No member answers: the gateway grants only licenses.");
+                if (options.FailFast || leftMs() <= 0)
+                {
+                    throw new TrancaException("unreachable", "No member answers: the gateway grants only licenses.");
+                }
                 await Task.Delay(LookMs, cancellation).ConfigureAwait(false);
             }
         }
@@ -146,7 +161,7 @@ namespace Tranca
             {
                 var task = opened.Task;
                 if (HasEnded || task.Status != TaskStatus.RanToCompletion || !task.Result.Caller.HasEnded) return task;
-                opened = NewSource();
+                ExpectSession();
                 var lost = task.Result.Caller;
                 // While an earlier one is not ended, the cluster has not known a later one.
                 if (lost.IsGivenUp && unended == null) unended = new LostSession(lost.Session, options);
@@ -154,6 +169,13 @@ namespace Tranca
                 Start(null);
                 return opened.Task;
             }
+        }
+
+        /// <summary>Makes further calls wait for the next session. The caller holds <see cref="guard"/>.</summary>
+        private void ExpectSession()
+        {
+            opened = NewSource();
+            knownDown = NewSource();
         }
 
         /// <summary>The work must not join a transaction of whoever has noticed the loss.</summary>
@@ -182,7 +204,7 @@ namespace Tranca
                 await Task.WhenAny(Task.Delay(pauseMs, closed.Token)).ConfigureAwait(false);
                 lock (guard)
                 {
-                    if (opened.Task.Exception != null && !HasEnded) opened = NewSource();
+                    if (opened.Task.Exception != null && !HasEnded) ExpectSession();
                 }
             }
             return false;

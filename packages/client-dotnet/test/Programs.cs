@@ -51,7 +51,7 @@ internal sealed class Programs
             else
             {
                 program = new Programs();
-                Answer(request, "ok", new { taskLocks = new[] { "exclusive" } });
+                Answer(request, "ok", new { taskLocks = new[] { "exclusive" }, fixedOrder = true, forks = true });
             }
         }
     }
@@ -127,6 +127,12 @@ internal sealed class Programs
         {
             var request = await inbox.NextAsync();
             if ((string)request["op"] == "leave") return request;
+            if ((string)request["op"] == "fork")
+            {
+                tasks[(string)request["child"]] = StartTask();
+                Answer(request, "ok", new JObject());
+                continue;
+            }
             var last = request;
             var id = (long)request["handle"];
             try
@@ -136,6 +142,17 @@ internal sealed class Programs
                     var number = await OwnerOf(request).ReserveAsync(SequenceOf(request), cancelers[id].Token);
                     handles[id] = number;
                     Answer(request, "ok", new { value = number.Value });
+                    continue;
+                }
+                if ((bool)request["block"] && (string)request["kind"] == "lock")
+                {
+                    await WithLockAsync(request, cancelers[id].Token, async token =>
+                    {
+                        Answer(request, "ok", new { token });
+                        last = await ServeAsync(inbox);
+                        if ((bool)last["throws"]) throw new Thrown();
+                    });
+                    Answer(last, "ok", new JObject());
                     continue;
                 }
                 var held = await TakeAsync(request, cancelers[id].Token);
@@ -154,6 +171,25 @@ internal sealed class Programs
                 Fail(last, error);
             }
         }
+    }
+
+    /// <summary>Runs the work in a block of the request's owner, or of the connector if there is no owner. The work gets the fencing token.</summary>
+    private Task WithLockAsync(JObject request, CancellationToken cancellation, Func<long, Task> work)
+    {
+        var names = Texts(request["names"]);
+        var shared = (string)request["mode"] == "shared";
+        if (request["owner"] == null)
+        {
+            return clients[(string)request["client"]].WithLockAsync(names, scope => work(scope.Token), (string)request["user"], shared: shared);
+        }
+        var wait = TimeSpan.FromMilliseconds((long)request["waitMs"]);
+        var options = new LockOptions { Wait = wait, Reentrant = (bool)request["reentrant"], Shared = shared };
+        Func<Held, Task> keep = held =>
+        {
+            handles[(long)request["handle"]] = held;
+            return work(held.Token);
+        };
+        return OwnerOf(request).WithLockAsync(options, keep, cancellation, names);
     }
 
     /// <summary>It is not async, so that a lock belongs to the calling method.</summary>

@@ -3,7 +3,7 @@ import { execFile, execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect } from 'node:net'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { createServer } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -90,6 +90,7 @@ for (const { name, missing, compile } of compilers) {
       'Holders.cs',
       'Handles.cs',
       'Outage.cs',
+      'Web.cs',
     ].map((source) => join(packageRoot, 'test', source))
     for (const [page, main] of Object.entries(examples)) {
       sources.push(join(folder, `${main}.cs`))
@@ -100,8 +101,48 @@ for (const { name, missing, compile } of compilers) {
       (await run(command!, [...program, ...args], { timeout: 600_000 })).stdout
 
     for (const [page, main] of Object.entries(examples)) {
-      t.match(await say(main), /^\S+ \d{6}\ntoken \d+\n$/, page)
+      t.match(await say(main), /^\S+ \d{9}\n$/, page)
     }
+
+    t.test('a web application gets the right result with the default settings', async (t) => {
+      const printed = await say('Web', gateway.url, `web-${randomUUID()}`, await createDatabase())
+      t.strictSame(printed.trim().split('\n'), [
+        'a seat: True False True False',
+        'signed out: True False argument',
+        'double clicks: 000000001',
+        'draws: 000000002 000000001 001 002 000000003 definitionDiffers',
+        'nested: True True held',
+        'a nested call outlives the work: held ok',
+        'a lost lock: False notHolder notHolder',
+        'exclusive inside shared: upgrade',
+        'the work throws: argument ok',
+        'one lock for each task: ok',
+        'a fixed order: ok',
+        'no names, no session: True 0 True',
+        'an outage: unreachable at once unreachable',
+        'an outage: unreachable waits unreachable',
+        'an older gateway: ok levelTooLow',
+        'too many: busy busy',
+      ])
+    })
+
+    t.test('an empty namespace takes products and a date', async (t) => {
+      const PATH = `${join(packageRoot, '../../node_modules/.bin')}${delimiter}${process.env.PATH}`
+      const { stdout } = await run(command!, [...program, 'NewYear'], { env: { ...process.env, PATH } })
+      t.equal(stdout, 'exhausted 2020 2021\n')
+    })
+
+    t.test('an open client lets the process end, also while it waits for an answer', async (t) => {
+      const gateways = await RudeGateways.start(gateway.url)
+      t.teardown(() => gateways.close())
+      const leftOpen = [...program, 'LeftOpen', gateways.urls.join(), `open-${randomUUID()}`]
+      const ended = run(command!, leftOpen, { timeout: 60_000, killSignal: 'SIGKILL' })
+      gateways.conduct = ({ what }) => {
+        if (what === 'POST /v1/holdings/check') ended.child.stdin!.end()
+        return undefined
+      }
+      await t.resolves(ended)
+    })
 
     t.test('leases, and handles that overlap or have many names', async (t) => {
       const namespace = `handles-${randomUUID()}`

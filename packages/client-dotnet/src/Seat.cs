@@ -1,0 +1,82 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    /// <summary>
+    /// A license that belongs to a user's name for a time. Any process takes, renews or ends a seat, and the seat outlives a deploy
+    /// and a failover. Objects with the same product, user, group, company and host stand for the same seat.
+    /// </summary>
+    /// <example><code>
+    /// await tranca.Seat(4000, user, group: "sales").AcquireAsync(TimeSpan.FromMinutes(30)); // on every request
+    /// await tranca.Seat(4000, user, group: "sales").ReleaseAsync(); // at the sign-out
+    /// </code></example>
+    public sealed class Seat
+    {
+        private readonly Sessions sessions;
+        private readonly JObject fields;
+
+        internal Seat(Sessions sessions, object fields)
+        {
+            this.sessions = sessions;
+            this.fields = Json.From(fields ?? throw new ArgumentNullException(nameof(fields)));
+        }
+
+        /// <summary>
+        /// Takes the seat, or keeps the grant that the seat already has. The seat then ends after <paramref name="duration"/>, which
+        /// is 1 s to 7 days. The call never waits for a free unit. After a cancellation, the seat may be held until its time ends.
+        /// </summary>
+        /// <exception cref="RefusedException">As for any license, such as <c>exhausted</c>; <c>levelTooLow</c> below feature level 9.</exception>
+        public async Task<SeatGrant> AcquireAsync(TimeSpan duration, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            if (duration < TimeSpan.FromSeconds(1) || duration > TimeSpan.FromDays(7))
+            {
+                throw new ArgumentException("duration: " + duration + ", expected 1 s to 7 days");
+            }
+            var asked = new JObject(fields) { ["durationMs"] = Owner.Ms(duration) };
+            return new SeatGrant(await SendAsync("seat.acquire", asked, cancellationToken).ConfigureAwait(false));
+        }
+
+        /// <summary>Ends the seat, whichever process took it. Returns false if the seat was not held.</summary>
+        public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default(CancellationToken))
+        {
+            var asked = new JObject(fields);
+            asked.Remove("about");
+            return (bool)(await SendAsync("seat.release", asked, cancellationToken).ConfigureAwait(false))["wasHeld"];
+        }
+
+        private async Task<JObject> SendAsync(string operation, JObject asked, CancellationToken cancellation)
+        {
+            // Any open session will do, because a gateway in emergency mode grants seats too.
+            var client = await sessions.LiveAsync(cancellation).ConfigureAwait(false);
+            try
+            {
+                return await client.Caller.SendAsync(Request.Operation(operation, null, asked), cancellation).ConfigureAwait(false);
+            }
+            catch (RefusedException refusal) when (refusal.Code == "notFound")
+            {
+                throw RefusedException.Local("levelTooLow", "The gateway has no " + operation + ": seats need feature level 9.");
+            }
+        }
+    }
+
+    /// <summary>The result of <see cref="Seat.AcquireAsync"/>. It is a plain value, and needs no disposal.</summary>
+    public sealed class SeatGrant
+    {
+        internal SeatGrant(JObject result)
+        {
+            Result = result;
+        }
+
+        /// <summary>True if this call took the seat, and false if the call only renewed the seat.</summary>
+        public bool IsNew => (bool)Result["isNew"];
+
+        /// <summary>True if a gateway in emergency mode granted the seat, without the cluster and without counting.</summary>
+        public bool IsEmergency => (long)Result["grant"] == 0;
+
+        /// <summary>The whole answer of the cluster, with <c>grant</c>, <c>product</c>, <c>status</c> and <c>units</c>.</summary>
+        public JObject Result { get; }
+    }
+}

@@ -1,0 +1,62 @@
+using System;
+using System.Diagnostics;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    /// <summary>
+    /// A process of <c>tranca dev --temporary</c>. The process runs while its standard input is open, so this object must not be
+    /// collected.
+    /// </summary>
+    internal sealed class TemporaryMember
+    {
+        private const string Command = "tranca dev --temporary";
+
+        private readonly Process process;
+        private readonly bool takesSettings;
+
+        internal string Gateway { get; }
+
+        internal TemporaryMember()
+        {
+            // On Windows, the command is a script for the shell.
+            var start = Environment.OSVersion.Platform == PlatformID.Win32NT
+                ? new ProcessStartInfo("cmd", "/c " + Command)
+                : new ProcessStartInfo("sh", "-c \"" + Command + "\"");
+            start.UseShellExecute = false;
+            start.RedirectStandardInput = start.RedirectStandardOutput = true;
+            process = Process.Start(start);
+            var started = ReadLine("did not start: expected the command tranca on the PATH. If it is there, it has printed the reason");
+            Gateway = (string)started["http"];
+            takesSettings = started["settings"] != null;
+        }
+
+        /// <summary>Sends products or a date, and waits until they are in force. The command checks the values, and limits the wait.</summary>
+        internal void Apply(JObject settings)
+        {
+            if (!takesSettings) throw new TrancaException("levelTooLow", "The command tranca on the PATH is too old for products and a date.");
+            lock (process)
+            {
+                process.StandardInput.WriteLine(settings.ToString(Formatting.None));
+                var error = (string)ReadLine("has ended")["error"];
+                if (error != null) throw new TrancaException("invalid", error);
+            }
+        }
+
+        /// <summary>Ends the member, and waits until it has removed its data.</summary>
+        internal void Stop()
+        {
+            lock (process)
+            {
+                process.StandardInput.Close();
+                process.StandardOutput.ReadToEnd();
+            }
+        }
+
+        private JObject ReadLine(string failure)
+        {
+            return Json.Parse(process.StandardOutput.ReadLine() ?? throw new TrancaException("unreachable", Command + " " + failure));
+        }
+    }
+}

@@ -1,0 +1,267 @@
+using System;
+using System.Collections.Generic;
+using System.Data.Common;
+using System.Data.Odbc;
+using System.Linq;
+using System.Net;
+using System.Net.Http;
+using System.Threading;
+using System.Threading.Tasks;
+using Tranca;
+
+/// <summary>The calls of a web application with two servers. The test compares every line that this program prints.</summary>
+internal static class Web
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+    private static readonly Func<LockScope, Task> Nothing = scope => Task.CompletedTask;
+    private static Connector one;
+    private static Connector two;
+
+    /// <summary>A handler that answers a request itself, unless <see cref="Answer"/> returns null.</summary>
+    private sealed class Between : DelegatingHandler
+    {
+        internal volatile Func<string, string, HttpResponseMessage> Answer;
+
+        internal Between() : base(new HttpClientHandler())
+        {
+        }
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+        {
+            var body = request.Content == null ? "" : await request.Content.ReadAsStringAsync();
+            return Answer?.Invoke(request.RequestUri.AbsolutePath, body) ?? await base.SendAsync(request, cancellation);
+        }
+    }
+
+    /// <summary>Arguments: gateway, namespace, database.</summary>
+    private static async Task Main(string[] args)
+    {
+        Func<ClientOptions, Connector> open = options => new Connector(args[0], args[1], options);
+        using (one = open(null))
+        using (two = open(null))
+        using (var numbers = await one.NumbersAsync(OdbcFactory.Instance, args[2]))
+        {
+            await SeatsAsync(open(null));
+            await InvoicesAsync(numbers);
+            await NestedLocksAsync();
+            await CrossedLocksAsync();
+            await QueuedLocksAsync();
+            await RefusalsAsync(open);
+        }
+    }
+
+    private static async Task SeatsAsync(Connector deployed)
+    {
+        var first = await deployed.Seat(4000, "ana", "sales").AcquireAsync(Hour);
+        await deployed.CloseAsync();
+        var again = await one.Seat(4000, "ana", "sales").AcquireAsync(Hour);
+        var seat = two.Seat(new { product = 4000, user = "ana", @group = "sales", about = new { } });
+        Print("a seat", first.IsNew, again.IsNew, (long)first.Result["grant"] == (long)again.Result["grant"], again.IsEmergency);
+        Print("signed out", await seat.ReleaseAsync(), await seat.ReleaseAsync(), await CodeAsync(seat.AcquireAsync(TimeSpan.Zero)));
+    }
+
+    private static async Task InvoicesAsync(Numbers numbers)
+    {
+        Func<Func<DbTransaction, Task<DrawnNumber>>, Task<string>> post =
+            draw => numbers.TransactionAsync(async (transaction, _) => (await draw(transaction)).Text);
+        string invoice = null;
+        var clicks = await Task.WhenAll(new[] { one, one, two, one, two }.Select(server => server.WithLockAsync("order/1",
+            async scope => invoice = invoice ?? await post(transaction => numbers.DrawAsync(transaction, "invoice")))));
+        Print("double clicks", clicks.Distinct().ToArray<object>());
+        var partial = new Sequence("note") { Spec = new { width = 3 } };
+        Print("draws",
+            await post(transaction => numbers.DrawAsync(transaction, "invoice")),
+            await post(transaction => numbers.DrawAsync(transaction, "invoice", company: "02")),
+            await post(transaction => numbers.DrawAsync(transaction, partial)),
+            await post(transaction => numbers.DrawAsync(transaction, "note")),
+            await numbers.TransactionAsync(async (transaction, _) => (await numbers.DrawManyAsync(transaction, new Sequence("label"), 3)).Last().Text),
+            await CodeAsync(post(transaction => numbers.DrawAsync(transaction, new Sequence("note") { Spec = new { width = 4 } }))));
+    }
+
+    private static async Task NestedLocksAsync()
+    {
+        var outerEnded = NewSignal();
+        var innerMayEnd = NewSignal();
+        Task inner = null;
+        Task<string> late = null;
+        await one.WithLockAsync("a", async outer =>
+        {
+            var token = await one.WithLockAsync("a", scope => Task.FromResult(scope.Token));
+            var holder = (await RefusalAsync("a")).Problem["holders"][0]["owner"].ToString();
+            var sibling = one.WithLockAsync("b", scope => innerMayEnd.Task);
+            Print("nested", token == outer.Token, holder.StartsWith("ana (task "), await TryAsync(one, "b"));
+            inner = Task.WhenAll(sibling, one.WithLockAsync("a", scope => innerMayEnd.Task));
+            late = outerEnded.Task.ContinueWith(task => TryAsync(one, "a")).Unwrap();
+        }, user: "ana");
+        outerEnded.SetResult(true);
+        var whileInnerRuns = await late;
+        innerMayEnd.SetResult(true);
+        await inner;
+        Print("a nested call outlives the work", whileInnerRuns, await TryAsync(two, "a"));
+
+        var nested = "";
+        var ended = await CodeAsync(one.WithLockAsync("c", async scope =>
+        {
+            await two.Owner("admin").RequestAsync("holding.forceRelease", new { kind = "lock", name = "c", reason = "it hangs" });
+            await Task.WhenAny(Task.Delay(Timeout.Infinite, scope.Lost));
+            nested = scope.IsHeld + " " + await TryAsync(one, "c");
+        }));
+        Print("a lost lock", nested, ended);
+        Print("exclusive inside shared", await one.WithLockAsync("d", scope => TryAsync(one, "d"), shared: true));
+        Print("the work throws", await CodeAsync(one.WithLockAsync("d", scope => Task.FromException(new ArgumentException()))), await TryAsync(two, "d"));
+    }
+
+    /// <summary>Each server has one owner. One task of that owner holds a lock, and another task waits for the other server's lock.</summary>
+    private static async Task CrossedLocksAsync()
+    {
+        var mayEnd = NewSignal();
+        Func<Connector, string, Task> hold = (server, name) =>
+            server.Owner("app").WithLockAsync(new LockOptions(), held => mayEnd.Task, CancellationToken.None, name);
+        var tasks = new List<Task> { hold(one, "x"), hold(two, "y") };
+        await UntilAsync(async () => await HoldersAsync("x") + await HoldersAsync("y") == 2);
+        tasks.AddRange(new[] { hold(one, "y"), hold(two, "x") });
+        await UntilAsync(async () => tasks.Any(task => task.IsCompleted) || await QueuedAsync("x") + await QueuedAsync("y") == 2);
+        mayEnd.SetResult(true);
+        Print("one lock for each task", await CodeAsync(Task.WhenAll(tasks)));
+    }
+
+    /// <summary>Ana's first task needs a free lock, for which her second task waits behind Bia's list, which waits for the first task.</summary>
+    private static async Task QueuedLocksAsync()
+    {
+        var alone = new LockOptions { Reentrant = false, Wait = TimeSpan.FromMinutes(1) };
+        var ana = one.Owner("ana");
+        Func<Held, Task> nothing = held => Task.CompletedTask;
+        var mayGoOn = NewSignal();
+        var first = ana.WithLockAsync(alone, async held =>
+        {
+            await mayGoOn.Task;
+            await ana.WithLockAsync(alone, nothing, CancellationToken.None, "B");
+        }, CancellationToken.None, "A");
+        await UntilAsync(async () => await HoldersAsync("A") == 1);
+        var list = one.Owner("bia").WithLockAsync(alone, nothing, CancellationToken.None, "A", "B");
+        await UntilAsync(async () => await QueuedAsync("B") == 1);
+        var second = ana.WithLockAsync(alone, nothing, CancellationToken.None, "B");
+        await UntilAsync(async () => await QueuedAsync("B") == 2);
+        mayGoOn.SetResult(true);
+        Print("a fixed order", await CodeAsync(Task.WhenAll(first, list, second)));
+    }
+
+    private static async Task RefusalsAsync(Func<ClientOptions, Connector> open)
+    {
+        var between = new Between { Answer = (path, body) => Problem(503, "noLeader") };
+        var options = new ClientOptions { Handler = between, FailFast = true, Patience = TimeSpan.FromMilliseconds(200) };
+        using (var fast = open(options))
+        using (var patient = open(new ClientOptions { Handler = between, Patience = options.Patience }))
+        {
+            using (var held = await fast.Owner("ana").LockAsync())
+            {
+                await held.DowngradeAsync();
+                Print("no names, no session", held.IsHeld, held.Token, await fast.WithLockAsync(new string[0], scope => Task.FromResult(scope.IsHeld)));
+            }
+            foreach (var server in new[] { fast, patient })
+            {
+                var waited = await TryAsync(server, "e");
+                var next = server.Seat(4000, "ana").ReleaseAsync();
+                Print("an outage", waited, next.IsCompleted ? "at once" : "waits", await CodeAsync(next));
+            }
+
+            // An older gateway knows neither seats nor the field inside.
+            between.Answer = (path, body) =>
+                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"inside\"") ? Problem(400, "invalid", "inside") : null;
+            await UntilAsync(() => Task.FromResult(fast.IsConnected));
+            Print("an older gateway", await CodeAsync(fast.WithLockAsync("e", Nothing)), await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)));
+
+            between.Answer = (path, body) => path != "/v1/sessions" ? null : Problem(503, "busy", body.Contains("\"lease\"") ? "leases" : "sessions");
+            using (var refused = open(new ClientOptions { Handler = between }))
+            {
+                Print("too many", await CodeAsync(refused.ClientAsync()), await CodeAsync(fast.LockLease("f").TryAcquireAsync(Hour)));
+            }
+        }
+    }
+
+    private static HttpResponseMessage Problem(int status, string type, string field = "")
+    {
+        return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent("{\"type\":\"" + type + "\",\"field\":\"" + field + "\"}") };
+    }
+
+    private static async Task<RefusedException> RefusalAsync(string name)
+    {
+        var call = two.Owner("probe").LockAsync(TimeSpan.Zero, name);
+        await Task.WhenAny(call);
+        return (RefusedException)call.Exception.InnerException;
+    }
+
+    private static async Task<int> HoldersAsync(string name)
+    {
+        return (await (await one.ClientAsync()).GetAsync("/v1/ops/lock.get?name=" + name))["holders"].Count();
+    }
+
+    private static async Task<int> QueuedAsync(string name)
+    {
+        return (await (await one.ClientAsync()).GetAsync("/v1/ops/lock.get?name=" + name))["queue"].Count();
+    }
+
+    private static Task<string> TryAsync(Connector server, string name)
+    {
+        return CodeAsync(server.WithLockAsync(name, Nothing, wait: TimeSpan.Zero));
+    }
+
+    private static TaskCompletionSource<bool> NewSignal()
+    {
+        return new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> isDone)
+    {
+        while (!await isDone()) await Task.Delay(20);
+    }
+
+    private static void Print(string label, params object[] values)
+    {
+        Console.WriteLine(label + ": " + string.Join(" ", values));
+    }
+
+    private static async Task<string> CodeAsync(Task call)
+    {
+        try
+        {
+            await call;
+            return "ok";
+        }
+        catch (Exception error) when (error is TrancaException || error is ArgumentException)
+        {
+            return (error as TrancaException)?.Code ?? "argument";
+        }
+    }
+}
+
+/// <summary>A program that holds a lock, and returns from Main at the end of its input without closing its client.</summary>
+internal static class LeftOpen
+{
+    /// <summary>Arguments: gateway, namespace.</summary>
+    private static void Main(string[] args)
+    {
+        new Connector(args[0], args[1]).Owner("ana").LockAsync("a").Wait();
+        Console.ReadLine();
+    }
+}
+
+/// <summary>A test of an application, which has its own products and moves the date.</summary>
+internal static class NewYear
+{
+    private static async Task Main()
+    {
+        using (var empty = new EmptyNamespace(new Dictionary<int, int> { [4010] = 1 }, new DateTime(2020, 12, 31)))
+        using (var tranca = new Connector(empty.Gateway, empty.Name))
+        {
+            await tranca.Seat(4010, "ana", "sales").AcquireAsync(TimeSpan.FromHours(1));
+            var refused = tranca.Seat(4010, "bia", "sales").AcquireAsync(TimeSpan.FromHours(1));
+            await Task.WhenAny(refused);
+            var yearly = new Sequence("nf") { Spec = new { kind = "gapless", width = 6, reset = "year" } };
+            var before = await tranca.Owner("ana").ReserveAsync(yearly);
+            empty.SetDate(new DateTime(2021, 1, 1));
+            var after = await tranca.Owner("ana").ReserveAsync(yearly);
+            Console.WriteLine(((RefusedException)refused.Exception.InnerException).Code + " " + before.Period + " " + after.Period);
+        }
+    }
+}
