@@ -18,7 +18,7 @@ namespace Tranca
         /// <summary>How long the locks of this session stay closed if it is lost. Null: not at all.</summary>
         public TimeSpan? LockDelay { get; set; }
 
-        /// <summary>How many codes the session may reserve at a time, for all its owners together. Null: the gateway's default, 100,000.</summary>
+        /// <summary>How many codes the session may reserve at a time. Null: the cluster's default.</summary>
         public int? CodesMax { get; set; }
 
         /// <summary>

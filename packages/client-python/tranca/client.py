@@ -36,7 +36,7 @@ class Client(Block):
         installation="production",
         ttl_ms=30_000,
         lock_delay_ms=0,
-        codes_max=100_000,
+        codes_max=20,
         patience_ms=30_000,
         tls=None,
         server_name=None,

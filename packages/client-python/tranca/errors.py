@@ -24,8 +24,6 @@ class Refused(TrancaError):
         message = f"{operation} was refused: {cause} {detail}" if detail else f"{operation}: {cause}"
         if cause == "unknownSequence" and operation in ("sequence.reserve", "sequence.next"):
             message += ": check the name, or pass a spec to create it"
-        if cause == "codesExceeded":
-            message += ": that is the session's limit codes_max"
         super().__init__(cause, message + hint)
         self.cause = cause
         self.detail = detail

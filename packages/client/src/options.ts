@@ -82,8 +82,8 @@ export interface SessionOptions extends ConnectOptions {
   /** How long other clients must wait for this session's locks after the session has died. At most 60 s. Default: 0. */
   readonly lockDelayMs?: number
   /**
-   * The limit on record codes (keys of new ERP records) that the session has reserved at one time, for all its
-   * owners together. Default: 100,000, which is the largest value.
+   * The limit on record codes (keys of new ERP records) that the session has reserved at one time. At most 100,000.
+   * Default: 20, which from feature level 9 on counts for each owner.
    */
   readonly codesMax?: number
   /** How long `close` waits for the cluster's response. Default: 5 s. */
@@ -179,7 +179,7 @@ export function resolveSessionOptions(options: SessionOptions): SessionSettings 
     marginMs,
     riskMs: within('riskMs', options.riskMs ?? Math.min(Math.round(ttlMs / 3), riskMaxMs), 0, riskMaxMs),
     lockDelayMs: options.lockDelayMs ?? 0,
-    codesMax: within('codesMax', options.codesMax ?? wireLimits.codesMax, 1, wireLimits.codesMax),
+    codesMax: within('codesMax', options.codesMax ?? 20, 1, wireLimits.codesMax),
     closeTimeoutMs: within('closeTimeoutMs', options.closeTimeoutMs ?? 5_000, 0, 600_000),
   }
   const { namespace, client, installation, lockDelayMs, codesMax } = settings

@@ -48,9 +48,6 @@ await t.test(
       t.equal((await erp.ask('PUT', `/v1/codes/c${user}`, {}, { 'tranca-owner': `u${user}` })).status, 200)
     const limited = await new Erp(place).open({ codesMax: 0 })
     t.match((await limited.ask('PUT', '/v1/codes/d', {})).body, { type: 'codesExceeded', max: 0 })
-    const key = randomUUID()
-    const { session } = await new Erp(place).open({ key, codesMax: 20 })
-    t.equal((await new Erp(place).open({ key })).session, session, "a key with an older gateway's default")
   },
 )
 

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { Holding, ResourceHold, Session } from './graph.ts'
 import { checkLicenses } from './license/check.ts'
+import { CODES_MAX_DEFAULT, CODES_MAX_MAX } from './limits.ts'
 import type { LockHold } from './lock/lock.ts'
 import { PermitHold } from './semaphore/semaphore.ts'
 import { countBetween, successor } from './sequence/digits.ts'
@@ -107,7 +108,8 @@ function checkSession(state: State, session: Session, seen: Seen): void {
   for (const [kind, countOf] of Object.entries(counted)) {
     assert.equal(countOf(session), count[kind as Holding['kind']], `${who} counts what it holds: ${kind}`)
   }
-  assert(session.codeCount <= session.codesMax, `${who} holds no more codes than its cap`)
+  const codesMax = session.codesMax === CODES_MAX_DEFAULT ? CODES_MAX_MAX : session.codesMax
+  assert(session.codeCount <= codesMax, `${who} holds no more codes than its cap`)
 }
 
 function takeOrder(seen: Seen, order: number, state: State): void {

@@ -435,3 +435,6 @@ export const SUCCESSION_LEVEL = 5
  * program from opening a session. See `session/counts.ts`.
  */
 export const LEASES_APART_LEVEL = 9
+
+/** From this feature level on, the default limit on record codes counts for each owner, and not for the whole session. */
+export const CODES_BY_OWNER_LEVEL = 9

@@ -427,6 +427,18 @@ await t.test(
   },
 )
 
+await t.test('codes: from level 9 on, the default limit counts for each owner', async (t) => {
+  const world = new World({}, 8)
+  const server = world.open('a')
+  const reserve = (owner: string, code: string) => server.do({ op: 'code.reserve', owner, code })
+  for (let code = 0; code < 20; code++) granted(reserve(code === 0 ? 'bia' : 'ana', `k${code}`))
+  t.strictSame(refused(reserve('caio', 'c')), { max: 20 })
+  world.raise()
+  t.equal(outcome(reserve('caio', 'c')), 'ok')
+  t.equal(outcome(reserve('ana', 'her 20th')), 'ok')
+  t.strictSame(refused(reserve('ana', 'her 21st')), { max: 20 })
+})
+
 await t.test('a semaphore gives its permits, in order, never more than there are', async (t) => {
   const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]

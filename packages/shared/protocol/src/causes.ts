@@ -17,7 +17,7 @@ export const ledgerCauses = {
     'The owner does not hold the name, or the token is not the token of this owner. `{name, holders}`',
   notHeld: 'Nobody holds the name. `{name}`',
   upgrade: 'The owner shares the lock with others. It cannot make the lock exclusive now.',
-  codesExceeded: 'The session has reached its limit of codes, `codesMax`. `{max}`',
+  codesExceeded: 'The owner or its session has reached the limit of codes, `codesMax`. `{max}`',
   codeHeld: 'Another owner has the code. `{code, holder}`',
   permitsExceedTotal: 'The request asks for more permits than the semaphore has in total.',
   unknownSemaphore: 'There is no such semaphore, and the request did not give a total to create it.',

@@ -23,12 +23,6 @@ export function missingFrom(surface: readonly string[], items: readonly string[]
   return items.filter((item) => !present.has(item))
 }
 
-/**
- * The released defaults that refused correct programs, each with the value that it must have instead. With 20 codes for
- * a session, the 21st user of a server got no record code.
- */
-const CORRECTED_DEFAULTS: Readonly<Record<string, string>> = { 'codes_max=20': 'codes_max=100000' }
-
 /** Changes of a client that break programs. */
 interface Breaks {
   /** The folder of its sources, below `packages`. */
@@ -49,11 +43,7 @@ export async function checkClient(
   }
   const released = [
     ...new Set(releasesWith('clients').flatMap(({ commit }) => recordedItems(commit, platform))),
-  ].map((item) =>
-    item.replace(/\S+$/, (word) =>
-      Object.hasOwn(CORRECTED_DEFAULTS, word) ? CORRECTED_DEFAULTS[word]! : word,
-    ),
-  )
+  ]
   t.strictSame(
     missingFrom(await clientSurfaceOf(home, platform), released),
     [],

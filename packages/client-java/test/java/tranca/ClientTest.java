@@ -99,8 +99,6 @@ public final class ClientTest {
       refused("noPermits", () -> other.permits("s", 2, 3, Duration.ZERO));
     }
     other.permits("s", 3, 3, Duration.ZERO).close();
-    for (int code = 0; code < 21; code++) other.reserveCode("many" + code);
-    other.releaseCodes();
     one.reserveCode("c");
     refused("codeHeld", () -> other.reserveCode("c"));
     assertTrue(one.releaseCode("c"));

@@ -1,4 +1,3 @@
-import { wireLimits } from '@tranca/client'
 import { operations } from '@tranca/protocol'
 import { limits } from '../limits.ts'
 import { holdingFields } from '../routes/holding.ts'
@@ -105,7 +104,7 @@ export const ownPaths: readonly OwnPath[] = [
               description: 'Sent again with it, the same session is the answer.',
             },
             lockDelayMs: opened('lockDelayMs'),
-            codesMax: { ...opened('codesMax'), default: wireLimits.codesMax },
+            codesMax: opened('codesMax'),
           },
           ['namespace', 'client'],
         ),

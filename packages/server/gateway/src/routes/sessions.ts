@@ -1,4 +1,4 @@
-import { AbortedError, RefusedError, wireLimits } from '@tranca/client'
+import { AbortedError } from '@tranca/client'
 import { badField, type Exchange } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import type { Caller } from '../callers/caller.ts'
@@ -35,9 +35,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     const isAlone = emergency?.isActive === true
     const session = isAlone
       ? { session: UNKNOWN_SESSION, ttlMs: Number(ttlMs), key: newKey() }
-      : await beginForProgram(exchange, caller, fields).catch(
-          withHttpFieldNames([[/^installation$/, 'type']]),
-        )
+      : await beginSession(exchange, caller, fields).catch(withHttpFieldNames([[/^installation$/, 'type']]))
     if (isAlone) withoutCluster(exchange)
     else setSessionHeaders(exchange, caller, session)
     exchange.send(200, { session: writeSession(session), ttlMs: session.ttlMs })
@@ -106,21 +104,6 @@ const UNKNOWN_SESSION = 999_999_999_999_999
 
 const optional: ReadonlySet<string> = new Set(['lockDelayMs', 'codesMax'])
 const FIELDS = 'one of the fields namespace, client, type, ttlMs, key, lockDelayMs, codesMax'
-
-/** Opens a program's session. It serves all users of a server, so its default `codesMax` is the largest value. */
-async function beginForProgram(
-  ...[exchange, caller, fields]: Parameters<typeof beginSession>
-): Promise<SessionRef> {
-  try {
-    return await beginSession(exchange, caller, { codesMax: wireLimits.codesMax, ...fields })
-  } catch (error) {
-    const hasOtherLimit =
-      error instanceof RefusedError && error.code === 'idReused' && error.detail.field === 'codesMax'
-    if (!hasOtherLimit) throw error
-    // An older gateway may have opened the session of this key with the protocol's default, so ask for that session.
-    return beginSession(exchange, caller, fields)
-  }
-}
 
 /** Renews a session at the cluster, and sets the response headers that say how long the session is safe. */
 export async function renew(exchange: Exchange, caller: Caller, session: SessionRef): Promise<void> {

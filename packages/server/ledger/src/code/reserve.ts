@@ -1,4 +1,7 @@
 import { checkNames } from '../capacity/room.ts'
+import type { Session } from '../graph.ts'
+import { CODES_BY_OWNER_LEVEL } from '../levels.ts'
+import { CODES_MAX_DEFAULT, CODES_MAX_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
@@ -26,7 +29,8 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
       const isMine = held.owner.session === session && held.owner.name === owner
       return isMine ? { ok: true, key, isMine } : refuse('codeHeld', { code, holder: held.view() })
     }
-    if (session.codeCount >= session.codesMax) return refuse('codesExceeded', { max: session.codesMax })
+    const max = reachedLimit(codes.core.level, session, owner)
+    if (max !== undefined) return refuse('codesExceeded', { max })
     return checkNames(codes.core, codes.table, session.namespace, 'codes') ?? { ok: true, key, isMine: false }
   },
 
@@ -34,4 +38,23 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
     if (!isMine) codes.hold(session.owner(owner), key, code)
     return RESERVED
   },
+}
+
+/**
+ * Returns the limit that forbids one more code for an owner, or undefined if there is none. A session often serves all
+ * users of a server, so the default limit counts for each owner. Any other `codesMax` counts for the whole session.
+ */
+function reachedLimit(
+  level: number,
+  { codeCount, codesMax, owners }: Session,
+  owner: string,
+): number | undefined {
+  if (codeCount < codesMax) return undefined
+  if (codesMax !== CODES_MAX_DEFAULT || level < CODES_BY_OWNER_LEVEL) return codesMax
+  if (codeCount >= CODES_MAX_MAX) return CODES_MAX_MAX
+  let count = 0
+  for (let held = owners.get(owner)?.firstHolding; held !== undefined; held = held.nextOfOwner) {
+    if (held.kind === 'code') count++
+  }
+  return count < codesMax ? undefined : codesMax
 }

@@ -75,7 +75,7 @@ export const causesEn = {
   'cause.notHeld': "Nobody holds '{name}'. Check the name and the namespace.",
   'cause.upgrade': 'Others share this lock, so it cannot become exclusive. Release it first.',
   'cause.codesExceeded':
-    'The session already holds {max} codes, which is its limit codesMax. Release some, or open the session with a larger codesMax.',
+    'The limit of {max} codes is reached. Release some, or open the session with a larger codesMax.',
   'cause.codeHeld': "The code '{code}' is reserved by {holders}.",
   'cause.permitsExceedTotal': 'The request asks for more permits than the semaphore has in total.',
   'cause.unknownSemaphore': 'The semaphore does not exist. Give its total to create it.',

@@ -76,7 +76,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o namespace (--namespace).",
   'cause.upgrade': 'Outros compartilham esta trava, por isso ela não pode ficar exclusiva. Libere-a antes.',
   'cause.codesExceeded':
-    'A sessão já tem {max} códigos, que é o seu limite codesMax. Libere alguns ou abra a sessão com um codesMax maior.',
+    'O limite de {max} códigos foi atingido. Libere alguns ou abra a sessão com um codesMax maior.',
   'cause.codeHeld': "O código '{code}' está reservado por {holders}.",
   'cause.permitsExceedTotal': 'O pedido quer mais permissões do que o total do semáforo.',
   'cause.unknownSemaphore': 'O semáforo não existe. Informe o total para criá-lo.',

@@ -22,7 +22,11 @@ export const openingFields = {
     0,
     'If the session dies, nobody can take its locks for this time.',
   ),
-  codesMax: byDefault(integer(0, limits.codesMax), 20, 'Largest number of code reservations.'),
+  codesMax: byDefault(
+    integer(0, limits.codesMax),
+    20,
+    'Largest number of code reservations. From feature level 9 on, the value 20 counts for each owner.',
+  ),
 }
 
 /** Opens a session. If the same session key has opened one before, returns that session, so a retry is safe. */

@@ -19,7 +19,6 @@ public final class RefusedException extends TrancaException {
   }
 
   private static String cureOf(String operation, String cause) {
-    if ("codesExceeded".equals(cause)) return ": that is the session's limit codesMax";
     boolean takesSpec = "sequence.reserve".equals(operation) || "sequence.next".equals(operation);
     return takesSpec && "unknownSequence".equals(cause) ? ": check the name, or define the sequence in this call, as with gapless(width)" : "";
   }

@@ -74,7 +74,7 @@ public final class Tranca implements AutoCloseable {
       terms.put("installation", "production");
       terms.put("ttlMs", 30_000L);
       terms.put("lockDelayMs", 0L);
-      terms.put("codesMax", 100_000);
+      terms.put("codesMax", 20);
     }
 
     /** The names of locks, sequences and codes are apart in each namespace. */
@@ -102,7 +102,7 @@ public final class Tranca implements AutoCloseable {
       return set("lockDelayMs", delay.toMillis());
     }
 
-    /** How many codes the session may reserve at a time, for all its owners together. Default: 100,000, the largest value. */
+    /** How many codes the session may reserve at a time. Default: 20. */
     public Builder codesMax(int codes) {
       return set("codesMax", codes);
     }
