@@ -614,7 +614,7 @@ export const mutants: readonly Mutant[] = [
     id: 'sessions-of-principal-unbounded',
     bug: 'one principal may have all sessions of the cluster',
     file: `${src}/clients/session-quota.ts`,
-    find: "if (name !== '' && isFull) return false",
+    find: "if (usage.principal !== '' && usage.count >= quotaMaxOf(kind) && !exists) return false",
     replace: '',
     catchers: ['table:node/floods'],
   },
