@@ -89,7 +89,7 @@ await t.test(
     await reserve(limited, 0)
     await t.rejects(reserve(limited, 1), {
       code: 'codesExceeded',
-      message: /1 codes, which is its limit codesMax/,
+      message: /the limit codesMax is 1/,
     })
   },
 )

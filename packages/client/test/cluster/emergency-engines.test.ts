@@ -8,6 +8,7 @@ import { startDevCluster } from '@tranca/dev-cluster'
 import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
 import { dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
+import { until } from '@tranca/tool/until'
 import t from 'tap'
 
 t.setTimeout(600_000)
@@ -170,10 +171,8 @@ for (const [server, level] of [
     }
     await t.rejects(post({ stored }), RangeError)
     await post()
-    t.strictSame(
-      [await invoices(), await unsettled()],
-      [upTo(53), 0],
-      'an open emergency number is not settled as used',
-    )
+    t.strictSame(await invoices(), upTo(53), 'an open emergency number is not settled as used')
+    // The open number can hold up the reports of the other counters, which then go on in the background.
+    await until('the report of all emergency numbers', async () => (await unsettled()) === 0)
   })
 }
