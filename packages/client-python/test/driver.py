@@ -7,7 +7,6 @@ import signal
 import socket
 import sys
 import threading
-import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 
@@ -86,8 +85,9 @@ def perform(op, identity, /, **fields):
         lost.wait()
         return {"message": str(losses[0])}
     if op == "sleep":
-        wall = time.time
-        time.time = lambda: wall() + fields["ms"] / 1000
+        clock = tranca._real_time.time
+        wall = clock.time
+        clock.time = lambda: wall() + fields["ms"] / 1000
         return {"held": [identity for identity, held in objects.items() if held.is_held]}
     if op == "nextEvent":
         event = next(watches[-1])

@@ -373,7 +373,7 @@ export const en = {
   clientSessionsNearLimit:
     'The certificate or token {client} has {count:number} sessions, and may have {max:number}. Find the program that does not close its sessions: tranca session list',
   clientLeasesNearLimit:
-    'The certificate or token {client} has {count:number} lock leases, and may have {max:number}. Let its program release them, or take them for a shorter time. See their names: tranca lock list --namespace {namespace:arg}',
+    'The certificate or token {client} has {count:number} lock leases, and may have {max:number}. Let its program release them, or take them for a shorter time. See their names: tranca lock list{namespace:options}',
   numbersNearLimit:
     'Namespace {namespace} has {count:number} numbers that are open or in doubt, and may have {max:number}. Find the program that does not confirm or return its numbers: tranca session list ; see those in doubt: tranca sequence list --in-doubt{namespace:options}',
   countersUnchecked:

@@ -373,7 +373,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   clientSessionsNearLimit:
     'O certificado ou token {client} tem {count:number} sessões, e pode ter {max:number}. Procure o programa que não fecha as sessões: tranca session list',
   clientLeasesNearLimit:
-    'O certificado ou token {client} tem {count:number} travas com prazo, e pode ter {max:number}. Faça o programa liberá-las, ou usar um prazo menor. Veja os nomes: tranca lock list --namespace {namespace:arg}',
+    'O certificado ou token {client} tem {count:number} travas com prazo, e pode ter {max:number}. Faça o programa liberá-las, ou usar um prazo menor. Veja os nomes: tranca lock list{namespace:options}',
   numbersNearLimit:
     'O namespace {namespace} tem {count:number} números abertos ou em dúvida, e pode ter {max:number}. Procure o programa que não confirma nem devolve os números: tranca session list ; veja os que estão em dúvida: tranca sequence list --in-doubt{namespace:options}',
   countersUnchecked:
