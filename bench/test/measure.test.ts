@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Histogram } from '@tranca/drills/histogram'
+import { Histogram } from '@tranca/drill/internal'
 import { issueBenchKey } from '@tranca/drills/license-key'
 import { median } from '@tranca/drills/median'
 import { parseKeyFile, verifyKey } from '@tranca/license-key'

@@ -1,4 +1,4 @@
-import { Histogram, type Quantiles } from '@tranca/drills/histogram'
+import { Histogram, type Quantiles } from '@tranca/drill/internal'
 import type { AnswerTimes, Task } from '@tranca/drills/load/messages'
 import type { Machine } from '@tranca/drills/machine'
 import { silencesOf, type Window } from '@tranca/drills/silence'

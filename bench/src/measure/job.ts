@@ -1,4 +1,4 @@
-import type { HistogramData } from '@tranca/drills/histogram'
+import type { HistogramData } from '@tranca/drill/internal'
 import type { TlsFiles } from '@tranca/drills/tls'
 import type { ClientConfig } from 'pg'
 import type { HttpPlaces } from '../http/places.ts'

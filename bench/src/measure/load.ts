@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { type ChildProcess, fork } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { Histogram, type Quantiles } from '@tranca/drills/histogram'
+import { Histogram, type Quantiles } from '@tranca/drill/internal'
 import type { Job, JobPart, LoadAnswer, LoadCommand, LoadReport, LoadStep } from './job.ts'
 import { limits } from './limits.ts'
 

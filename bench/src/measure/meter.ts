@@ -1,4 +1,4 @@
-import { Histogram } from '@tranca/drills/histogram'
+import { Histogram } from '@tranca/drill/internal'
 import type { LoadReport } from './job.ts'
 
 interface Recording {

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline'
-import { Histogram } from '@tranca/drills/histogram'
+import { Histogram } from '@tranca/drill/internal'
 
 /** One client of a load program in Node. */
 export interface LoadClient {

@@ -1,4 +1,4 @@
-import type { Quantiles } from '@tranca/drills/histogram'
+import type { Quantiles } from '@tranca/drill/internal'
 import type { RivalName } from '@tranca/drills/peers/peer'
 import type { PeerRow } from './rows.ts'
 

@@ -1,7 +1,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
-import type { Quantiles } from '../histogram.ts'
+import type { Quantiles } from '@tranca/drill/internal'
 import { PeerError } from './errors.ts'
 import { limits } from './limits.ts'
 import type { PeerServers, PeerWork } from './peer.ts'
