@@ -6,7 +6,6 @@ import type { Connector } from './connector.ts'
 import type { HandleOf } from './database/drivers.ts'
 import type { DrawOptions } from './database/named-sequence.ts'
 import type { Draw, DrawnNumber, DrawnNumbers, Draws, NumbersOptions } from './database/numbers.ts'
-import type { Query } from './database/sql.ts'
 import type { Held } from './holding/held.ts'
 import type { Grant, LicenseOptions, Wanted } from './license.ts'
 import type { Lock, LockOptions } from './lock.ts'
@@ -54,13 +53,8 @@ export interface OwnerLike
  */
 export interface NumbersLike<Handle = unknown> {
   transaction<T>(work: (connection: Handle, draw: DrawsLike) => Promise<T>, options?: object): Promise<T>
-  draw(transaction: Query | object, name: string, options?: DrawOptions): Promise<DrawnNumber>
-  drawMany(
-    transaction: Query | object,
-    name: string,
-    count: number,
-    options?: DrawOptions,
-  ): Promise<DrawnNumbers>
+  draw(transaction: object, name: string, options?: DrawOptions): Promise<DrawnNumber>
+  drawMany(transaction: object, name: string, count: number, options?: DrawOptions): Promise<DrawnNumbers>
   close(): void
 }
 
