@@ -45,6 +45,9 @@ namespace Tranca
 
         internal string Session { get; set; }
 
+        /// <summary>Only the session of a connector with <see cref="ClientOptions.FailFast"/> has a detector.</summary>
+        internal OutageDetector Outage { get; set; }
+
         /// <summary>Called once. It must not wait.</summary>
         internal Action OnLost { private get; set; }
 
@@ -92,6 +95,28 @@ namespace Tranca
         public Task<JObject> SendAsync(Request request, CancellationToken cancellation = default(CancellationToken))
         {
             return SendAsync(request, false, cancellation);
+        }
+
+        /// <summary>Sends a request that may be canceled. With <see cref="ClientOptions.FailFast"/>, an outage ends it too.</summary>
+        internal async Task<JObject> SendUnlessDownAsync(Request request, CancellationToken cancellation)
+        {
+            if (Outage == null) return await SendAsync(request, cancellation).ConfigureAwait(false);
+            Outage.ThrowIfDown(this);
+            using (var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
+            {
+                var answer = SendAsync(request, stop.Token);
+                try
+                {
+                    await Outage.WatchAsync(this, answer).ConfigureAwait(false);
+                }
+                catch (TrancaException)
+                {
+                    stop.Cancel();
+                    await Grants.Quietly(answer).ConfigureAwait(false);
+                    throw;
+                }
+                return await answer.ConfigureAwait(false);
+            }
         }
 
         /// <summary>Does all the work on the calling thread.</summary>

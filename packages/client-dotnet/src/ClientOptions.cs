@@ -30,7 +30,8 @@ namespace Tranca
         /// <summary>
         /// If true, calls of a <see cref="Connector"/> fail at once with <c>unreachable</c> while the cluster is known to be down, so
         /// that an outage does not fill the application's workers. That state lasts from the moment at which one call has waited the
-        /// whole <see cref="Patience"/> until a session opens. While the gateway is in emergency mode, only licenses and seats work.
+        /// whole <see cref="Patience"/> without reaching a leader until the cluster answers again. A failover and a wait for a busy
+        /// lock are no outage. While the gateway is in emergency mode, only licenses and seats work.
         /// </summary>
         public bool FailFast { get; set; }
 

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Data.Common;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -78,7 +79,7 @@ namespace Tranca
             IEnumerable<string> names, Func<LockScope, Task<T>> work, string user = null, TimeSpan? wait = null, bool shared = false,
             CancellationToken cancellationToken = default(CancellationToken))
         {
-            return locker.RunAsync(names, work, user, wait, shared, cancellationToken);
+            return RunLockedAsync(names, work, user, wait, shared, cancellationToken);
         }
 
         /// <summary>Runs work without a result under several locks.</summary>
@@ -92,7 +93,7 @@ namespace Tranca
                 await work(scope).ConfigureAwait(false);
                 return true;
             };
-            return locker.RunAsync(names, withResult, user, wait, shared, cancellationToken);
+            return RunLockedAsync(names, withResult, user, wait, shared, cancellationToken);
         }
 
         /// <summary>A user or a thread. Each of its calls uses the session of that moment.</summary>
@@ -144,6 +145,32 @@ namespace Tranca
         public Task CloseAsync()
         {
             return EndAsync();
+        }
+
+        /// <summary>Runs work under locks. A gateway in emergency mode grants no lock, so the call is then refused with <c>emergencyOnly</c>.</summary>
+        private async Task<T> RunLockedAsync<T>(
+            IEnumerable<string> names, Func<LockScope, Task<T>> work, string user, TimeSpan? wait, bool shared, CancellationToken cancellation)
+        {
+            var wanted = (names ?? throw new ArgumentNullException(nameof(names))).ToArray();
+            if (work == null) throw new ArgumentNullException(nameof(work));
+            var hasBegun = false;
+            Func<LockScope, Task<T>> begin = scope =>
+            {
+                hasBegun = true;
+                return work(scope);
+            };
+            try
+            {
+                if (wanted.Length == 0 || !sessions.IsEmergency)
+                {
+                    return await locker.RunAsync(wanted, begin, user, wait, shared, cancellation).ConfigureAwait(false);
+                }
+            }
+            catch (TrancaException error) when (error.Code == "unreachable" && !hasBegun && sessions.IsEmergency)
+            {
+                // Emergency mode has begun during the wait for the lock.
+            }
+            throw RefusedException.Local("emergencyOnly", "No member answers: the gateway grants only licenses and seats.");
         }
 
         private async Task EndAsync()

@@ -53,13 +53,21 @@ namespace Tranca
         internal async Task<JObject> TakeAsync(Request request, Func<JObject, Request> undo, CancellationToken cancellation,
             Action<Task> onAbandon)
         {
-            await EndsBeforeAsync(Volatile.Read(ref releases), cancellation).ConfigureAwait(false);
+            caller.Outage?.ThrowIfDown(caller);
+            await WaitAsync(Volatile.Read(ref releases), cancellation).ConfigureAwait(false);
             cancellation.ThrowIfCancellationRequested();
             var answer = caller.SendAsync(request);
-            if (await EndsBeforeAsync(answer, cancellation).ConfigureAwait(false)) return await answer.ConfigureAwait(false);
-            var abandoning = Quietly(AbandonAsync(request, answer, undo));
-            onAbandon?.Invoke(abandoning);
-            throw new OperationCanceledException(cancellation);
+            try
+            {
+                await WaitAsync(answer, cancellation).ConfigureAwait(false);
+            }
+            catch
+            {
+                var abandoning = Quietly(AbandonAsync(request, answer, undo));
+                onAbandon?.Invoke(abandoning);
+                throw;
+            }
+            return await answer.ConfigureAwait(false);
         }
 
         internal Task GiveBackAsync(Request release)
@@ -113,6 +121,14 @@ namespace Tranca
                 await caller.SendAsync(cancel).ConfigureAwait(false);
                 await Task.Delay(pauseMs).ConfigureAwait(false);
             }
+        }
+
+        /// <summary>Waits until the task has ended. It throws only for a cancellation or an outage.</summary>
+        private async Task WaitAsync(Task task, CancellationToken cancellation)
+        {
+            var ends = EndsBeforeAsync(task, cancellation);
+            if (caller.Outage != null && !ends.IsCompleted) await caller.Outage.WatchAsync(caller, ends).ConfigureAwait(false);
+            if (!await ends.ConfigureAwait(false)) throw new OperationCanceledException(cancellation);
         }
 
         private static async Task<bool> EndsBeforeAsync(Task task, CancellationToken cancellation)

@@ -224,9 +224,12 @@ namespace Tranca
             if (operation == "owner.release") holdings.EndOwner(Name);
             if (operation == "code.release") holdings.GiveBackCodes(Name, (string)asked?["code"] ?? "");
             if (operation == "code.releaseAll") holdings.GiveBackCodes(Name, null);
+            if (!Undo.GivesBack(operation)) caller.Outage?.ThrowIfDown(caller);
             var answer = Undo.Exists(operation)
                 ? grants.TakeAsync(request, granted => Undo.Of(operation, Name, asked, granted), cancellation, onAbandon)
                 : caller.SendAsync(request);
+            // Only the answer tells the effect of such a command, so its caller stays. Later calls still learn of an outage.
+            if (!Undo.Exists(operation)) _ = Grants.Quietly(caller.Outage?.WatchAsync(caller, answer) ?? Task.CompletedTask);
             return await answer.ConfigureAwait(false);
         }
 

@@ -53,7 +53,7 @@ namespace Tranca
             var client = await sessions.LiveAsync(cancellation).ConfigureAwait(false);
             try
             {
-                return await client.Caller.SendAsync(Request.Operation(operation, null, asked), cancellation).ConfigureAwait(false);
+                return await client.Caller.SendUnlessDownAsync(Request.Operation(operation, null, asked), cancellation).ConfigureAwait(false);
             }
             catch (RefusedException refusal) when (refusal.Code == "notFound")
             {

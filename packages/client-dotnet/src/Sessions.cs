@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 using Newtonsoft.Json.Linq;
@@ -26,12 +27,9 @@ namespace Tranca
         private readonly CancellationTokenSource closed = new CancellationTokenSource();
         private readonly object guard = new object();
         /// <summary>It fails only if the cluster refuses the session, or the connector is closed.</summary>
-        private TaskCompletionSource<Client> opened = NewSource();
-        /// <summary>
-        /// With <see cref="ClientOptions.FailFast"/>, this task completes when a call has waited the whole patience for
-        /// <see cref="opened"/>. Both are replaced together.
-        /// </summary>
-        private TaskCompletionSource<Client> knownDown = NewSource();
+        private TaskCompletionSource<Client> opened;
+        /// <summary>The detector for the session of <see cref="opened"/>. Null without <see cref="ClientOptions.FailFast"/>.</summary>
+        private OutageDetector outage;
         /// <summary>Of the latest attempt. It knows what each address has answered.</summary>
         private volatile Caller searching;
         /// <summary>It is ended before each new session, until the cluster itself has opened one. Null: there is none.</summary>
@@ -45,10 +43,14 @@ namespace Tranca
             newCaller = () => Client.CallerOf(gateways, options, Attempt);
             // A wrong address or file is an error of the constructor.
             searching = newCaller();
+            ExpectSession();
             Start(searching);
         }
 
         public bool HasEnded => closed.IsCancellationRequested;
+
+        /// <summary>True while the open session's gateway works without the cluster.</summary>
+        internal bool IsEmergency => Open?.Caller.IsAlone == true;
 
         /// <summary>Null: no session is open.</summary>
         internal Client Open
@@ -65,22 +67,22 @@ namespace Tranca
         {
             if (HasEnded) throw TrancaException.Closed();
             Task<Client> current;
-            TaskCompletionSource<Client> down;
+            OutageDetector detector;
             lock (guard)
             {
                 current = Current();
-                down = knownDown;
+                detector = outage;
             }
             if (current.IsCompleted) return await current.ConfigureAwait(false);
             using (var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
             {
-                var patienceMs = (int)Math.Max(0, Math.Min(options.Patience.TotalMilliseconds, limitMs));
-                await Task.WhenAny(current, down.Task, Task.Delay(patienceMs, timer.Token)).ConfigureAwait(false);
+                var leftMs = detector?.BeginOpeningWait() ?? options.Patience.TotalMilliseconds;
+                var patienceMs = (int)Math.Max(0, Math.Min(leftMs, limitMs));
+                await Task.WhenAny(current, Task.Delay(patienceMs, timer.Token)).ConfigureAwait(false);
                 timer.Cancel();
             }
             cancellation.ThrowIfCancellationRequested();
             if (current.IsCompleted) return await current.ConfigureAwait(false);
-            if (options.FailFast && limitMs >= options.Patience.TotalMilliseconds) down.TrySetResult(null);
             throw searching.Unreachable();
         }
 
@@ -105,7 +107,9 @@ namespace Tranca
         {
             if (request.IsConfirmation) return await ConfirmAsync(request).ConfigureAwait(false);
             var client = await WithClusterAsync(cancellation, request.PatienceMs).ConfigureAwait(false);
-            return await client.Caller.SendAsync(request, cancellation).ConfigureAwait(false);
+            var mayLeave = request.Method == HttpMethod.Get || request.IsDetached;
+            var answer = mayLeave ? client.Caller.SendUnlessDownAsync(request, cancellation) : client.Caller.SendAsync(request, cancellation);
+            return await answer.ConfigureAwait(false);
         }
 
         /// <summary>Gives the client that must be closed; null: there is none.</summary>
@@ -175,7 +179,7 @@ namespace Tranca
         private void ExpectSession()
         {
             opened = NewSource();
-            knownDown = NewSource();
+            if (options.FailFast) outage = new OutageDetector(options.Patience, opened.Task, outage);
         }
 
         /// <summary>The work must not join a transaction of whoever has noticed the loss.</summary>
@@ -238,6 +242,7 @@ namespace Tranca
             };
             lock (guard)
             {
+                client.Caller.Outage = outage;
                 if (!HasEnded) return opened.TrySetResult(client);
             }
             await client.CloseAsync().ConfigureAwait(false);

@@ -7,6 +7,18 @@ namespace Tranca
     /// <summary>The requests that give back what an operation has granted.</summary>
     internal static class Undo
     {
+        private static readonly string[] Returns =
+        {
+            "code.release", "code.releaseAll", "license.checkin", "license.returnBorrowed", "lock.release", "owner.release",
+            "semaphore.release", "sequence.confirm", "sequence.link", "sequence.rollback", "sequence.settle",
+        };
+
+        /// <summary>Returns true for an operation that gives back something of the session. It must be sent even in an outage.</summary>
+        internal static bool GivesBack(string operation)
+        {
+            return System.Array.IndexOf(Returns, operation) >= 0;
+        }
+
         internal static bool Exists(string operation)
         {
             // A code has no count: its release would also end an earlier reservation of the same owner.

@@ -41,6 +41,13 @@ internal static class Outage
         var alone = await maria.LicenseAsync(new { product = 4000, user = "bia" });
         if ((string)alone.Result["status"] != "emergency" || tranca.IsConnected) throw new InvalidOperationException("no emergency");
         if (await CodeOf(post(null)) != "unreachable") throw new InvalidOperationException("a draw in the emergency");
+        var seat = tranca.Seat(4000, "caio", "sales");
+        var calls = string.Join(" ",
+            (await seat.AcquireAsync(TimeSpan.FromHours(1))).IsEmergency,
+            await seat.ReleaseAsync(),
+            await CodeOf(tranca.WithLockAsync("b", scope => Task.CompletedTask)),
+            await CodeOf(numbers.TransactionAsync((transaction, _) => numbers.DrawAsync(transaction, "nf"))));
+        if (calls != "True True emergencyOnly unreachable") throw new InvalidOperationException("in the emergency: " + calls);
 
         Ask("?start");
         await Until(() => Task.FromResult(tranca.IsConnected));

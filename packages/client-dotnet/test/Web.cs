@@ -47,6 +47,7 @@ internal static class Web
             await CrossedLocksAsync();
             await QueuedLocksAsync();
             await RefusalsAsync(open);
+            await OutageAsync(open);
         }
     }
 
@@ -176,6 +177,26 @@ internal static class Web
             {
                 Print("too many", await CodeAsync(refused.ClientAsync()), await CodeAsync(fast.LockLease("f").TryAcquireAsync(Hour)));
             }
+        }
+    }
+
+    /// <summary>The cluster stops answering while the session lives, and comes back.</summary>
+    private static async Task OutageAsync(Func<ClientOptions, Connector> open)
+    {
+        var between = new Between();
+        using (var fast = open(new ClientOptions { Handler = between, FailFast = true, Patience = TimeSpan.FromMilliseconds(200) }))
+        {
+            await UntilAsync(() => Task.FromResult(fast.IsConnected));
+            var held = await fast.Owner("ana").LockAsync("g");
+            var busy = await CodeAsync(fast.WithLockAsync("g", Nothing, wait: TimeSpan.FromSeconds(4.2)));
+            between.Answer = (path, body) => Problem(503, "noLeader");
+            var released = held.ReleaseAsync();
+            var waited = await Task.WhenAll(TryAsync(fast, "h"), CodeAsync(fast.Seat(4000, "ana").ReleaseAsync()));
+            var next = fast.WithLockAsync("h", Nothing);
+            Print("an outage in a session", busy, waited[0], waited[1], next.IsCompleted ? "at once" : "waits", await CodeAsync(next));
+            between.Answer = null;
+            await UntilAsync(async () => await TryAsync(fast, "i") == "ok");
+            Print("the cluster is back", await CodeAsync(released), await CodeAsync(fast.WithLockAsync(new[] { "g", "h" }, Nothing)));
         }
     }
 

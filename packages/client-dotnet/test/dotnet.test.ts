@@ -123,6 +123,8 @@ for (const { name, missing, compile } of compilers) {
         'an outage: unreachable waits unreachable',
         'an older gateway: ok levelTooLow',
         'too many: busy busy',
+        'an outage in a session: timeout unreachable unreachable at once unreachable',
+        'the cluster is back: ok ok',
       ])
     })
 

@@ -65,7 +65,7 @@ class Outage(Case):
         with self.without_cluster():
             patient, fast = self.awaited(patience_ms=20), self.awaited(patience_ms=20, fail_fast=True)
             for connector in (patient, fast):
-                self.assertEqual([self.waits(connector), self.waits(connector)], [True, True])
+                self.assertTrue(self.waits(connector))
                 with self.assertRaises(tranca.Unreachable):
                     await connector.client()
             self.assertEqual([self.waits(patient), self.waits(fast)], [True, False])
@@ -76,14 +76,25 @@ class Outage(Case):
             client._session._lose("the test has ended it")
             self.assertTrue(self.waits(fast), "the next outage begins with a full wait")
 
-    async def test_the_first_wait_that_fails_ends_the_others(self) -> None:
+    @mock.patch("tranca._outage.PROBE_WAIT_MIN_S", 1.0)
+    async def test_an_outage_ends_all_waits_while_the_session_lives_and_a_busy_lock_ends_none(self) -> None:
+        connector = self.awaited(patience_ms=0, fail_fast=True, ttl_ms=120_000)
+        session = connector._link().sessions.current()._session
+        await wait_in_loop(session.opened, PATIENCE_S)
+        held = await connector.owner("ana").lock("a")
+        with self.assertRaisesRegex(tranca.Refused, "timeout"):
+            await connector.owner("bia").lock("a", wait_ms=2200)
         with self.without_cluster():
-            connector = self.awaited(patience_ms=10_000 * PATIENCE_S, fail_fast=True)
-            waiting = asyncio.ensure_future(connector.client())
-            await asyncio.sleep(0)
-            connector._link().sessions.current()._patience_s = 0.01
-            errors = await asyncio.wait_for(asyncio.gather(connector.client(), waiting, return_exceptions=True), PATIENCE_S)
-        self.assertEqual([error.code for error in errors], ["unreachable", "unreachable"])
+            session._post(session._drop, "the test has cut it")
+            calls = [connector.owner("bia").lock("a"), connector.seat(PRODUCT, user="bia").acquire(HOUR_MS)]
+            errors = await asyncio.gather(*calls, return_exceptions=True)
+            self.assertEqual([error.code for error in errors], ["unreachable", "unreachable"])
+            self.assertFalse(self.waits(connector))
+            released = session.send("lock.release", {"owner": "ana", "names": ["a"], "token": held.token})
+        await wait_in_loop(released, PATIENCE_S)
+        await wait_in_loop(session.outage._awaited[0], PATIENCE_S)
+        self.assertTrue((await connector.owner("caio").lock("a", wait_ms=0)).is_held)
+        self.assertIs(connector._link().sessions.current()._session, session)
 
 
 class DrawByName(Case):

@@ -22,6 +22,7 @@ from ._farewell import CLOSE_ID, LostSession
 from ._holdings import Holding, Holdings, Key, lock_keys
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
 from ._marks import keep_mark, show_mark
+from ._outage import PROBE_S, OutageDetector, may_fail_fast
 from ._pending import Pending
 from ._real_time import time
 from ._search import NO_ANSWER, Search, describe
@@ -29,7 +30,7 @@ from ._standbys import Standbys
 from ._steps import BLOCKING, Future, Steps, must_be_able_to_wait
 from ._threads import call_back, cannot_wait, log, start_own
 from ._turns import ALONE, CHAIN, REENTRANT, Turns
-from ._undo import ALWAYS_FIT, FINAL, may_wait, undo_of
+from ._undo import ALWAYS_FIT, FINAL, may_wait, needs_answer, undo_of
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 
 OUTSTANDING_MAX = 32_768
@@ -85,6 +86,8 @@ class Session:
         self._given_up = None
         # True once a thread has kept a re-entrant lock without `with`: see `has_lock_without_block`.
         self.has_locks_without_block = False
+        # Only the session of a connector with `fail_fast` has a detector.
+        self.outage: Optional[OutageDetector] = None
         # All below belongs to the session's thread.
         # When the lost session, which this connection has resumed, is closed.
         self._farewell_at = None
@@ -156,9 +159,10 @@ class Session:
         pending.holding, pending.form = holding, form
         if cannot_wait():
             return self._queue(pending, on_done)
+        self.must_not_be_down(operation)
         try:
             self._add(pending)
-            yield pending, None
+            yield from self.wait_for(pending)
             result = pending.outcome()
             if on_done is not None:
                 on_done()
@@ -167,6 +171,29 @@ class Session:
             if (yield from self._leave(pending, error)) and on_done is not None:
                 on_done()
             raise
+
+    def must_not_be_down(self, operation: str) -> None:
+        if self.outage is not None and may_fail_fast(operation) and self.outage.is_down and not self.has_ended:
+            raise self.unreachable()
+
+    def wait_for(self, pending: Pending, seconds: Optional[float] = None) -> Steps[None]:
+        """Waits for the answer, at most for about `seconds`. With `fail_fast`, an outage ends the wait with Unreachable, unless the
+        caller must hear the answer."""
+        if self.outage is None or not may_fail_fast(pending.operation):
+            yield pending, seconds
+            return
+        since = time.monotonic()
+        while seconds is None or time.monotonic() - since < seconds:
+            yield pending, PROBE_S
+            if pending.is_done:
+                return
+            self.outage.maybe_probe(lambda: self.send("session.get", {"session": self.number}))
+            if pending.sent is None or not needs_answer(pending.operation):
+                self.must_not_be_down(pending.operation)
+
+    def unreachable(self, others: Optional[dict] = None) -> Unreachable:
+        answers = {**self._last_answers(), **(others or {})}
+        return Unreachable(f"no leader was found ({describe(answers)})", answers)
 
     def with_namespace(self, operation: str, fields: dict) -> dict:
         has_namespace = "namespace" in _contract.OPERATIONS[operation].request.fields
@@ -277,9 +304,7 @@ class Session:
         if pending.error is not None:
             return False
         self._add_or_abandon(pending)
-        # A code has no count: a release that came after the caller's next reservation would take that one away.
-        must_wait = pending.operation in FINAL or pending.operation == "code.reserve"
-        if must_wait and not pending.is_done and not isinstance(error, GeneratorExit):
+        if needs_answer(pending.operation) and not pending.is_done and not isinstance(error, GeneratorExit):
             # A second exception ends this wait.
             yield pending, None
         if pending.operation not in FINAL:
@@ -340,7 +365,7 @@ class Session:
             return
         proven, answers = self._proven, self._last_answers()
         if proven is None:
-            self._end(Unreachable(f"no leader was found ({describe(answers)})", answers))
+            self._end(self.unreachable())
             return
         jump = proven.jump()
         since = f"since the machine slept or its clock jumped by {jump:.0f} s" if jump else f"for {self._ttl - self._margin:g} s"

@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 from ._farewell import LostSession
-from ._search import describe
+from ._outage import OutageDetector
 from ._steps import BLOCKING, Future, Steps
 from ._threads import call_back
 from .client import Client
@@ -29,6 +29,7 @@ class Sessions:
         self.on_lost: Callable[[Any], object] | None = None
         self._begin = begin
         self._fail_fast = fail_fast
+        self._outage: OutageDetector | None = None
         self._closed = Future()
         self._pause_s = PAUSE_MIN_S
         # Each function sends a confirmation that has ended with its session.
@@ -66,20 +67,21 @@ class Sessions:
         """Waits for an open session, for `patience_ms` at most."""
         client = self.current()
         opened = client._session.opened
+        if not opened.is_done and (seconds := self.begin_wait(client)) > 0:
+            yield opened, seconds
         if not opened.is_done:
-            yield client._wait_ended, client._patience_s
-        if not opened.is_done:
-            raise self.give_up(client)
+            raise self.unreachable()
         opened.outcome()
         return client
 
-    def give_up(self, client: Client, others: dict[str, str] | None = None) -> Unreachable:
-        """Returns the error for a call whose wait for the session of `client` has failed. With `fail_fast`, no call waits for that
-        session from now on. `others` has the last answers of further addresses."""
-        if self._fail_fast:
-            client._wait_ended.settle()
-        answers = {**self._latest._session._last_answers(), **(others or {})}
-        return Unreachable(f"no leader was found ({describe(answers)})", answers)
+    def begin_wait(self, client: Client) -> float:
+        """Returns for how many seconds a call may wait for the session of `client` to open."""
+        outage: OutageDetector | None = client._session.outage
+        return client._patience_s if outage is None else outage.begin_opening_wait()
+
+    def unreachable(self, others: dict[str, str] | None = None) -> Unreachable:
+        """`others` has the last answers of further addresses."""
+        return self._latest._session.unreachable(others)
 
     def with_namespace(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]:
         return self._latest._session.with_namespace(operation, fields)
@@ -122,7 +124,8 @@ class Sessions:
 
     def _open(self, before: LostSession | None) -> None:
         client = self._begin(before)
-        client._session.opened.listen(client._wait_ended.settle)
+        if self._fail_fast:
+            self._outage = client._session.outage = OutageDetector(client._patience_s, client._session.opened, self._outage)
         self._latest = client
         # The listener runs on a thread of the session, which must not wait for a lock.
         client._session._ended.listen(lambda: call_back(self._follow, client))

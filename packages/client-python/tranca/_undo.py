@@ -65,6 +65,12 @@ FINAL = frozenset(
 )
 
 
+def needs_answer(operation: str) -> bool:
+    """Whether the caller of a sent request must wait for its answer."""
+    # A code has no count: a release that came after the caller's next reservation would take that one away.
+    return operation in FINAL or operation == "code.reserve"
+
+
 def may_wait(operation, fields):
     """Whether the request may stay in a queue of the cluster, so that leaving it needs a word."""
     return operation in ("lock.acquire", "semaphore.acquire", "license.checkout") and fields.get("waitMs", 0) != 0

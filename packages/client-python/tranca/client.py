@@ -71,8 +71,6 @@ class Client(Block):
         terms.update(lockDelayMs=lock_delay_ms, codesMax=codes_max)
         warn_of_green_threads()
         self._patience_s = patience_ms / 1000
-        # The calls of a connector wait for this future. It is done when the opening has ended, or `fail_fast` has ended the wait.
-        self._wait_ended = Future()
         self._runner = _runner or BLOCKING
         on_lost = None if on_lost is None else self._runner.listener(on_lost)
         standby = tls is not None if standby is None else standby

@@ -41,8 +41,8 @@ class BaseConnector(Block):
 
         `emergency_gateway`: the URL of a gateway that grants licenses while no member answers (docs/emergency.md).
 
-        `fail_fast`: after one call has failed at the end of `patience_ms`, calls raise Unreachable at once until the cluster is
-        back. An outage then does not fill the application's workers. Calls still wait through a failover.
+        `fail_fast`: after one call has waited for `patience_ms` without reaching a leader, calls raise Unreachable at once until the
+        cluster answers again. An outage then does not fill the application's workers. A failover and a busy lock are no outage.
         """
         self.namespace = namespace
         self._addresses = addresses if isinstance(addresses, str) else list(addresses)
@@ -247,13 +247,13 @@ class _ConnectorOwner(Owner):
 def _granter(sessions: Sessions, gateway: EmergencyGateway) -> Steps[Any]:
     """Waits until the cluster or the gateway grants licenses, and gives that session."""
     client = sessions.current()
-    opened, until = client._session.opened, time.monotonic() + client._patience_s
+    opened, until = client._session.opened, time.monotonic() + sessions.begin_wait(client)
     while not opened.is_done:
         if gateway.grants_licenses:
             return gateway.session
-        if (time.monotonic() >= until or client._wait_ended.is_done) and not opened.is_done:
-            raise sessions.give_up(client, {gateway.url: gateway.problem})
-        yield client._wait_ended, LOOK_S
+        if time.monotonic() >= until and not opened.is_done:
+            raise sessions.unreachable({gateway.url: gateway.problem})
+        yield opened, LOOK_S
     opened.outcome()
     yield from gateway.end_abandoned(client._session)
     return client._session

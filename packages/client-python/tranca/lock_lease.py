@@ -135,10 +135,11 @@ class LockLease:
     def _ask(self, session: int, operation: str, fields: dict[str, Any]) -> Steps[Any]:
         """A request keeps its place in a queue only while its session gives signs of life."""
         carrier = yield from self._live()
+        carrier.must_not_be_down("session.call")
         answer = self._send(carrier, session, Pending(operation, fields))
         beat = None
         while True:
-            yield answer, HEARTBEAT_S
+            yield from carrier.wait_for(answer, HEARTBEAT_S)
             if answer.is_done:
                 return answer.outcome()
             if operation == "lock.acquire" and (beat is None or beat.is_done):

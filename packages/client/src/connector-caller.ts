@@ -4,16 +4,10 @@ import { checkCallOptions } from './call-options.ts'
 import type { Caller, CallOptions, Committed } from './caller.ts'
 import type { Clock } from './clock.ts'
 import type { EmergencyMode } from './emergency/mode.ts'
-import {
-  ClosedError,
-  DeadlineError,
-  QueueFullError,
-  RefusedError,
-  SessionLostError,
-  TrancaError,
-} from './errors.ts'
+import { ClosedError, DeadlineError, QueueFullError, RefusedError, SessionLostError } from './errors.ts'
 import type { Holdings } from './holding/holdings.ts'
 import type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
+import { unreachable } from './outage.ts'
 import type { Session } from './session.ts'
 import type { SessionSeries } from './sessions.ts'
 
@@ -23,7 +17,6 @@ interface Settings {
   readonly namespace: string
   readonly clock: Clock
   readonly patienceMs: number
-  readonly failFast: boolean
   readonly waitingMax: number
   readonly mode: EmergencyMode | undefined
 }
@@ -42,11 +35,6 @@ export class ConnectorCaller implements Caller {
   readonly #settings: Settings
   readonly #closed = new AbortController()
   readonly #waiting = new Set<AbortController>()
-  /**
-   * With the option `failFast`: the session that did not open within `patienceMs`, and the error of that wait. No call
-   * waits for this session again.
-   */
-  #outage: { readonly session: Session; readonly timeout: DeadlineError } | undefined
 
   constructor(sessions: SessionSeries, settings: Settings) {
     setMaxListeners(Number.POSITIVE_INFINITY, this.#closed.signal)
@@ -153,30 +141,24 @@ export class ConnectorCaller implements Caller {
    * Waits until the session is open. Returns the call's options, with the deadline reduced by the time spent waiting.
    */
   async #whenOpen(session: Session, what: string, options: CallOptions, waitedMs = 0): Promise<CallOptions> {
-    const { clock, patienceMs, failFast, waitingMax, mode } = this.#settings
+    const { clock, patienceMs, waitingMax, mode } = this.#settings
     const trouble = checkCallOptions(what, options)
     if (trouble !== undefined) throw trouble
     if (mode?.phase === 'emergency') throw new RefusedError(what, 'emergencyOnly', {})
-    if (this.#outage?.session === session) throw unreachable(what, this.#outage.timeout, this.#settings)
     if (this.#waiting.size >= waitingMax) throw new QueueFullError(what, waitingMax)
     const { signal, deadlineMs = Number.POSITIVE_INFINITY } = options
     const sinceMs = clock.now()
-    const leftMs = Math.max(0, Math.ceil(patienceMs - waitedMs))
+    const outageMs = session.status === 'opening' ? session.outage?.beginOpeningWait() : undefined
+    const leftMs = Math.max(0, Math.ceil(Math.min(patienceMs - waitedMs, outageMs ?? patienceMs)))
     const stop = new AbortController()
     const until = anySignal([stop.signal, ...(signal ? [signal] : [])])
     this.#waiting.add(stop)
     try {
       await session.opened({ signal: until.signal, deadlineMs: Math.min(deadlineMs, leftMs) })
     } catch (error) {
-      const { aborted, reason } = stop.signal
-      if (reason instanceof DeadlineError) throw unreachable(what, reason, this.#settings)
-      if (aborted) throw new RefusedError(what, 'emergencyOnly', {})
+      if (stop.signal.aborted) throw new RefusedError(what, 'emergencyOnly', {})
       if (!(error instanceof DeadlineError && leftMs < deadlineMs)) throw error
-      if (failFast) {
-        this.#outage = { session, timeout: error }
-        for (const other of this.#waiting) other.abort(error)
-      }
-      throw unreachable(what, error, this.#settings)
+      throw unreachable(what, error.detail, patienceMs, mode?.problem)
     } finally {
       until.release()
       this.#waiting.delete(stop)
@@ -188,11 +170,4 @@ export class ConnectorCaller implements Caller {
 
 function isOpen({ status }: Session): boolean {
   return status === 'live' || status === 'uncertain'
-}
-
-function unreachable(what: string, { detail }: DeadlineError, { patienceMs, mode }: Settings): TrancaError {
-  const answers = Object.entries(detail.addresses ?? {}).map(([address, said]) => `${address}: ${said}`)
-  const noKey = mode?.problem === undefined ? '' : `, and no emergency can begin: ${mode.problem}`
-  const message = `${what}: no leader was found within ${patienceMs} ms (${answers.join('; ')})${noKey}`
-  return new TrancaError('unreachable', message, { detail: { ...detail, deadlineMs: patienceMs } })
 }

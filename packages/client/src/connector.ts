@@ -20,6 +20,7 @@ import { delayMaxMs } from './limits.ts'
 import { LockLease, type LockLeaseOptions } from './lock-lease.ts'
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 import { resolveSessionOptions, type SessionOptions, within } from './options.ts'
+import type { OutageDetector } from './outage.ts'
 import { Owner } from './owner.ts'
 import type { Random } from './random.ts'
 import { Seat, type SeatOptions } from './seat.ts'
@@ -36,9 +37,9 @@ export interface ConnectorOptions extends SessionOptions {
    */
   readonly patienceMs?: number | undefined
   /**
-   * If true, calls fail at once with `unreachable` after one call has failed to get a session within `patienceMs`, until a session
-   * opens. An outage then does not fill the application's workers and database pool. A failover keeps the session, so
-   * calls still wait for the new leader. Default: false.
+   * If true, calls fail at once with `unreachable` after one call has waited for `patienceMs` without reaching a leader,
+   * until the cluster answers again. An outage then does not fill the application's workers and database pool. A failover
+   * and a wait for a busy lock are no outage. Default: false.
    */
   readonly failFast?: boolean | undefined
   /**
@@ -99,7 +100,9 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     const { failFast = false } = options
     if (typeof failFast !== 'boolean')
       throw new RangeError(`failFast: ${typeof failFast} given, expected true or false`)
+    let outage: OutageDetector | undefined
     const onSession = (session: Session): void => {
+      if (failFast) outage = session.failFast(patienceMs, outage)
       session.once('leader', () => this.emit('connected', session))
       session.on('unreturned', (...args) => this.emit('unreturned', ...args))
       session.once('lost', (error) => this.emit('lost', error))
@@ -121,7 +124,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     this.#clock = options.unref ? unrefClock(clock) : clock
     this.#random = random
     const waitingMax = limits.outstandingMax
-    this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, failFast, waitingMax, mode })
+    this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, waitingMax, mode })
     this.#locker = new TaskLocker(this.#caller)
   }
 

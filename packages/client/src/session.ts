@@ -12,11 +12,18 @@ import { Holdings } from './holding/holdings.ts'
 import type { LeaderHint } from './link.ts'
 import { LockLease, type LockLeaseOptions } from './lock-lease.ts'
 import { needing } from './needing.ts'
-import type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
+import {
+  type AnyRequest,
+  answeredAs,
+  type OperationName,
+  type RequestOf,
+  type ResultOf,
+} from './operations.ts'
 import { resolveSessionOptions, type SessionOptions, type SessionSettings } from './options.ts'
+import { mayFailFast, OutageDetector, unreachable } from './outage.ts'
 import { Owner } from './owner.ts'
 import type { RequestTable } from './request-table.ts'
-import type { Settle } from './requests.ts'
+import type { Pending, Settle } from './requests.ts'
 import { SessionBinding } from './session-binding.ts'
 import type { SessionEvents, SessionStatus } from './session-events.ts'
 import { isBackground, traced } from './tracing.ts'
@@ -31,6 +38,8 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   readonly namespace: string
   /** @internal The queue that confirms committed document numbers in the background. */
   readonly confirmations: Confirmations
+  /** @internal The detector of outages. Only the session of a connector with `failFast` has one. */
+  outage: OutageDetector | undefined
   readonly #settings: SessionSettings
   readonly #binding: SessionBinding
   readonly #abort = new AbortController()
@@ -65,7 +74,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     this.confirmations = new Confirmations({
       clock: settings.clock,
       call: (request, options, finish) => this.#call(request, options, finish),
-      within: (promise, what, options) => this.within(promise, what, options),
+      within: (promise, what, options) => this.within(this.#unlessDown(promise, what), what, options),
       keep: (work) => void this.#keepProcessRunning(work),
     })
     this.#settings = settings
@@ -159,6 +168,14 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this
   }
 
+  /** @internal Lets calls fail while the cluster is known to be down. `before` belongs to the previous session. */
+  failFast(patienceMs: number, before: OutageDetector | undefined): OutageDetector {
+    const probe = () => this.#sendInternal({ op: 'session.get', session: this.#binding.session })
+    const { clock } = this.#settings
+    this.outage = new OutageDetector({ clock, patienceMs, opened: this.#binding.opened, probe }, before)
+    return this.outage
+  }
+
   /** Returns the owner (a user or thread inside the session) with this name. */
   owner(name: string): Owner {
     return new Owner(this, name)
@@ -234,19 +251,43 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     if (this.#requests.size >= outstandingMax + this.confirmations.size) {
       return Promise.reject(new QueueFullError(request.op, outstandingMax))
     }
+    const outage =
+      this.outage && this.status !== 'opening' && mayFailFast(request.op) ? this.outage : undefined
+    if (outage?.isDown) return Promise.reject(this.#unreachable(answeredAs(request), outage))
+    let pending: Pending | undefined
     const answer = new Promise((resolve, reject) => {
       const { tracer } = this.#settings
       const settle = traced(tracer && isBackground in options ? undefined : tracer, request.op, {
         resolve,
         reject,
       })
-      const pending = this.#requests.add(withNormalizedWait(request), settle, finish)
+      pending = this.#requests.add(withNormalizedWait(request), settle, finish)
       if (pending === undefined) return
       if (signal !== undefined || options.deadlineMs !== undefined) {
         pending.watch(options, this.#settings.clock, this.#requests.giveUp, this.#describe)
       }
     })
+    outage?.watch(
+      answer,
+      () => pending && this.#requests.giveUp(pending, this.#unreachable(answeredAs(request), outage)),
+    )
     return this.#keepProcessRunning(answer)
+  }
+
+  /** Returns a promise with the outcome of `wait`, which an outage rejects earlier if the session has `failFast`. */
+  #unlessDown<T>(wait: Promise<T>, what: string): Promise<T> {
+    const { outage } = this
+    if (outage === undefined) return wait
+    return new Promise((resolve, reject) => {
+      const fail = (): void => reject(this.#unreachable(what, outage))
+      wait.then(resolve, reject)
+      if (outage.isDown) fail()
+      else outage.watch(wait, fail)
+    })
+  }
+
+  #unreachable(what: string, { patienceMs }: OutageDetector): TrancaError {
+    return unreachable(what, { addresses: this.#binding.search.reports() }, patienceMs)
   }
 
   /**
@@ -327,6 +368,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
 
   #onEnd(error: Error): void {
     this.confirmations.flush()
+    this.outage?.stop()
     this.#abort.abort(error)
     this.#holdings.end(error)
     if (error instanceof ClosedError) this.#tell('closed')

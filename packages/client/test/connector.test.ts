@@ -76,23 +76,35 @@ await t.test(
     const start = () => {
       for (const node of cluster.nodes) node.isUp = true
     }
-    for (const outage of ['first', 'second']) {
+    stop()
+    t.equal(await failsAfterMs(user.lock('a')), 5_000, 'before the first session')
+    t.equal(await failsAfterMs(user.lock('a')), 0)
+    start()
+    for (const downMs of [0, 40_000]) {
       await world.untilTrue(() => tranca.isConnected, 6_000)
       stop()
-      const duringFailover = user.lock(outage)
-      await world.pass(8_000)
+      const duringFailover = user.lock(`failover/${downMs}`)
+      await world.pass(2_000)
       start()
-      t.ok((await world.until(duringFailover)).isHeld, 'a call waits for as long as the session lives')
+      const lock = await world.until(duringFailover)
+      await world.pass(1_000)
 
       stop()
-      await world.pass(40_000)
-      t.equal(await failsAfterMs(user.lock('a', { deadlineMs: 1_000 }), 'deadline'), 1_000)
       const fullWait = t.rejects(user.lock('b'), { code: 'unreachable' })
-      await world.pass(3_000)
+      const released = lock.release().then(
+        () => 'released',
+        ({ code }) => code,
+      )
+      await world.pass(3_500)
       t.equal(await failsAfterMs(user.lock('c')), 2_000, 'a later call ends with the first full wait')
       await fullWait
-      t.equal(await failsAfterMs(user.license(1)), 0)
+      t.equal(await failsAfterMs(tranca.seat(1, { user: 'ana' }).release()), 0)
+      await world.pass(downMs)
+      t.equal(await failsAfterMs(user.license(1)), 0, 'the loss of the session causes no second wait')
       start()
+      await world.pass(6_000)
+      t.ok((await world.until(user.lock('d'))).isHeld)
+      t.equal(await released, downMs === 0 ? 'released' : 'sessionLost', 'a release is never dropped')
     }
     await world.untilTrue(() => tranca.isConnected, 6_000)
     await world.until(tranca.close())

@@ -89,6 +89,38 @@ public final class ConnectorTest {
     assertThrows(IllegalArgumentException.class, () -> ClientTest.at(ADDRESS).failFast(true).connect());
   }
 
+  @Test
+  public void aFrozenClusterEndsTheWaitsWhileTheSessionLivesAndABusyLockDoesNot() throws Exception {
+    try (Connector fast = ClientTest.at(ADDRESS).patience(Duration.ofMillis(100)).failFast(true).connector()) {
+      while (!fast.isConnected()) Thread.yield();
+      Lock held = fast.owner("ana").lock("busy");
+      assertEquals("timeout", codeOf(() -> fast.owner("bia").lock(Duration.ofMillis(4200), "busy")));
+      signalMember("-STOP");
+      try {
+        assertEquals("unreachable", codeOf(() -> fast.withLock("left", lock -> null)));
+        assertTrue(isDown(fast));
+      } finally {
+        signalMember("-CONT");
+      }
+      while (isDown(fast)) Thread.yield();
+      assertTrue(held.isHeld());
+      assertTrue(fast.withLock("left", LockView::isHeld));
+    }
+  }
+
+  private static void signalMember(String signal) throws Exception {
+    assertEquals(0, new ProcessBuilder("sh", "-c", "kill " + signal + " " + Long.getLong("pid")).start().waitFor());
+  }
+
+  private static boolean isDown(Connector tranca) {
+    try {
+      tranca.request("lock.get", Map.of("name", "a"));
+      return false;
+    } catch (UnreachableException down) {
+      return true;
+    }
+  }
+
   /** Makes a call on an interrupted thread. Only a call that waits notices the interrupt, so no clock is needed. */
   private static boolean waitsForSession(Connector tranca) {
     Thread.currentThread().interrupt();

@@ -61,10 +61,10 @@ final class EmergencyGateway {
     Session opening = sessions.current();
     // A wrong field is refused before the wait.
     opening.pendingOf(operation, asked);
+    long leftNs = opening.beginOpeningWait(sessions.patienceNs);
     for (long sinceNs = System.nanoTime(); !opening.awaitOpen(grantsLicenses() ? MOMENT.atMost(0) : MOMENT); ) {
       if (grantsLicenses()) return fromGateway.apply(session);
-      boolean isOver = opening.isClusterDown() || System.nanoTime() - sinceNs >= sessions.patienceNs;
-      if (isOver) throw sessions.giveUp(opening, Map.of(endpoint.url, problem));
+      if (System.nanoTime() - sinceNs >= leftNs) throw opening.unreachable(Map.of(endpoint.url, problem));
     }
     return fromCluster.apply(withoutAbandoned(opening));
   }

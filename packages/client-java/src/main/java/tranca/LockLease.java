@@ -210,6 +210,7 @@ public final class LockLease {
     byte[] request = new byte[KEY_SIZE];
     RANDOM.nextBytes(request);
     Pending call = new Pending(operation, fields).carriedTo(Map.of("session", session, "key", sessionKey, "request", request));
+    carrier.mustNotBeDown(call);
     carrier.submit(call);
     return call;
   }

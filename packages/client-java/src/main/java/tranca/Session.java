@@ -65,9 +65,10 @@ final class Session implements Caller, Line.Receiver {
   private final ReentrantLock inboxGuard = new ReentrantLock();
   private final LastAnswers answers = new LastAnswers();
   private final Pending opened;
-  /** Completes when the session has opened or failed to open, or earlier if the cluster is marked as down. */
-  private final CompletableFuture<Void> openedOrDown = new CompletableFuture<>();
   private final Pending closing = new Pending("session.close", Map.of());
+
+  /** The detector of outages. Only the session of a connector with `failFast` has one. */
+  private volatile OutageDetector outage;
 
   // Written by the session's thread, and read by all.
   private volatile long number;
@@ -143,17 +144,15 @@ final class Session implements Caller, Line.Receiver {
     guarantee = new Guarantee(ttlNs - marginNs);
     openUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     opened = new Pending("session.open", this.terms);
-    opened.answer.whenComplete((result, error) -> openedOrDown.complete(null));
     Threads.start("tranca-session", this::run);
   }
 
   // -- for callers ---------------------------------------------------------------------------------------------
 
-  /** Waits until the session is open. Returns false if the time is over or the cluster is marked as down; the search goes on. */
+  /** Waits until the session is open. Returns false if the time is over; the search goes on. */
   boolean awaitOpen(Wait wait) {
+    if (outage != null && outage.isDown() && !opened.answer.isDone()) return false;
     try {
-      wait.on(openedOrDown);
-      if (!opened.answer.isDone()) return false;
       wait.on(opened.answer);
       return true;
     } catch (ExecutionException error) {
@@ -166,13 +165,19 @@ final class Session implements Caller, Line.Receiver {
     }
   }
 
-  /** Ends all waits for the opening of this session, also future ones. The session goes on searching for the leader. */
-  void markClusterDown() {
-    openedOrDown.complete(null);
+  /** Lets calls fail while the cluster is known to be down. `before` is the connector's previous session, or null. */
+  void failFast(long patienceNs, Session before) {
+    outage = new OutageDetector(patienceNs, opened.answer, before == null ? null : before.outage);
   }
 
-  boolean isClusterDown() {
-    return openedOrDown.isDone() && !opened.answer.isDone();
+  /** Returns how long a call of a connector with this patience may wait for the session to open. */
+  long beginOpeningWait(long patienceNs) {
+    return outage == null ? patienceNs : outage.beginOpeningWait();
+  }
+
+  /** With `failFast`, throws UnreachableException instead of a new request while the cluster is known to be down. */
+  void mustNotBeDown(Pending pending) {
+    if (outage != null && end == null && OutageDetector.mayFailFast(pending) && outage.isDown()) throw unreachable(Map.of());
   }
 
   /** @param others what else was asked, with its answer */
@@ -228,6 +233,7 @@ final class Session implements Caller, Line.Receiver {
   /** If the wait ends before the answer, the request stays, and what it grants is given back. */
   Map<String, Object> request(Pending pending, Wait wait) {
     if (wait.isInterruptible && Thread.currentThread().isInterrupted()) throw aborted(pending);
+    mustNotBeDown(pending);
     submit(pending);
     return await(pending, wait);
   }
@@ -302,7 +308,7 @@ final class Session implements Caller, Line.Receiver {
   @Override
   public Map<String, Object> await(Pending pending, Wait wait) {
     try {
-      return wait.on(pending.answer);
+      return outage != null && OutageDetector.mayFailFast(pending) ? awaitUnlessDown(pending, wait) : wait.on(pending.answer);
     } catch (ExecutionException error) {
       throw causeOf(error);
     } catch (InterruptedException error) {
@@ -313,6 +319,21 @@ final class Session implements Caller, Line.Receiver {
       post(() -> abandon(pending));
       throw new TrancaException(Wait.OVER, pending.operation.name + ": the cluster has not answered in time" + answers.describe());
     }
+  }
+
+  private Map<String, Object> awaitUnlessDown(Pending pending, Wait wait) throws ExecutionException, InterruptedException, TimeoutException {
+    long leftNs = wait.limitNs;
+    for (long sinceNs = System.nanoTime(); leftNs > OutageDetector.PROBE_NS; leftNs = wait.limitNs - (System.nanoTime() - sinceNs)) {
+      try {
+        return wait.atMost(OutageDetector.PROBE_NS).on(pending.answer);
+      } catch (TimeoutException unanswered) {
+        outage.maybeProbe(this);
+        if (!outage.isDown() || !OutageDetector.mayLeave(pending)) continue;
+        post(() -> abandon(pending));
+        throw unreachable(Map.of());
+      }
+    }
+    return wait.atMost(leftNs).on(pending.answer);
   }
 
   /** The exception was made by another thread: this one's stack is what helps. */

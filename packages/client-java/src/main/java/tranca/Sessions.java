@@ -51,20 +51,10 @@ final class Sessions implements Caller {
     Session session = current();
     // A session that was lost just before `close` gets no successor, and would report its loss to every later call.
     if (isClosed && session.isLost()) throw new ClosedException();
-    if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, patienceNs)))) return session;
-    if (wait.limitNs >= patienceNs || session.isClusterDown()) throw giveUp(session, Map.of());
+    long leftNs = session.beginOpeningWait(patienceNs);
+    if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, leftNs)))) return session;
+    if (wait.limitNs >= leftNs) throw session.unreachable(Map.of());
     throw new TrancaException(Wait.OVER, session.unreachable(Map.of()).getMessage());
-  }
-
-  /**
-   * Returns the error for a call that has waited the connector's whole patience for a session. With `failFast`, no other call waits for
-   * that session any more.
-   *
-   * @param others the last response of each address that was tried beside the members
-   */
-  UnreachableException giveUp(Session opening, Map<String, String> others) {
-    if (failsFast) opening.markClusterDown();
-    return opening.unreachable(others);
   }
 
   @Override
@@ -154,6 +144,7 @@ final class Sessions implements Caller {
     try {
       if (isClosed || latest != ended) return;
       Session next = begin.apply(ended == null ? null : ended.unended());
+      if (failsFast) next.failFast(patienceNs, ended);
       begunNs = System.nanoTime();
       latest = next;
       next.ended.thenRun(() -> follow(next));

@@ -115,7 +115,8 @@ public final class Tranca implements AutoCloseable {
 
     /**
      * With true, an outage does not fill the application's threads. After one call of a {@link Connector} has waited for the whole
-     * {@link #patience}, all calls throw {@link UnreachableException} at once until the cluster answers again. Default: false.
+     * {@link #patience} without reaching a leader, calls throw {@link UnreachableException} at once until the cluster answers again.
+     * A failover and a wait for a busy lock are no outage. Default: false.
      */
     public Builder failFast(boolean failsFast) {
       this.failsFast = failsFast;

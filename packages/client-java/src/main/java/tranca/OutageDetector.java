@@ -1,0 +1,84 @@
+package tranca;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Decides for one session of a connector with `failFast` whether the cluster is known to be down. That is so while the opening of the
+ * session, or a probe, has had no answer for the whole patience. The time that a call itself waits does not count, because the call
+ * may be waiting for a busy lock.
+ */
+final class OutageDetector {
+  /** The interval at which a session with waiting calls checks that the cluster still answers. */
+  static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
+  private static final long PROBE_WAIT_MIN_NS = TimeUnit.SECONDS.toNanos(3);
+
+  private final long patienceNs;
+  private final CompletableFuture<?> opened;
+  /** The latest wait for an answer; null before the first one. */
+  private final AtomicReference<Awaited> latest = new AtomicReference<>();
+
+  private static final class Awaited {
+    final long sinceNs;
+    final long limitNs;
+    final CompletableFuture<?> answer;
+
+    Awaited(CompletableFuture<?> answer, long sinceNs, long limitNs) {
+      this.answer = answer;
+      this.sinceNs = sinceNs;
+      this.limitNs = limitNs;
+    }
+
+    /** A refusal is an answer too. */
+    boolean isAnswered() {
+      return answer.isDone() && answer.handle((result, error) -> !(error instanceof SessionLostException)).join();
+    }
+  }
+
+  /** @param before the detector of the previous session, whose outage continues until this session opens; null: there is none */
+  OutageDetector(long patienceNs, CompletableFuture<?> opened, OutageDetector before) {
+    this.patienceNs = patienceNs;
+    this.opened = opened;
+    Awaited unanswered = before == null ? null : before.latest.get();
+    if (unanswered != null && !unanswered.isAnswered()) latest.set(new Awaited(opened, unanswered.sinceNs, unanswered.limitNs));
+  }
+
+  /** Returns false for an operation that gives back something of the session, because the session may outlive the outage. */
+  static boolean mayFailFast(Pending pending) {
+    return pending.operation.name.equals("seat.release") || !Undo.ALWAYS_FIT.contains(pending.operation.name);
+  }
+
+  /** Returns true if the caller of a request that is on its way may leave without the answer. */
+  static boolean mayLeave(Pending pending) {
+    return mayFailFast(pending) && (pending.isDetached || pending.operation.name.startsWith("seat.") || !Undo.isFinal(pending));
+  }
+
+  boolean isDown() {
+    return leftNs() <= 0;
+  }
+
+  /** Notes that a call waits for the session to open, and returns how long that call may wait. */
+  long beginOpeningWait() {
+    if (opened.isDone()) return patienceNs;
+    latest.compareAndSet(null, new Awaited(opened, System.nanoTime(), patienceNs));
+    return Math.max(0, Math.min(patienceNs, leftNs()));
+  }
+
+  /** Sends a read in `session`, unless one is on its way or was sent a moment ago. Only a leader with a majority answers a read. */
+  void maybeProbe(Session session) {
+    Awaited last = latest.get();
+    long nowNs = System.nanoTime();
+    if (last != null && (!last.isAnswered() || nowNs - last.sinceNs < PROBE_NS)) return;
+    Pending probe = new Pending("session.get", Map.of("session", session.number()));
+    if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, Math.max(patienceNs, PROBE_WAIT_MIN_NS)))) session.submit(probe);
+  }
+
+  private long leftNs() {
+    Awaited awaited = latest.get();
+    boolean isOver = awaited == null || awaited.isAnswered();
+    return isOver ? Long.MAX_VALUE : awaited.limitNs - (System.nanoTime() - awaited.sinceNs);
+  }
+}

@@ -1,0 +1,104 @@
+import type { Clock, Timer } from './clock.ts'
+import { SessionLostError, TrancaError } from './errors.ts'
+import type { OperationName } from './operations.ts'
+import { givesBack } from './undo.ts'
+
+/** The interval at which a session with waiting calls checks that the cluster still answers. */
+const PROBE_MS = 500
+/** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
+const PROBE_WAIT_MIN_MS = 3_000
+
+interface Parts {
+  readonly clock: Clock
+  readonly patienceMs: number
+  readonly opened: Promise<unknown>
+  /** Sends a read that only a leader with a majority answers. */
+  probe(): Promise<unknown>
+}
+
+/**
+ * Decides for one session of a connector with `failFast` whether the cluster is known to be down. That is so while the
+ * opening of the session, or a probe, has had no answer for the whole patience. The time that a call itself waits does
+ * not count, because the call may be waiting for a busy lock.
+ */
+export class OutageDetector {
+  readonly #parts: Parts
+  /** One function for each waiting call, which fails that call. */
+  readonly #waiting = new Set<() => void>()
+  /** The time from which the cluster counts as down. Undefined while no answer is awaited. */
+  #downAtMs: number | undefined
+  #timer: Timer | undefined
+
+  /** @param before the detector of the previous session, whose outage continues until this session opens */
+  constructor(parts: Parts, before: OutageDetector | undefined) {
+    this.#parts = parts
+    this.#downAtMs = before === undefined ? undefined : before.#downAtMs
+    this.#endOnAnswer(parts.opened)
+  }
+
+  get patienceMs(): number {
+    return this.#parts.patienceMs
+  }
+
+  get isDown(): boolean {
+    return this.#downAtMs !== undefined && this.#parts.clock.now() >= this.#downAtMs
+  }
+
+  /** Notes that a call waits for the session to open, and returns how long that call may wait. */
+  beginOpeningWait(): number {
+    const nowMs = this.#parts.clock.now()
+    this.#downAtMs ??= nowMs + this.#parts.patienceMs
+    return this.#downAtMs - nowMs
+  }
+
+  /** Calls `fail` if the cluster turns out to be down before `answer` settles. */
+  watch(answer: Promise<unknown>, fail: () => void): void {
+    const forget = (): void => void this.#waiting.delete(fail)
+    this.#waiting.add(fail)
+    answer.then(forget, forget)
+    this.#timer ??= this.#parts.clock.setTimer(this.#check, PROBE_MS)
+  }
+
+  stop(): void {
+    if (this.#timer !== undefined) this.#parts.clock.clearTimer(this.#timer)
+  }
+
+  readonly #check = (): void => {
+    const { clock, patienceMs, probe } = this.#parts
+    this.#timer = this.#waiting.size === 0 ? undefined : clock.setTimer(this.#check, PROBE_MS)
+    if (this.isDown) for (const fail of this.#waiting) fail()
+    else if (this.#downAtMs === undefined && this.#waiting.size > 0) {
+      this.#downAtMs = clock.now() + Math.max(patienceMs, PROBE_WAIT_MIN_MS)
+      this.#endOnAnswer(probe())
+    }
+  }
+
+  /** Ends the outage when the cluster answers. A refusal is an answer too. */
+  #endOnAnswer(answer: Promise<unknown>): void {
+    const end = (outcome: unknown): void => {
+      if (!(outcome instanceof SessionLostError)) this.#downAtMs = undefined
+    }
+    answer.then(end, end)
+  }
+}
+
+/**
+ * Returns false for an operation that gives back something of the session. The session may outlive the outage, so such
+ * a request must still be delivered.
+ */
+export function mayFailFast(operation: OperationName): boolean {
+  return operation === 'seat.release' || !givesBack.has(operation)
+}
+
+/** Returns the error for a call that found no leader within the connector's patience. */
+export function unreachable(
+  what: string,
+  detail: TrancaError['detail'],
+  patienceMs: number,
+  emergencyProblem?: string,
+): TrancaError {
+  const answers = Object.entries(detail.addresses ?? {}).map(([address, said]) => `${address}: ${said}`)
+  const noKey = emergencyProblem === undefined ? '' : `, and no emergency can begin: ${emergencyProblem}`
+  const message = `${what}: no leader was found within ${patienceMs} ms (${answers.join('; ')})${noKey}`
+  return new TrancaError('unreachable', message, { detail: { ...detail, deadlineMs: patienceMs } })
+}
