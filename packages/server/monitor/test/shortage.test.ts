@@ -4,7 +4,7 @@
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, openAdmin, RefusedError, type RequestOf, type Session } from '@tranca/client'
+import { Connector, connect, openAdmin, RefusedError, type RequestOf, type Session } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { addDays, dayOf, formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
 import { Random } from '@tranca/tool'
@@ -13,6 +13,7 @@ import { until } from '@tranca/tool/until'
 import { checkCatalog, sampleCatalog } from '@tranca/vendor'
 import t from 'tap'
 import { explainAgain } from '../src/server/explain-again.ts'
+import type { Connection } from '../src/server/lists/connections.ts'
 import type { TimelineRow } from '../src/server/lists/history.ts'
 import type { Refusal } from '../src/server/lists/refusals.ts'
 import type { Holding } from '../src/server/names.ts'
@@ -365,3 +366,35 @@ await t.test('a named unit that an older gate has taken needs attention until it
   await session.request({ op: 'license.unassign', product: 30, user: 'request-1' })
   t.strictSame(await users(), [])
 })
+
+await t.test(
+  'a seat is listed and freed like any other grant, and its next acquire notices that',
+  async (t) => {
+    await install({ 10: 500 })
+    const tranca = new Connector({ addresses: cluster.addresses, namespace: 'shop', client: 'web' })
+    t.teardown(() => tranca.close())
+    const acquire = () => tranca.seat({ module: 3 }, { user: 'zelia', group: 'sales' }).acquire(3_600_000)
+    const listed = async () =>
+      (await get<{ rows: Connection[] }>('connections?user=zelia')).rows.map(({ grant, name }) => [
+        grant,
+        name,
+      ])
+    const { grant } = await acquire()
+    await acquire()
+    t.strictSame(await listed(), [[grant, 'Full user']])
+    const free = async (body: object) => {
+      const session = await tranca.session()
+      const route = monitorOptions().routes.find(({ path }) => path === '/v1/monitor/command')!
+      const json = async () => ({ op: 'license.forceRelease', reason: 'idle', ...body })
+      const principal = async () => ({ name: 'root', role: 'admin' })
+      const withSession = (work: (session: Session) => unknown) => work(session)
+      await route.answer({ json, send: () => undefined } as never, { admin, principal, withSession } as never)
+    }
+    await free({ grant, coolDownMs: 0 })
+    t.strictSame(await listed(), [])
+    const next = await acquire()
+    t.strictSame([next.isNew, await listed()], [true, [[next.grant, 'Full user']]])
+    await free({ grant: next.grant, coolDownMs: 600_000 })
+    await t.rejects(acquire(), { code: 'coolDown' })
+  },
+)

@@ -1,10 +1,12 @@
 // Needs: cluster
 // Seats and lock leases against a real member, under one credential.
 import { createHash } from 'node:crypto'
+import { cpSync } from 'node:fs'
 import { Connector, openAdmin } from '@tranca/client'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { exampleLicense } from '@tranca/license-key/example'
 import t from 'tap'
+import { planRestore, restoreNode } from '../src/index.ts'
 import { limits } from '../src/limits.ts'
 import { TestCluster } from './cluster-kit.ts'
 
@@ -20,9 +22,10 @@ const tokens = ['shop', 'root'].map((name) => ({
   sha256: createHash('sha256').update(name).digest('hex'),
 }))
 const cluster = await TestCluster.prepare(t, 1, directory)
+const license = { vendorPublicKey: `${directory}/vendor.pem` }
 await cluster.startNode(1, {
   access: { tokens, rights: [{ client: 'shop', namespaces: ['shop'] }] },
-  license: { vendorPublicKey: `${directory}/vendor.pem` },
+  license,
 })
 const admin = openAdmin(cluster.addresses, { auth: 'root', deadlineMs: 60_000 })
 t.teardown(() => admin.close())
@@ -76,4 +79,37 @@ await t.test('leases have their own limit, which a refusal and the examination n
   await t.rejects(server().session(), { code: 'busy', detail: { field: 'sessions', max: 2 } })
   t.equal(await leases[0]!.release(), true, 'a lease can be released at the limit')
   await t.resolves(leases[5]!.acquire(HOUR_MS))
+})
+
+await t.test('a restart keeps seats, and a restore ends them all', async (t) => {
+  const lost = await TestCluster.prepare(t, 1, t.testdir())
+  const operator = openAdmin(lost.addresses, { deadlineMs: 60_000 })
+  t.teardown(() => operator.close())
+  const run = async <T>(work: (tranca: Connector) => Promise<T>): Promise<T> => {
+    await lost.startNode(1, { license })
+    const tranca = new Connector({ addresses: lost.addresses, namespace: 'shop' })
+    const result = await work(tranca).finally(() => tranca.close())
+    await lost.stopNode(1)
+    return result
+  }
+  const acquire = (tranca: Connector, user: string) => tranca.seat(4_000, { user }).acquire(HOUR_MS)
+  await run(async (tranca) => {
+    await operator.request({ op: 'key.install', file: formatKeyFile(signKey(key, vendor.privateKeyPem)) })
+    await Promise.all(['ana', 'bia'].map((user) => acquire(tranca, user)))
+  })
+  const backup = `${lost.dataOf(1)}-backup`
+  cpSync(lost.dataOf(1), backup, { recursive: true })
+  const afterBackup = await run(async (tranca) => {
+    t.equal((await acquire(tranca, 'ana')).isNew, false)
+    return acquire(tranca, 'caio')
+  })
+  const config = lost.configOf(1)
+  await restoreNode(await planRestore({ config, from: [backup] }), { config, by: 'maria' })
+  await run(async (tranca) => {
+    const used = async () =>
+      (await operator.request({ op: 'license.list', installation: 'production' })).products[0]!.used
+    t.strictSame([await used(), await tranca.seat(4_000, { user: 'bia' }).release()], [0, false])
+    const again = await acquire(tranca, 'ana')
+    t.strictSame([again.isNew, again.token > afterBackup.token, await used()], [true, true, 1])
+  })
 })
