@@ -35,7 +35,7 @@ export interface LeafSpec {
   readonly shared: 'none' | 'output' | 'nodes' | 'namespace' | 'sessions'
   /** Complete command lines that work. */
   readonly examples: readonly [string, string, string, ...string[]]
-  readonly exits: readonly (keyof typeof exitCodes | 'child' | 'plugin')[]
+  readonly exits: readonly (keyof typeof exitCodes | 'child' | 'plugin' | 'passed' | 'failed')[]
 }
 
 /** A command that only groups others. */
@@ -135,6 +135,9 @@ export function groupTail(kit: Kit, command: Command): string {
   return pageEnd(kit, shown.slice(0, EXAMPLES_MAX), codes)
 }
 
+/** The help of `tranca drill` has its own words for two of the exit codes. */
+const codesByName = { ...exitCodes, passed: exitCodes.ok, failed: exitCodes.refused }
+
 const EXAMPLES_MIN = 3
 const EXAMPLES_MAX = 8
 
@@ -145,7 +148,7 @@ function pageEnd({ texts }: Kit, examples: readonly string[], exits: LeafSpec['e
         (state, code) => `${String(code).padStart(3)}  ${texts.get(`probe.exit.${state}`)}`,
       )
     const text = texts.get(`exit.${name}` as TextKey)
-    return name === 'child' ? `     ${text}` : `${String(exitCodes[name]).padStart(3)}  ${text}`
+    return name === 'child' ? `     ${text}` : `${String(codesByName[name]).padStart(3)}  ${text}`
   })
   const shown = examples.map((example) => forSystem(example))
   return helpTail([texts.get('heading.examples'), shown], [texts.get('heading.exitCodes'), codes])

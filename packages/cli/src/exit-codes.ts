@@ -16,6 +16,8 @@ export const exitCodes = {
   internal: 6,
   /** `lock run` only: the lock was lost while the command ran; the command was ended. */
   lockLost: 7,
+  /** `drill` only: the drill could not begin, or could not decide whether the cluster passes. */
+  undecided: 8,
   /** `lock run` only: the command cannot be executed, or does not exist (as shells have it). */
   notExecutable: 126,
   notFound: 127,
@@ -114,6 +116,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   DISK_FULL: exitCodes.damaged,
   NO_SPACE: exitCodes.damaged,
   BACKUP_DAMAGED: exitCodes.damaged,
+  DRILL_NOT_BEGUN: exitCodes.undecided,
   // this program
   badAnswer: exitCodes.internal,
   INTERNAL: exitCodes.internal,

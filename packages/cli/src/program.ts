@@ -9,6 +9,7 @@ import { addCert } from './commands/cert.ts'
 import { addCompletion } from './commands/completion.ts'
 import { addDev } from './commands/dev.ts'
 import { addDoctor } from './commands/doctor.ts'
+import { addDrill } from './commands/drill.ts'
 import { addCode } from './commands/force.ts'
 import { addGate } from './commands/gate.ts'
 import { addGateway } from './commands/gateway.ts'
@@ -56,6 +57,7 @@ export function addCommands(kit: Kit, program: Command): void {
   addHealth(kit, program)
   addDoctor(kit, program)
   addProbe(kit, program)
+  addDrill(kit, program)
   addHistory(kit, program)
   addAlarm(kit, program)
   addSupportBundle(kit, program)

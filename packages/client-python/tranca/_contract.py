@@ -2800,6 +2800,8 @@ OPERATIONS = {
                     "authority.begun",
                     "authority.finished",
                     "recoveryFile.written",
+                    "drill.began",
+                    "drill.ended",
                 ),
             ),
             "name",

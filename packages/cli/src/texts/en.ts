@@ -5,6 +5,7 @@ import { containerEn } from './container.ts'
 import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
 import { declaredSetupEn } from './declared-setup.ts'
+import { drillEn } from './drill.ts'
 import { hardlockEn } from './hardlock.ts'
 import { healthEn } from './health.ts'
 import { keyScheduleEn } from './key-schedule.ts'
@@ -23,6 +24,7 @@ export const en = {
   ...containerEn,
   ...declaredSetupEn,
   ...revocationEn,
+  ...drillEn,
   ...hardlockEn,
   ...healthEn,
   ...shortHelpEn,

@@ -5,6 +5,7 @@ import { containerPtBr } from './container.ts'
 import { databasesPtBr } from './databases.ts'
 import { declarationsPtBr } from './declarations.ts'
 import { declaredSetupPtBr } from './declared-setup.ts'
+import { drillPtBr } from './drill.ts'
 import type { TextKey } from './en.ts'
 import { hardlockPtBr } from './hardlock.ts'
 import { healthPtBr } from './health.ts'
@@ -24,6 +25,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...containerPtBr,
   ...declaredSetupPtBr,
   ...revocationPtBr,
+  ...drillPtBr,
   ...hardlockPtBr,
   ...healthPtBr,
   ...shortHelpPtBr,

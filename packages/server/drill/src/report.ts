@@ -10,6 +10,7 @@ export interface DrillReport {
   /** The start of the load, in the form of ISO 8601. */
   readonly startedAt: string
   readonly durationMs: number
+  readonly cluster: string
   /** The addresses through which the drill reached the cluster. */
   readonly addresses: readonly string[]
   readonly members: readonly string[]
@@ -36,10 +37,14 @@ export interface DrillReport {
   readonly timeline: Timeline
   /** The steps of the search for the capacity. The list is empty in the other modes. */
   readonly steps: readonly Step[]
-  /** The highest rate that the cluster kept up with, in the mode `capacity`. */
+  /** The highest rate of answers in the mode `capacity`. It is null if the cluster kept up with the last step. */
   readonly capacity: number | null
   /** The things that the drill could not remove. The next run tries again. */
   readonly leftBehind: readonly Leftover[]
+  /** The namespaces of earlier drills that this run has removed. */
+  readonly cleaned: readonly string[]
+  /** False if the drill could not write to the cluster's history, which only an administrator may do. */
+  readonly isInHistory: boolean
 }
 
 export type Verdict = 'passed' | 'failed' | 'undecided'
@@ -59,7 +64,7 @@ export interface Reason {
     | 'interrupted'
     | 'refused'
     | 'notChecked'
-  /** The name of a member, or the code of an error. */
+  /** The code of an error, or the way in which the user's command ended. */
   readonly detail?: string
 }
 
@@ -73,7 +78,7 @@ export interface Silence {
   readonly hardlock: 'proved' | 'notProved' | 'none' | 'unknown'
 }
 
-/** A fault that the drill caused. The kind `observed` is a change of the leader that something else caused. */
+/** A fault that the drill caused. The kind `observed` is a member that stopped leading or answering for another cause. */
 export interface Fault {
   readonly atMs: number
   readonly kind: 'promote' | 'drain' | 'command' | 'observed'

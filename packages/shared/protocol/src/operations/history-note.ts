@@ -25,6 +25,8 @@ export const historyNote = operation({
       'authority.begun',
       'authority.finished',
       'recoveryFile.written',
+      'drill.began',
+      'drill.ended',
     ),
     name: byDefault(word, ''),
     value: byDefault(word, ''),

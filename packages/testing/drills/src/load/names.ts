@@ -1,27 +1,10 @@
-import type { SequenceSpec } from '@tranca/observe'
+import { sequenceSpecs } from '@tranca/drill/internal'
+
+export { lockName, SCOPE } from '@tranca/drill/internal'
 
 /** Where the clients of a drill work, and on what. */
 export const NAMESPACE = 'drill'
 export const FAST = 'fast'
 export const GAPLESS = 'gapless'
-export const SCOPE = { company: '', branch: '' } as const
 
-const spec = {
-  digits: 'decimal',
-  width: 10,
-  prefix: '',
-  start: '0000000001',
-  reset: 'never',
-  utcOffsetMinutes: 0,
-  reservationTtlMs: 0,
-  warnBelow: 0,
-} as const
-
-export const specs: Readonly<Record<typeof FAST | typeof GAPLESS, SequenceSpec>> = {
-  [FAST]: { kind: 'fast', ...spec },
-  [GAPLESS]: { kind: 'gapless', ...spec },
-}
-
-export function lockName(number: number): string {
-  return `job-${number}`
-}
+export const specs = { [FAST]: sequenceSpecs.fast, [GAPLESS]: sequenceSpecs.gapless } as const

@@ -1,3 +1,4 @@
+import { SilenceMeter } from '@tranca/drill/internal/silence-meter'
 import type { Call } from './history.ts'
 import { isWaitingKind, kindOf } from './operation.ts'
 
@@ -43,8 +44,7 @@ function longestSilence(
   calls: readonly Call[],
   window: { readonly fromMs: number; readonly toMs: number },
 ): Omit<Silence, 'kind'> | undefined {
-  // Reads calls and answers in the order of time. A period begins with an answer, or with the first call after a time
-  // without requests.
+  // The meter needs the calls and answers in the order of time.
   const marks: { readonly atMs: number; readonly kind: 'call' | 'end' | 'answer' }[] = []
   for (const call of calls) {
     marks.push({ atMs: call.callMs, kind: 'call' })
@@ -54,21 +54,16 @@ function longestSilence(
     marks.push({ atMs: endMs, kind: answered ? 'answer' : 'end' })
   }
   marks.sort((a, b) => a.atMs - b.atMs || Number(b.kind === 'call') - Number(a.kind === 'call'))
-  let outstanding = 0
-  let sinceMs = 0
+  const meter = new SilenceMeter()
   let best: Omit<Silence, 'kind'> | undefined
   for (const { atMs, kind } of marks) {
     if (kind === 'call') {
-      if (outstanding++ === 0) sinceMs = atMs
+      meter.called(atMs)
       continue
     }
-    const longestMs = atMs - sinceMs
-    const inWindow = atMs >= window.fromMs && sinceMs <= window.toMs
-    if (inWindow && (best === undefined || longestMs > best.longestMs)) {
-      best = { longestMs, fromMs: sinceMs, waiting: outstanding }
-    }
-    outstanding--
-    if (kind === 'answer') sinceMs = atMs
+    const { fromMs, lengthMs: longestMs, waiting } = meter.ended(atMs, kind === 'answer')
+    const inWindow = atMs >= window.fromMs && fromMs <= window.toMs
+    if (inWindow && (best === undefined || longestMs > best.longestMs)) best = { longestMs, fromMs, waiting }
   }
   return best
 }

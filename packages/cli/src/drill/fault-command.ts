@@ -1,0 +1,52 @@
+import { spawn } from 'node:child_process'
+import { parseAddress } from '@tranca/client'
+import type { FaultCommand } from '@tranca/drill/internal/run'
+import type { Io } from '../io.ts'
+import { ProcessGroup } from '../process-group.ts'
+
+const GRACE_MS = 2_000
+const STDERR = 2
+
+/**
+ * Runs the user's command line in a shell. The leader reaches it only through environment variables, and its output
+ * goes to standard error, so that standard output has only the report.
+ */
+export function faultCommand(line: string, timeoutMs: number, { env }: Io): FaultCommand {
+  return async ({ number, leader, address }, signal) => {
+    const child = spawn(line, {
+      shell: true,
+      // The command leads a process group, so that its time limit also ends the programs that it has started.
+      detached: process.platform !== 'win32',
+      stdio: ['ignore', STDERR, STDERR],
+      env: {
+        ...env,
+        TRANCA_LEADER: leader,
+        TRANCA_LEADER_ADDRESS: address,
+        TRANCA_LEADER_HOST: parseAddress(address).host,
+        TRANCA_TRIAL: String(number),
+      },
+    })
+    const { promise: ended, cancel } = endOf(child, timeoutMs, signal)
+    const cause = await ended.finally(cancel)
+    const isRunning = child.exitCode === null && child.signalCode === null
+    if (isRunning && child.pid !== undefined) await new ProcessGroup(child.pid).end(GRACE_MS)
+    return cause
+  }
+}
+
+/** Resolves with the cause of a failure, or with undefined if the command has ended with the exit code 0. */
+function endOf(child: ReturnType<typeof spawn>, timeoutMs: number, signal: AbortSignal) {
+  let cancel = (): void => undefined
+  const promise = new Promise<string | undefined>((resolve) => {
+    const timer = setTimeout(resolve, timeoutMs, 'timeout')
+    const onAbort = () => resolve('interrupted')
+    signal.addEventListener('abort', onAbort)
+    cancel = () => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', onAbort)
+    }
+    child.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message))
+    child.once('exit', (code, killedBy) => resolve(code === 0 ? undefined : (killedBy ?? `exit ${code}`)))
+  })
+  return { promise, cancel }
+}

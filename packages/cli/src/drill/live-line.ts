@@ -1,0 +1,62 @@
+import type { Mode } from '@tranca/drill/internal'
+import type { Progress } from '@tranca/drill/internal/run'
+import { printable } from '@tranca/tool'
+import type { Context } from '../context.ts'
+import { formatDuration } from '../durations.ts'
+import { findingText } from '../findings.ts'
+import { wrapped } from '../numbering/wrapped.ts'
+
+const ERASE_LINE = '\r\u001b[K'
+
+/** Shows the progress on standard error: advice when it changes, and at a terminal one line that is rewritten. */
+export class LiveLine {
+  readonly #context: Context
+  readonly #mode: Mode
+  #hasBegun = false
+  #isShown = false
+  #advice = ''
+
+  constructor(context: Context, mode: Mode) {
+    this.#context = context
+    this.#mode = mode
+  }
+
+  show(progress: Progress): void {
+    const { io, texts } = this.#context
+    if (!this.#hasBegun) this.say(texts.get('drill.began', { namespace: progress.namespace }))
+    this.#hasBegun = true
+    const advice = this.#adviceOf(progress)
+    if (advice !== this.#advice && advice !== '') this.say(advice)
+    this.#advice = advice
+    if (!io.stderr.isTTY) return
+    const { atMs, answers, leader, lost, silences, silentMs, twice } = progress
+    const state =
+      silentMs > 0
+        ? texts.get('drill.live.silent', { duration: formatDuration(silentMs) })
+        : texts.get('drill.live.leader', { leader })
+    const at = `${Math.floor(atMs / 1_000)}s`
+    const line = texts.get('drill.live', { at, state, answers, silences, lost, twice })
+    io.stderr.write(ERASE_LINE + printable(line).slice(0, (io.stderr.columns || 80) - 1))
+    this.#isShown = true
+  }
+
+  /** With `-o json`, only a person at a terminal gets these messages. */
+  say(text: string): void {
+    const { io, out } = this.#context
+    this.erase()
+    if (out.form !== 'json' || io.stderr.isTTY) io.stderr.write(wrapped(text))
+  }
+
+  erase(): void {
+    if (this.#isShown) this.#context.io.stderr.write(ERASE_LINE)
+    this.#isShown = false
+  }
+
+  #adviceOf({ isWaitingForHealth, leader, obstacle, silentMs }: Progress): string {
+    const { texts } = this.#context
+    if (silentMs > 0) return this.#advice
+    if (this.#mode !== 'wait') return isWaitingForHealth ? texts.get('drill.awaitsHealth') : ''
+    if (obstacle === undefined) return texts.get('drill.causeFault', { leader })
+    return texts.get('drill.causeNoFault', { why: findingText(obstacle, texts) })
+  }
+}

@@ -1,0 +1,97 @@
+import { type DrillReport, reasonText, verdictText } from '@tranca/drill/internal'
+import { formatTable, printable } from '@tranca/tool'
+import type { Context } from '../context.ts'
+import { wrapped } from '../numbering/wrapped.ts'
+import type { TextKey, TextValues } from '../texts/index.ts'
+
+/** Prints the report for people. It ends with the verdict, and with the counts of lost and doubled answers. */
+export function printReport({ out, texts }: Context, report: DrillReport): void {
+  const { language } = texts
+  const number = (value: number) => value.toLocaleString(language, { maximumFractionDigits: 1 })
+  const ms = (value: number | null) => (value === null ? '-' : `${number(value)} ms`)
+  const seconds = (valueMs: number) => `${number(valueMs / 1_000)} s`
+  const name = (member: string | null) => member ?? texts.get('drill.unknown')
+  const paragraph = (key: TextKey, values?: TextValues) => wrapped(texts.get(key, values))
+  const table = (left: readonly TextKey[], right: readonly TextKey[], rows: readonly string[][]) =>
+    formatTable(
+      [
+        ...left.map((key) => ({ title: texts.get(key), align: 'right' as const })),
+        ...right.map((key) => ({ title: texts.get(key), align: 'left' as const })),
+      ],
+      rows.map((row) => row.map((cell) => printable(cell))),
+    )
+  const { capacity, faults, findings, silences, steps } = report
+
+  const figures =
+    paragraph('drill.summary', {
+      cluster: report.cluster,
+      duration: seconds(report.durationMs),
+      answers: number(report.answers),
+    }) +
+    paragraph('drill.figures', {
+      rate: number(report.rate),
+      median: ms(report.medianMs),
+      p99: ms(report.p99Ms),
+    }) +
+    (report.unanswered > 0 ? paragraph('drill.unanswered', { count: number(report.unanswered) }) : '')
+  const stepsPart =
+    steps.length > 0 &&
+    table(
+      ['drill.column.wanted', 'drill.column.rate', 'drill.column.median', 'drill.column.p99'],
+      [],
+      steps.map((step) => [number(step.wanted), number(step.rate), ms(step.medianMs), ms(step.p99Ms)]),
+    ) +
+      (capacity === null
+        ? paragraph('drill.noCapacity')
+        : paragraph('drill.capacity', { rate: number(capacity) }))
+  const faultsPart = faults
+    .map(({ atMs, error, kind, member }) =>
+      paragraph(error === undefined ? `drill.fault.${kind}` : 'drill.fault.failed', {
+        at: seconds(atMs),
+        member: name(member),
+        error,
+      }),
+    )
+    .join('')
+  const silencesPart =
+    silences.length === 0
+      ? paragraph('drill.noSilence')
+      : table(
+          ['drill.column.at', 'drill.column.silence'],
+          ['drill.column.oldLeader', 'drill.column.newLeader', 'drill.column.hardlock'],
+          silences.map((one) => [
+            seconds(one.atMs),
+            ms(one.lengthMs),
+            name(one.oldLeader),
+            name(one.newLeader),
+            texts.get(`drill.hardlock.${one.hardlock}`),
+          ]),
+        )
+  const findingsPart = findings
+    .map(({ atMs, kind, name, thing, value }) =>
+      paragraph(`drill.finding.${kind}`, {
+        at: seconds(atMs),
+        what: texts.get(`drill.thing.${thing}`, { name: name.replace(`${report.namespace}.`, ''), value }),
+      }),
+    )
+    .join('')
+  const traces = [
+    ...report.cleaned.map((namespace) => paragraph('drill.cleaned', { namespace })),
+    ...report.leftBehind.map(({ cause, kind, name }) =>
+      paragraph(cause === 'denied' && kind === 'namespace' ? 'drill.left.noRight' : `drill.left.${kind}`, {
+        name,
+        cause,
+      }),
+    ),
+  ].join('')
+  const verdict = [
+    verdictText(report, language),
+    ...report.reasons.map((one) => reasonText(one, report, language)),
+  ]
+    .map((text) => wrapped(text))
+    .join('')
+  const end = verdict + paragraph('drill.end', { lost: number(report.lost), twice: number(report.twice) })
+  out.raw(
+    [figures, stepsPart, faultsPart, silencesPart, findingsPart, traces, end].filter(Boolean).join('\n'),
+  )
+}

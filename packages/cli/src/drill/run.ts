@@ -1,0 +1,73 @@
+import type { DrillReport, Verdict } from '@tranca/drill/internal'
+import { DrillRefusedError, NAMESPACE_PREFIX, runDrill } from '@tranca/drill/internal/run'
+import type { Context } from '../context.ts'
+import { CliError, Exit } from '../errors.ts'
+import { exitCodes } from '../exit-codes.ts'
+import { explain } from '../explain.ts'
+import { findingText } from '../findings.ts'
+import { faultCommand } from './fault-command.ts'
+import { LiveLine } from './live-line.ts'
+import { printReport } from './print.ts'
+import { type DrillFlags, type DrillSettings, settingsOf } from './settings.ts'
+
+const exitCodeOf: Readonly<Record<Verdict, number>> = {
+  passed: exitCodes.ok,
+  failed: exitCodes.refused,
+  undecided: exitCodes.undecided,
+}
+
+export async function drill(context: Context, flags: DrillFlags): Promise<void> {
+  const settings = settingsOf(context, flags)
+  const report = await reportOf(context, settings).catch((error: unknown) => {
+    throw notBegun(context, error)
+  })
+  context.out.data(report, () => printReport(context, report))
+  if (report.verdict !== 'passed') throw new Exit(exitCodeOf[report.verdict])
+}
+
+async function reportOf(context: Context, { command, ...settings }: DrillSettings): Promise<DrillReport> {
+  const { addresses, io, network, texts, timeoutMs: deadlineMs } = context
+  const live = new LiveLine(context, settings.mode)
+  const interrupt = new AbortController()
+  // The first signal ends the load in order. A second one finds no handler, and ends the process.
+  const stopListening = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => {
+    stopListening()
+    interrupt.abort()
+    live.say(texts.get('drill.stopping'))
+  })
+  try {
+    return await context.withAdmin((admin) =>
+      runDrill({
+        ...settings,
+        admin,
+        connection: { ...network, addresses, client: `${context.client} drill`, deadlineMs },
+        command: command && {
+          trials: command.trials,
+          run: faultCommand(command.line, command.timeoutMs, io),
+        },
+        signal: interrupt.signal,
+        onProgress: (progress) => live.show(progress),
+      }),
+    )
+  } finally {
+    stopListening()
+    live.erase()
+  }
+}
+
+/** A refusal before the load gets the exit code `undecided`, because the usual one means here that the cluster has failed. */
+function notBegun({ texts }: Context, error: unknown): unknown {
+  if (error instanceof DrillRefusedError) {
+    const { hindrance } = error
+    const { code, ...values } = hindrance
+    const why =
+      hindrance.code === 'wouldNotSurvive'
+        ? texts.get('drill.refused.wouldNotSurvive', { why: findingText(hindrance.finding, texts) })
+        : texts.get(`drill.refused.${code}`, { ...(values as object), pattern: `${NAMESPACE_PREFIX}*` })
+    return new CliError('DRILL_NOT_BEGUN', error.message, { hindrance: code, why })
+  }
+  const { code, exitCode, text: why } = explain(error, texts)
+  return exitCode === exitCodes.refused
+    ? new CliError('DRILL_NOT_BEGUN', why, { hindrance: code, why })
+    : error
+}

@@ -1,0 +1,187 @@
+// Needs: cluster
+// `tranca drill` on a cluster with TLS and hardlocks, and behind a proxy that falsifies an answer.
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
+import { join } from 'node:path'
+import { connect, openAdmin, parseAddress } from '@tranca/client'
+import type { DrillReport } from '@tranca/drill/internal'
+import t from 'tap'
+import { exitCodes } from '../src/exit-codes.ts'
+import { type DevSaid, type Ran, start, startDev, startTestCluster, tranca, until } from './kit.ts'
+
+t.setTimeout(800_000)
+
+type Pair = { readonly cert: string; readonly key: string }
+interface Said extends DevSaid {
+  readonly members: readonly { readonly name: string; readonly pid: number }[]
+  readonly tls: { readonly ca: string; readonly client: Pair }
+}
+
+/** The tests do not measure speed, so a busy machine must not fail a drill. */
+const PATIENT = ['--max-silence', '5m']
+const LOAD = ['drill', '--faults', 'none', ...PATIENT]
+const JSON_FORM = ['-o', 'json']
+
+function reportOf({ stdout, stderr }: Ran): DrillReport {
+  if (stdout === '') throw new Error(stderr)
+  return JSON.parse(stdout) as DrillReport
+}
+const outcomeOf = ({ verdict, reasons, lost, twice }: DrillReport) => ({ verdict, reasons, lost, twice })
+const PASSED = { verdict: 'passed', reasons: [], lost: 0, twice: 0 }
+
+await t.test('three members with TLS and hardlocks', async (t) => {
+  const state = t.testdir()
+  const args = ['--tls', '--hardlock', 'soft']
+  const { dev, said } = await startDev<Said>(join(state, 'dev'), { args }, { state })
+  const { ca, client } = said.tls
+  const tls = { ca: readFileSync(ca), cert: readFileSync(client.cert), key: readFileSync(client.key) }
+  const reader = openAdmin(said.addresses, { tls, deadlineMs: 300_000 })
+  t.teardown(async () => {
+    await reader.close()
+    dev.kill('SIGINT')
+    await dev.ended
+  })
+  const asClient = ['--ca', ca, '--cert', client.cert, '--key', client.key]
+  const run = (...words: string[]) => tranca(words, { state })
+  const namespaces = async () => (await reader.request({ op: 'namespace.list' })).namespaces
+  const status = async () => (await reader.request({ op: 'status' })).status
+
+  await t.test('planned trials pass, and leave the cluster as it was', async (t) => {
+    const before = await status()
+    const ran = await run('drill', '--faults', 'planned', '--product', '4000', ...PATIENT, ...JSON_FORM)
+    const report = reportOf(ran)
+    t.strictSame([ran.code, outcomeOf(report), report.leftBehind], [exitCodes.ok, PASSED, []])
+    const drained = report.faults.flatMap(({ kind, member }) => (kind === 'drain' ? [member] : []))
+    t.strictSame(drained, ['n1', 'n2', 'n3'])
+    const changes = report.silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
+    t.ok(changes.length >= drained.length)
+    t.strictSame([...new Set(changes.map(({ hardlock }) => hardlock))], ['proved'])
+    const after = await status()
+    t.strictSame([after.name, after.members.filter(({ drained }) => drained)], [before.name, []])
+    t.strictSame([await namespaces(), (await reader.request({ op: 'license.grants' })).grants], [[], []])
+    t.match((await run('history')).stdout, `the drill in the namespace ${report.namespace} passed`)
+  })
+
+  await t.test(
+    'a client is told which right it lacks, and an administrator cleans up after it',
+    async (t) => {
+      const refused = await run('drill', '--faults', 'planned', ...asClient)
+      t.equal(refused.code, exitCodes.undecided)
+      t.match(refused.stderr, 'It needs the role admin, and this credential has the role client.')
+
+      const lookalike = 'tranca-drill-0123456789ab'
+      const session = await connect({ addresses: said.addresses, tls, namespace: lookalike })
+      await session.request({
+        op: 'sequence.define',
+        name: 'nf',
+        spec: { kind: 'fast', digits: 'decimal', width: 6, start: '000001' },
+      })
+      await session.close()
+      const left = reportOf(await run(...LOAD, '--seconds', '1', ...asClient, ...JSON_FORM))
+      t.strictSame(outcomeOf(left), PASSED)
+      t.strictSame(left.leftBehind, [{ kind: 'namespace', name: left.namespace, cause: 'denied' }])
+
+      const running = start(['drill', ...PATIENT, '--seconds', '600'], { state })
+      t.teardown(() => running.kill('SIGKILL'))
+      await until('the other drill runs', () => running.stderr().includes('You can pull its cable'))
+      const next = reportOf(await run(...LOAD, '--seconds', '1', ...JSON_FORM))
+      t.strictSame(next.cleaned, [left.namespace], 'the running drill keeps its namespace')
+
+      // On Windows, a signal from another process cannot be caught.
+      if (process.platform === 'win32') return
+      running.kill('SIGINT')
+      const { code, stdout } = await running.ended
+      t.equal(code, exitCodes.undecided)
+      t.match(stdout, /interrupted before its end\.\n(.*\n)?Answers lost: 0\. Given twice: 0\.\n$/)
+      t.strictSame(
+        stdout.split('\n').filter((line) => line.length > 80),
+        [],
+      )
+      t.strictSame(await namespaces(), [lookalike])
+    },
+  )
+
+  await t.test('a command that fails or hangs leaves the drill undecided', async (t) => {
+    const failed = await run('drill', '--run', 'exit 3', ...PATIENT, ...JSON_FORM)
+    t.equal(failed.code, exitCodes.undecided)
+    t.strictSame(reportOf(failed).reasons, [{ code: 'faultFailed', detail: 'exit 3' }])
+    const hanging = `"${process.execPath}" -e "setInterval(() => {}, 1000)"`
+    const late = await run('drill', '--run', hanging, '--run-timeout', '100ms', ...PATIENT, ...JSON_FORM)
+    t.strictSame(reportOf(late).reasons, [{ code: 'faultFailed', detail: 'timeout' }])
+  })
+
+  await t.test('the command kills the leader, and no further trial begins', async (t) => {
+    const { name: leader } = await status()
+    const env = Object.fromEntries(said.members.map(({ name, pid }) => [`PID_${name}`, String(pid)]))
+    const kill = `"${process.execPath}" -e "process.kill(process.env['PID_' + process.env.TRANCA_LEADER], 'SIGKILL')"`
+    const words = ['drill', '--run', kill, '--product', '4000', ...PATIENT, ...JSON_FORM]
+    const report = reportOf(await tranca(words, { state, env }))
+    t.strictSame(outcomeOf(report), PASSED)
+    const change = report.silences.find(({ oldLeader, newLeader }) => oldLeader !== newLeader)
+    t.match(change, { oldLeader: leader, newLeader: (await status()).name, hardlock: 'proved' })
+
+    await until('the leader misses the member', async () =>
+      (await status()).members.some(({ alive }) => !alive),
+    )
+    const second = await tranca(words, { state, env })
+    t.equal(second.code, exitCodes.undecided)
+    t.match(JSON.parse(second.stderr), { error: { detail: { hindrance: 'wouldNotSurvive' } } })
+  })
+})
+
+await t.test('one member', async (t) => {
+  const state = t.testdir()
+  const cluster = await startTestCluster(join(state, 'cluster'), 1)
+  t.teardown(() => cluster.close())
+  const { addresses } = cluster
+  const run = (...words: string[]) => tranca(words, { state, addresses })
+
+  await t.test('it gets no trial, and a drill without a fault is undecided', async (t) => {
+    const refused = await run('drill', '--run', 'exit 0')
+    t.equal(refused.code, exitCodes.undecided)
+    t.match(refused.stderr, 'no other member has a vote')
+    const waited = await run('drill', '--seconds', '1', ...PATIENT)
+    t.equal(waited.code, exitCodes.undecided)
+    t.match(waited.stderr, 'Cause no fault now.')
+    t.match(waited.stdout, 'No fault happened')
+  })
+
+  await t.test('wrong options are refused', async (t) => {
+    for (const words of [
+      '--faults all',
+      '--seconds 0',
+      '--trials 2',
+      '--capacity --run x',
+      '--max-silence 0',
+    ])
+      t.equal((await run('drill', ...words.split(' '))).code, exitCodes.usage, words)
+  })
+
+  await t.test('a counter that goes back is reported as lost answers and a doubled number', async (t) => {
+    let hasPassed = false
+    const proxy = createServer((outer) => {
+      const inner = connectTcp(parseAddress(addresses[0]!))
+      outer.pipe(inner)
+      inner.on('data', (bytes: Buffer) => {
+        const text = bytes.toString('latin1')
+        hasPassed ||= text.includes('0000000030')
+        outer.write(Buffer.from(text.replaceAll('0000000020', '0000000001'), 'latin1'))
+      })
+      for (const socket of [inner, outer])
+        socket.on('error', () => undefined).on('close', () => (socket === inner ? outer.end() : inner.end()))
+    }).listen(0, '127.0.0.1')
+    t.teardown(() => void proxy.close())
+    await once(proxy, 'listening')
+    const through = [`127.0.0.1:${(proxy.address() as AddressInfo).port}`]
+    const running = start([...LOAD, '--seconds', '600', ...JSON_FORM], { state, addresses: through })
+    t.teardown(() => running.kill('SIGKILL'))
+    await until('the counters have passed the false number', () => hasPassed)
+    running.kill('SIGINT')
+    const ran = await running.ended
+    const { verdict, lost, twice, findings, namespace } = reportOf(ran)
+    t.strictSame([ran.code, verdict, lost > 0, twice > 0], [exitCodes.refused, 'failed', true, true])
+    const doubled = findings.find(({ kind, name }) => kind === 'twice' && name === `${namespace}.fast`)
+    t.match(doubled, { thing: 'number', value: '0000000001' })
+  })
+})

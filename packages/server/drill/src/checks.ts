@@ -1,0 +1,169 @@
+import type { ResultOf } from '@tranca/client'
+import { limits } from './limits.ts'
+import { NumberSet } from './number-set.ts'
+import type { Finding } from './report.ts'
+import { numberText, type TaskRequest } from './tasks.ts'
+
+/** A session of the load. The cluster must keep its locks and licenses while `remainingMs` is above 0. */
+export interface Holder {
+  readonly remainingMs: number
+}
+
+/** The cluster's answer to one request. */
+export type Answer = { readonly result: unknown } | { readonly refusal: string }
+
+interface Holding {
+  readonly holder: Holder
+  readonly thing: 'lock' | 'license'
+  readonly name: string
+  readonly id: number
+}
+
+/** The refusals with which the cluster says that it does not know a lock, reservation or grant. */
+const FORGOTTEN: ReadonlySet<string> = new Set(['notHeld', 'notHolder', 'notReserved', 'unknownGrant'])
+
+/**
+ * Checks each answer when it arrives, in a memory that does not grow with the length of the run. A request without an
+ * answer proves nothing, and is never counted.
+ */
+export class Checks {
+  lost = 0
+  twice = 0
+  readonly findings: Finding[] = []
+  readonly #now: () => number
+  readonly #sequences = new Map<string, Numbers>()
+  /** The locks and licenses that were granted, and whose release was not sent yet. */
+  readonly #held = new Map<string, Holding>()
+  readonly #tokens = new RecentIds()
+  readonly #grants = new RecentIds()
+
+  constructor(now: () => number) {
+    this.#now = now
+  }
+
+  /** Takes note of a request that is about to be sent, and returns the function that checks its answer. */
+  sent(holder: Holder, request: TaskRequest): (answer: Answer) => void {
+    switch (request.op) {
+      case 'lock.acquire': {
+        const { name } = request.locks[0]!
+        const floor = this.#tokens.highest
+        return whenDone<'lock.acquire'>(({ token }) => {
+          if (!this.#tokens.add(token)) this.#found('twice', 'token', name, token)
+          else if (token < floor) this.#found('lost', 'token', name, floor)
+          if ((this.#held.get(`lock ${name}`)?.holder.remainingMs ?? 0) > 0)
+            this.#found('twice', 'lock', name, token)
+          this.#held.set(`lock ${name}`, { holder, thing: 'lock', name, id: token })
+        })
+      }
+      case 'lock.release':
+        return this.#released('lock', `lock ${request.names[0]}`, request.names[0]!, request.token!)
+      case 'license.checkout':
+        return whenDone<'license.checkout'>(({ grant, product }) => {
+          if (!this.#grants.add(grant)) this.#found('twice', 'license', String(product), grant)
+          this.#held.set(`grant ${grant}`, { holder, thing: 'license', name: String(product), id: grant })
+        })
+      case 'license.checkin': {
+        const key = `grant ${request.grant}`
+        return this.#released('license', key, this.#held.get(key)?.name ?? '', request.grant)
+      }
+      case 'sequence.next': {
+        const { given, lost } = this.#numbersOf(request.name)
+        const floor = given.highest
+        return whenDone<'sequence.next'>(({ first }) => {
+          const number = Number(first)
+          // A number that is not above an earlier answer shows that the counter has gone back.
+          if (number <= floor && !lost.has(number)) this.counterIsAt(request.name, number - 1, floor)
+          if (!given.add(number)) this.#foundNumber('twice', request.name, number)
+        })
+      }
+      case 'sequence.reserve':
+        return whenDone<'sequence.reserve'>(({ value }) => {
+          if (!this.#numbersOf(request.name).given.has(Number(value))) return
+          this.#foundNumber('lost', request.name, Number(value))
+          this.#foundNumber('twice', request.name, Number(value))
+        })
+      case 'sequence.confirm':
+        return (answer) => {
+          const number = Number(request.value)
+          if ('refusal' in answer) {
+            if (FORGOTTEN.has(answer.refusal)) this.#foundNumber('lost', request.name, number)
+          } else if (!this.#numbersOf(request.name).given.add(number))
+            this.#foundNumber('twice', request.name, number)
+        }
+    }
+  }
+
+  /** Counts the given numbers above the cluster's `last` number as lost, up to `highest`. */
+  counterIsAt(name: string, last: number, highest = Number.POSITIVE_INFINITY): void {
+    for (const number of this.#numbersOf(name).given.above(last)) {
+      if (number > highest) return
+      this.#foundNumber('lost', name, number)
+    }
+  }
+
+  /** Counts a number as lost if it was confirmed, because the cluster shows it as reserved. */
+  isReserved(name: string, number: number): void {
+    if (this.#numbersOf(name).given.has(number)) this.#foundNumber('lost', name, number)
+  }
+
+  /** @param isEarly true if the cluster has ended the session before its time to live had passed */
+  sessionEnded(holder: Holder, isEarly: boolean): void {
+    for (const [key, holding] of this.#held) {
+      if (holding.holder !== holder) continue
+      this.#held.delete(key)
+      if (isEarly) this.#found('lost', holding.thing, holding.name, holding.id)
+    }
+  }
+
+  #released(thing: Holding['thing'], key: string, name: string, id: number): (answer: Answer) => void {
+    if (this.#held.get(key)?.id === id) this.#held.delete(key)
+    return (answer) => {
+      if ('refusal' in answer && FORGOTTEN.has(answer.refusal)) this.#found('lost', thing, name, id)
+    }
+  }
+
+  #numbersOf(name: string): Numbers {
+    const numbers = this.#sequences.get(name) ?? new Numbers()
+    this.#sequences.set(name, numbers)
+    return numbers
+  }
+
+  #foundNumber(kind: Finding['kind'], name: string, number: number): void {
+    if (this.#numbersOf(name)[kind].add(number)) this.#found(kind, 'number', name, numberText(number))
+  }
+
+  #found(kind: Finding['kind'], thing: Finding['thing'], name: string, value: string | number): void {
+    if (++this[kind] > limits.findingsMax / 2) return
+    this.findings.push({ atMs: Math.round(this.#now()), kind, thing, name, value: String(value) })
+  }
+}
+
+function whenDone<N extends TaskRequest['op']>(check: (result: ResultOf<N>) => void) {
+  return (answer: Answer): void => {
+    if ('result' in answer) check(answer.result as ResultOf<N>)
+  }
+}
+
+/** The numbers of one sequence. A number counts at most once as lost, and once as given twice. */
+class Numbers {
+  /** The numbers that a fast sequence has issued, or that a gapless one has confirmed. */
+  readonly given = new NumberSet()
+  readonly lost = new NumberSet()
+  readonly twice = new NumberSet()
+}
+
+/** The latest fencing tokens or grant numbers. */
+class RecentIds {
+  highest = 0
+  #newer = new Set<number>()
+  #older = new Set<number>()
+
+  /** Returns false if the id was seen before. */
+  add(id: number): boolean {
+    if (this.#newer.has(id) || this.#older.has(id)) return false
+    if (this.#newer.size >= limits.tokensMax) [this.#older, this.#newer] = [this.#newer, new Set()]
+    this.#newer.add(id)
+    this.highest = Math.max(this.highest, id)
+    return true
+  }
+}

@@ -1,0 +1,85 @@
+import { type Admin, type NodeStatus, TrancaError } from '@tranca/client'
+import { checkBeforeStop, type Finding, factsOf } from '@tranca/health'
+import { votersOf } from '@tranca/health/internal'
+import { limits } from './limits.ts'
+import type { Silence } from './report.ts'
+import { pause } from './waiting.ts'
+
+/** Follows the leader's status during a drill. It needs only the leader, so it works through the virtual address. */
+export class ClusterWatch {
+  /** The latest status of a leader. */
+  status: NodeStatus
+  /** The names of the voters that have caught up with the leader since its previous status. */
+  caughtUp: readonly string[] = []
+  readonly #admin: Admin
+
+  constructor(admin: Admin, status: NodeStatus) {
+    this.#admin = admin
+    this.status = status
+  }
+
+  /** Asks for the status until the signal fires, and calls `onStatus` with the names of the voters that have left. */
+  async follow(signal: AbortSignal, onStatus: (gone: readonly string[]) => void): Promise<void> {
+    while (!signal.aborted) {
+      const before = this.status
+      if (await this.look(signal)) {
+        const working = workingIn(this.status)
+        onStatus(workingIn(before).filter((name) => !working.includes(name)))
+      }
+      await pause(limits.pollMs, signal)
+    }
+  }
+
+  /** Returns false if no leader has answered. */
+  async look(signal?: AbortSignal): Promise<boolean> {
+    const { commit } = this.status
+    const status = await this.#admin
+      .request({ op: 'status' }, { deadlineMs: limits.statusMs, ...(signal && { signal }) })
+      .then(({ status }) => status, unlessTrancaError)
+    if (status?.role !== 'leader') {
+      this.caughtUp = []
+      return false
+    }
+    const hasEntries = (name: string) =>
+      name === status.name || status.members.some((one) => one.name === name && (one.match ?? 0) >= commit)
+    this.status = status
+    this.caughtUp = workingIn(status).filter(hasEntries)
+    return true
+  }
+
+  nameOf(id: number | undefined): string | null {
+    return this.status.members.find((member) => member.id === id)?.name ?? null
+  }
+
+  /** The reason why the cluster would not survive the loss of its leader, by the leader's own status. */
+  get obstacle(): Finding | undefined {
+    const { status } = this
+    return firstBad(checkBeforeStop({ best: status, isLed: true }, { id: status.node, name: status.name }))
+  }
+
+  /** The same reason by the status of all members that can be reached, which also shows cut lines between them. */
+  async obstacleOfAll(): Promise<Finding | undefined> {
+    const reports = await this.#admin.statusOfAll({ deadlineMs: limits.statusMs })
+    const facts = factsOf(reports) ?? { best: this.status, isLed: false }
+    return firstBad(checkBeforeStop(facts, { id: facts.best.node, name: facts.best.name }))
+  }
+
+  get hardlock(): Silence['hardlock'] {
+    const { hardlock, node } = this.status
+    if (hardlock === undefined) return 'none'
+    return hardlock.members.some(({ id, mayLead }) => id === node && mayLead) ? 'proved' : 'notProved'
+  }
+}
+
+export function workingIn(status: NodeStatus): string[] {
+  return votersOf(status).flatMap(({ isWorking, name }) => (isWorking ? name : []))
+}
+
+function firstBad(findings: readonly Finding[]): Finding | undefined {
+  return findings.find(({ severity }) => severity === 'bad')
+}
+
+function unlessTrancaError(error: unknown): undefined {
+  if (error instanceof TrancaError) return undefined
+  throw error
+}

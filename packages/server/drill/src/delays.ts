@@ -1,0 +1,68 @@
+import { Histogram } from './histogram.ts'
+import { limits } from './limits.ts'
+import type { Timeline } from './report.ts'
+
+interface Bucket {
+  answers: number
+  sumMs: number
+  maxMs: number
+}
+
+/** The delays of all answers: their percentiles, and their course over time. */
+export class Delays {
+  readonly all = new Histogram()
+  /** The delays since the last call of `beginStep`. */
+  step = new Histogram()
+  #stepMs: number = limits.firstStepMs
+  #buckets = new Map<number, Bucket>()
+
+  record(atMs: number, delayMs: number): void {
+    this.all.record(delayMs)
+    this.step.record(delayMs)
+    while (atMs >= this.#stepMs * limits.pointsMax) this.#doubleStep()
+    this.#add(Math.floor(atMs / this.#stepMs), { answers: 1, sumMs: delayMs, maxMs: delayMs })
+  }
+
+  beginStep(): void {
+    this.step = new Histogram()
+  }
+
+  timeline(): Timeline {
+    const points = [...this.#buckets].map(([index, { answers, sumMs, maxMs }]) => ({
+      atMs: index * this.#stepMs,
+      answers,
+      meanMs: rounded(sumMs / answers),
+      maxMs: rounded(maxMs),
+    }))
+    return { stepMs: this.#stepMs, points }
+  }
+
+  #add(index: number, more: Bucket): void {
+    const bucket = this.#buckets.get(index)
+    if (bucket === undefined) {
+      this.#buckets.set(index, more)
+      return
+    }
+    bucket.answers += more.answers
+    bucket.sumMs += more.sumMs
+    bucket.maxMs = Math.max(bucket.maxMs, more.maxMs)
+  }
+
+  #doubleStep(): void {
+    const finer = this.#buckets
+    this.#buckets = new Map()
+    this.#stepMs *= 2
+    for (const [index, bucket] of finer) this.#add(Math.floor(index / 2), bucket)
+  }
+}
+
+/** The rate, median and 99th percentile of the answers of a period. */
+export function figuresOf(histogram: Histogram, durationMs: number) {
+  const { count, p50Ms, p99Ms } = histogram.quantiles()
+  if (count === 0) return { rate: 0, medianMs: null, p99Ms: null }
+  return { rate: Math.round((count * 1_000) / durationMs), medianMs: rounded(p50Ms), p99Ms: rounded(p99Ms) }
+}
+
+function rounded(ms: number): number {
+  return Math.round(ms * 100) / 100
+}

@@ -1,0 +1,238 @@
+import { type Admin, connect, RefusedError, type RequestOf, type Session, TrancaError } from '@tranca/client'
+import type { Finding } from '@tranca/health'
+import { capacityOf, raiseRate } from './capacity.ts'
+import { ClusterWatch } from './cluster-watch.ts'
+import { figuresOf } from './delays.ts'
+import { checkCounters } from './final-check.ts'
+import { limits } from './limits.ts'
+import { Load } from './load.ts'
+import { type Access, defineSequences, newNamespace, removeEarlier, removeOwn } from './namespace.ts'
+import { checkPreconditions, DrillRefusedError } from './preconditions.ts'
+import type { DrillReport, Fault, Leftover, Mode, Reason, Silence, Step } from './report.ts'
+import { lengthOf } from './silence-log.ts'
+import { type FaultCommand, Trials } from './trials.ts'
+import { judge } from './verdict.ts'
+import { pause } from './waiting.ts'
+
+export interface DrillOptions extends Access {
+  readonly mode: Mode
+  /** The length of the load. Trials that take longer extend it. */
+  readonly durationMs: number
+  /** Requests per second. The search for the capacity begins with this rate. */
+  readonly rate: number
+  readonly maxSilenceMs: number
+  readonly product: number | undefined
+  /** The user's command and the number of its trials, in the mode `command`. */
+  readonly command?: { readonly run: FaultCommand; readonly trials: number } | undefined
+  /** Ends the load early. The drill still checks, cleans up and reports. */
+  readonly signal: AbortSignal
+  readonly onProgress: (progress: Progress) => void
+}
+
+/** The state of a running drill, several times a second. */
+export interface Progress {
+  readonly namespace: string
+  readonly atMs: number
+  readonly answers: number
+  readonly leader: string
+  /** The length of the silence that lasts now, or 0. */
+  readonly silentMs: number
+  readonly silences: number
+  readonly lost: number
+  readonly twice: number
+  /** The reason why the cluster would not survive the loss of its leader now. */
+  readonly obstacle: Finding | undefined
+  readonly isWaitingForHealth: boolean
+}
+
+type Measured = Omit<DrillReport, 'leftBehind' | 'cleaned' | 'isInHistory'>
+
+/**
+ * Runs a drill on a running cluster, and removes its traces.
+ *
+ * @throws DrillRefusedError, or an error of the client library, if the drill cannot begin
+ */
+export async function runDrill(options: DrillOptions): Promise<DrillReport> {
+  const { admin, mode, product } = options
+  const { status } = await admin.request({ op: 'status' })
+  const role = (await admin.principal())?.role ?? 'admin'
+  const watch = new ClusterWatch(admin, status)
+  await checkPreconditions(admin, watch, { mode, product, role })
+  const namespace = newNamespace()
+  const session = { ...options.connection, namespace, ttlMs: limits.sessionTtlMs }
+  const sessions = await openSessions(session)
+  const isInHistory =
+    role === 'admin' && (await note(admin, { kind: 'drill.began', name: namespace, value: mode }))
+  const silenceMinMs = Math.min(limits.silenceMinMs, options.maxSilenceMs)
+  const load = new Load(sessions, { session, product, silenceMinMs })
+  const trials = new Trials({ admin, watch, load, signal: options.signal, timeoutMs: session.deadlineMs })
+  const measured = await measure(options, { namespace, load, trials, watch }).finally(() => load.close())
+  if (isInHistory) await note(admin, { kind: 'drill.ended', name: namespace, reason: measured.verdict })
+  const denied: Leftover = { kind: 'namespace', name: namespace, cause: 'denied' }
+  const leftover = role === 'admin' ? await removeOwn(options, namespace) : denied
+  const cleaned =
+    leftover === undefined && !options.signal.aborted ? await removeEarlier(options, namespace) : []
+  return {
+    ...measured,
+    isInHistory,
+    cleaned,
+    leftBehind: [...trials.leftBehind, ...(leftover ? [leftover] : [])],
+  }
+}
+
+async function openSessions(options: Access['connection'] & { namespace: string }): Promise<Session[]> {
+  const sessions: Session[] = []
+  try {
+    while (sessions.length < limits.sessions) sessions.push(await connect(options))
+    await defineSequences(sessions[0]!, options.deadlineMs)
+    return sessions
+  } catch (error) {
+    await Promise.all(sessions.map((session) => session.close()))
+    const isDenied = error instanceof RefusedError && error.code === 'denied'
+    throw isDenied ? new DrillRefusedError({ code: 'namespace' }) : error
+  }
+}
+
+interface Run {
+  readonly namespace: string
+  readonly load: Load
+  readonly trials: Trials
+  readonly watch: ClusterWatch
+}
+
+async function measure(options: DrillOptions, run: Run): Promise<Measured> {
+  const { admin, connection, maxSilenceMs, mode, signal } = options
+  const { namespace, load, trials, watch } = run
+  const { deadlineMs } = connection
+  const startedAt = new Date().toISOString()
+  const { term } = watch.status
+  const absences: Fault[] = []
+  const noteHardlock = () => {
+    const last = load.log.silences.at(-1)
+    if (last?.after === watch.status.node && last.hardlock === 'unknown') last.hardlock = watch.hardlock
+  }
+  const ended = new AbortController()
+  const following = watch.follow(ended.signal, (gone) => {
+    noteHardlock()
+    for (const member of gone.slice(0, limits.eventsMax - absences.length))
+      absences.push({ atMs: Math.round(load.now()), kind: 'observed', member })
+  })
+  const ticker = setInterval(() => options.onProgress(progressOf(run)), limits.pollMs)
+  let steps: readonly Step[]
+  let durationMs: number
+  let hasRecovered: boolean
+  let isInterrupted: boolean
+  try {
+    load.start(options.rate)
+    steps = await causeFaults(options, run)
+    isInterrupted = signal.aborted
+    const stopMs = load.now()
+    hasRecovered = await load.stop(isInterrupted ? deadlineMs : Math.max(deadlineMs, maxSilenceMs))
+    durationMs = Math.round(Math.max(stopMs, load.log.silences.at(-1)?.toMs ?? 0))
+  } finally {
+    clearInterval(ticker)
+    ended.abort()
+    await following
+  }
+  if (hasRecovered && (await watch.look())) noteHardlock()
+  const unchecked = hasRecovered
+    ? await checkCounters(admin, load, { namespace, deadlineMs })
+    : isInterrupted
+      ? 'deadline'
+      : undefined
+  const silences = load.log.silences.map(
+    (one): Silence => ({
+      atMs: Math.round(one.fromMs),
+      lengthMs: Math.ceil(lengthOf(one)),
+      oldLeader: watch.nameOf(one.before),
+      newLeader: watch.nameOf(one.after),
+      hardlock: one.hardlock,
+    }),
+  )
+  const faults = mode === 'planned' || mode === 'command' ? trials.faults : observed(silences, absences)
+  const hasFault = faults.length > 0 || watch.status.term !== term
+  const { lost, twice, findings } = load.checks
+  const doubts: Reason[] = [
+    ...(hasRecovered || isInterrupted ? [] : [{ code: 'noRecovery' } as const]),
+    ...(isInterrupted ? [{ code: 'interrupted' } as const] : []),
+    ...(mode === 'wait' && !hasFault ? [{ code: 'noFault' } as const] : []),
+    ...(trials.reason === undefined ? [] : [trials.reason]),
+    ...[...load.refusals].map((detail) => ({ code: 'refused', detail }) as const),
+    ...(unchecked === undefined ? [] : [{ code: 'notChecked', detail: unchecked } as const]),
+  ]
+  return {
+    ...judge({ lost, twice, silences, maxSilenceMs }, doubts),
+    mode,
+    startedAt,
+    durationMs,
+    cluster: watch.status.cluster,
+    addresses: [connection.addresses].flat(),
+    members: watch.status.members.map(({ name }) => name),
+    namespace,
+    product: options.product === undefined ? null : String(options.product),
+    answers: load.delays.all.count,
+    ...figuresOf(load.delays.all, durationMs),
+    silences,
+    maxSilenceMs,
+    faults,
+    lost,
+    twice,
+    unanswered: load.unanswered,
+    findings,
+    steps,
+    capacity: capacityOf(steps),
+    timeline: load.delays.timeline(),
+  }
+}
+
+/** Runs the part of the drill that depends on its mode. Returns the steps of a search for the capacity. */
+async function causeFaults(options: DrillOptions, { load, trials }: Run): Promise<Step[]> {
+  const { command, durationMs, mode, signal } = options
+  if (mode === 'capacity') return raiseRate(load, durationMs, signal)
+  if (mode === 'planned') await trials.planned()
+  if (command !== undefined) await trials.commanded(command.run, command.trials, durationMs)
+  if (trials.reason === undefined)
+    await pause(Math.max(durationMs - load.now(), trials.faults.length > 0 ? limits.calmMs : 0), signal)
+  return []
+}
+
+/** The faults that somebody else has caused: changes of the leader, and followers that have left. */
+function observed(silences: readonly Silence[], absences: readonly Fault[]): Fault[] {
+  const changes = silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
+  const wasLeader = ({ atMs, member }: Fault) =>
+    changes.some(
+      (one) =>
+        one.oldLeader === member && atMs >= one.atMs && atMs <= one.atMs + one.lengthMs + limits.faultWaitMs,
+    )
+  return [
+    ...changes.map(({ atMs, oldLeader }): Fault => ({ atMs, kind: 'observed', member: oldLeader })),
+    ...absences.filter((absence) => !wasLeader(absence)),
+  ].sort((a, b) => a.atMs - b.atMs)
+}
+
+function progressOf({ namespace, load, trials, watch }: Run): Progress {
+  const { silentMs, checks } = load
+  return {
+    namespace,
+    atMs: load.now(),
+    answers: load.delays.all.count,
+    leader: watch.status.name,
+    silentMs: silentMs < limits.silenceMinMs ? 0 : silentMs,
+    silences: load.log.count,
+    lost: checks.lost,
+    twice: checks.twice,
+    obstacle: watch.obstacle,
+    isWaitingForHealth: trials.isWaitingForHealth,
+  }
+}
+
+/** Writes a line to the cluster's history. Returns false if the cluster has not taken it, as an older one does not. */
+async function note(admin: Admin, line: Omit<RequestOf<'history.note'>, 'op'>): Promise<boolean> {
+  try {
+    await admin.request({ op: 'history.note', ...line })
+    return true
+  } catch (error) {
+    if (error instanceof TrancaError) return false
+    throw error
+  }
+}

@@ -1,0 +1,37 @@
+import { type Admin, TrancaError } from '@tranca/client'
+import { limits } from './limits.ts'
+import type { Load } from './load.ts'
+import { counterOf, sequencesOf } from './namespace.ts'
+
+/**
+ * Compares the cluster's counters with the answers that the load has seen.
+ *
+ * @returns the code of the cause if the comparison was not possible
+ */
+export async function checkCounters(
+  admin: Admin,
+  load: Load,
+  { namespace, deadlineMs }: { readonly namespace: string; readonly deadlineMs: number },
+): Promise<string | undefined> {
+  try {
+    for (const name of Object.values(sequencesOf(namespace))) {
+      const counter = await counterOf(admin, namespace, name)
+      if (counter === undefined && (await wasRemoved(admin, namespace))) return 'sequenceRemoved'
+      load.checks.counterIsAt(name, Number(counter?.last ?? 0))
+      for (const { value } of counter?.reserved ?? []) load.checks.isReserved(name, Number(value))
+      // The cluster issues free numbers first. Drawing them shows whether a confirmed number is among them.
+      const free = Math.min(counter?.free ?? 0, limits.sessions * limits.tasksMax)
+      for (let count = 0; count < free; count++) await load.drawGapless(deadlineMs)
+    }
+    return undefined
+  } catch (error) {
+    if (error instanceof TrancaError) return error.code
+    throw error
+  }
+}
+
+/** Another drill takes this one for killed, and removes its namespace, if this one is cut off for a long time. */
+async function wasRemoved(admin: Admin, namespace: string): Promise<boolean> {
+  const { lines } = await admin.request({ op: 'history.list' })
+  return lines.some((line) => line.kind === 'sequence.closed' && line.namespace === namespace)
+}

@@ -1,0 +1,266 @@
+import {
+  connect,
+  RefusedError,
+  type RequestOf,
+  type ResultOf,
+  type Session,
+  type SessionOptions,
+  TrancaError,
+} from '@tranca/client'
+import { Random } from '@tranca/tool'
+import { Checks } from './checks.ts'
+import { Delays } from './delays.ts'
+import { limits } from './limits.ts'
+import { sequencesOf } from './namespace.ts'
+import { SilenceLog } from './silence-log.ts'
+import { SilenceMeter } from './silence-meter.ts'
+import { type TaskClient, type TaskOperation, type TaskRequest, tasks } from './tasks.ts'
+import { pause, waitFor } from './waiting.ts'
+
+export interface LoadOptions {
+  readonly session: SessionOptions
+  readonly product: number | undefined
+  readonly silenceMinMs: number
+}
+
+/** One client of the load. It opens a new session when it has lost one. */
+interface Lane {
+  session: Session
+  readonly meter: SilenceMeter
+  /** The owners that run no task now. */
+  readonly idle: string[]
+  /** The member that gave the latest answer. */
+  leader: number | undefined
+}
+
+/** The tasks that the load starts in turn. */
+const ROUND = [tasks.lock, tasks.next, tasks.gapless] as const
+const LICENSE_USER = 'tranca-drill'
+
+/** Sends requests at a steady rate, and gives each answer to the checks and the meters. */
+export class Load {
+  readonly #startMs = performance.now()
+  readonly now = (): number => performance.now() - this.#startMs
+  readonly checks = new Checks(this.now)
+  readonly delays = new Delays()
+  readonly log: SilenceLog
+  /** The codes of the refusals that a healthy cluster would not have given. */
+  readonly refusals = new Set<string>()
+  unanswered = 0
+  /** Requests per second. */
+  rate = 0
+  readonly #options: LoadOptions
+  readonly #lanes: readonly Lane[]
+  readonly #random = new Random(1)
+  readonly #running = new Set<Promise<void>>()
+  readonly #stopping = new AbortController()
+  readonly #closing = new AbortController()
+  /** The requests that are due. Each request that is sent takes one away. */
+  #credit = 0
+  #turn = 0
+  #defect: unknown
+
+  /** @param sessions open sessions in the drill's namespace, which the load closes */
+  constructor(sessions: readonly Session[], options: LoadOptions) {
+    this.#options = options
+    this.log = new SilenceLog(options.silenceMinMs)
+    this.#lanes = sessions.map((session) => ({
+      session,
+      meter: new SilenceMeter(),
+      idle: Array.from({ length: limits.tasksMax }, (_, number) => `u${number}`),
+      leader: session.leader?.node,
+    }))
+    for (const lane of this.#lanes) this.#watch(lane)
+  }
+
+  start(rate: number): void {
+    this.rate = rate
+    this.#track(this.#pace())
+    for (const lane of this.#lanes) this.#track(this.#keepHolding(lane, tasks.lock, 'holder'))
+    if (this.#options.product !== undefined)
+      this.#track(this.#keepHolding(this.#lanes[0]!, tasks.license, LICENSE_USER))
+  }
+
+  /** The longest time for which a session has been waiting for an answer. */
+  get silentMs(): number {
+    return Math.max(...this.#lanes.map(({ meter }) => meter.silentMs(this.now())))
+  }
+
+  /** Starts no more tasks, and waits for the open ones. Returns false if the cluster has not answered them in time. */
+  async stop(withinMs: number): Promise<boolean> {
+    this.#stopping.abort()
+    const isDone = await waitFor(() => this.#running.size === 0, withinMs)
+    if (this.#defect !== undefined) throw this.#defect
+    const { silentMs } = this
+    if (!isDone) this.log.add(this.now() - silentMs, this.now(), this.#lanes[0]!.leader, undefined)
+    return isDone
+  }
+
+  /** Draws one gapless number after the load has stopped. The checks see it, and the meters do not. */
+  async drawGapless(deadlineMs: number): Promise<void> {
+    const { session } = this.#lanes[0]!
+    await tasks.gapless({
+      ...this.#clientOf(this.#lanes[0]!, 'holder'),
+      perform: (request) => this.#checked(session, request, { deadlineMs }),
+    })
+  }
+
+  async close(): Promise<void> {
+    this.#stopping.abort()
+    this.#closing.abort()
+    await Promise.all(this.#lanes.map(({ session }) => session.close()))
+    await Promise.all(this.#running)
+  }
+
+  async #pace(): Promise<void> {
+    let lastMs = this.now()
+    while (!this.#stopping.signal.aborted) {
+      const nowMs = this.now()
+      this.#credit += ((nowMs - lastMs) * this.rate) / 1_000
+      lastMs = nowMs
+      this.#startDueTasks()
+      await pause(limits.tickMs)
+    }
+  }
+
+  #startDueTasks(): void {
+    // The debt is limited, because the answers after a silence let many tasks send their second request at once.
+    this.#credit = Math.max(this.#credit, -1 - (this.rate * limits.tickMs) / 1_000)
+    while (this.#credit >= 1 && !this.#stopping.signal.aborted) {
+      const ready = this.#lanes.filter(({ idle, session }) => idle.length > 0 && session.status !== 'ended')
+      const lane = ready[this.#turn % ready.length]
+      if (lane === undefined) {
+        // Requests that the cluster had no room for are not made up for later, beyond one tick.
+        this.#credit = Math.min(this.#credit, (this.rate * limits.tickMs) / 1_000)
+        return
+      }
+      const owner = lane.idle.pop()!
+      const task = ROUND[this.#turn++ % ROUND.length]!
+      this.#track(
+        this.#attempt(task(this.#clientOf(lane, owner))).then(() => {
+          lane.idle.push(owner)
+          this.#startDueTasks()
+        }),
+      )
+    }
+  }
+
+  /** Holds a lock or license nearly all the time, so that every fault meets one. */
+  async #keepHolding(lane: Lane, task: (client: TaskClient) => Promise<void>, owner: string): Promise<void> {
+    const { signal } = this.#stopping
+    while (!signal.aborted) {
+      const hold = () => pause(limits.holdMs, signal)
+      const outcome = await this.#attempt(task({ ...this.#clientOf(lane, owner), hold }))
+      // Each further refusal of a license would count as a user whom the cluster could not serve.
+      if (outcome === 'refused' && task === tasks.license) return
+      if (outcome !== 'done') await pause(limits.pollMs, signal)
+    }
+  }
+
+  async #attempt(task: Promise<void>): Promise<'done' | 'refused' | 'failed'> {
+    try {
+      await task
+      return 'done'
+    } catch (error) {
+      if (!(error instanceof TrancaError)) throw error
+      if (!(error instanceof RefusedError)) return 'failed'
+      if (error.code !== 'held') this.refusals.add(error.code)
+      return 'refused'
+    }
+  }
+
+  #clientOf(lane: Lane, owner: string): TaskClient {
+    const { session } = lane
+    const { fast, gapless } = sequencesOf(session.namespace)
+    return {
+      owner,
+      fast,
+      gapless,
+      product: this.#options.product ?? 0,
+      locks: limits.locks,
+      lockWaitMs: 0,
+      random: this.#random,
+      perform: (request) => this.#measured(lane, session, request),
+    }
+  }
+
+  async #measured<N extends TaskOperation>(lane: Lane, session: Session, request: RequestOf<N>) {
+    if (session.status === 'ended') throw session.signal.reason
+    const calledMs = this.now()
+    this.#credit--
+    lane.meter.called(calledMs)
+    let isAnswered = true
+    try {
+      return await this.#checked(session, request)
+    } catch (error) {
+      isAnswered = error instanceof RefusedError
+      throw error
+    } finally {
+      const nowMs = this.now()
+      if (isAnswered) {
+        this.delays.record(nowMs, nowMs - calledMs)
+        this.#answered(lane, nowMs)
+      } else {
+        this.unanswered++
+        lane.meter.ended(nowMs, false)
+      }
+    }
+  }
+
+  async #checked<N extends TaskOperation>(
+    session: Session,
+    request: RequestOf<N>,
+    options?: { readonly deadlineMs: number },
+  ): Promise<ResultOf<N>> {
+    const check = this.checks.sent(session, request as TaskRequest)
+    try {
+      const result = await session.request(request, options)
+      check({ result })
+      return result
+    } catch (error) {
+      if (error instanceof RefusedError) check({ refusal: error.code })
+      throw error
+    }
+  }
+
+  #answered(lane: Lane, nowMs: number): void {
+    const leader = lane.session.leader?.node ?? lane.leader
+    this.log.add(lane.meter.ended(nowMs, true).fromMs, nowMs, lane.leader, leader)
+    lane.leader = leader
+  }
+
+  #watch(lane: Lane): void {
+    const { session } = lane
+    session.once('lost', ({ detail }) => {
+      this.checks.sessionEnded(session, detail.reason === 'expired')
+      if (detail.reason !== 'deadline') this.refusals.add('sessionLost')
+      this.#track(this.#reopen(lane))
+    })
+  }
+
+  /** Opens the next session. The wait for it belongs to the silence. */
+  async #reopen(lane: Lane): Promise<void> {
+    const { signal } = this.#closing
+    lane.meter.called(this.now())
+    while (!signal.aborted) {
+      const opening = async () => {
+        const lost = lane.session
+        lane.session = await connect({ ...this.#options.session, signal })
+        this.#watch(lane)
+        this.#answered(lane, this.now())
+        await lost.close()
+      }
+      if ((await this.#attempt(opening())) === 'done') return
+      await pause(limits.pollMs, signal)
+    }
+  }
+
+  #track(work: Promise<void>): void {
+    const tracked = work
+      .catch((error: unknown) => {
+        this.#defect ??= error
+      })
+      .finally(() => this.#running.delete(tracked))
+    this.#running.add(tracked)
+  }
+}

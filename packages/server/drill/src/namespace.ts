@@ -1,0 +1,154 @@
+import { createHash, randomBytes } from 'node:crypto'
+import {
+  type Admin,
+  RefusedError,
+  type ResultOf,
+  type Session,
+  type SessionOptions,
+  TrancaError,
+  withSession,
+} from '@tranca/client'
+import { limits } from './limits.ts'
+import type { Leftover } from './report.ts'
+import { SCOPE, sequenceSpecs } from './tasks.ts'
+import { waitFor } from './waiting.ts'
+
+// Each drill has a namespace with a random name. Its sequences repeat that name, which proves that a drill has made
+// them. A namespace with any other content is never changed, whatever its name is.
+
+export const NAMESPACE_PREFIX = 'tranca-drill-'
+const NAME = new RegExp(`^${NAMESPACE_PREFIX}[0-9a-f]{12}$`)
+const TENANT = { name: '*', isTenant: true } as const
+
+/** The connections with which a drill reads and removes namespaces. */
+export interface Access {
+  readonly admin: Admin
+  readonly connection: Omit<SessionOptions, 'namespace'> & { readonly deadlineMs: number }
+}
+
+export function newNamespace(): string {
+  return NAMESPACE_PREFIX + randomBytes(6).toString('hex')
+}
+
+export function sequencesOf(namespace: string): { readonly fast: string; readonly gapless: string } {
+  return { fast: `${namespace}.fast`, gapless: `${namespace}.gapless` }
+}
+
+export async function defineSequences(session: Session, deadlineMs: number): Promise<void> {
+  const names = sequencesOf(session.namespace)
+  for (const kind of ['fast', 'gapless'] as const) {
+    const request = { op: 'sequence.define', name: names[kind], spec: sequenceSpecs[kind] } as const
+    await session.request(request, { deadlineMs })
+  }
+}
+
+/** Returns a counter of a drill, or undefined if the cluster does not have its sequence. */
+export async function counterOf(
+  admin: Admin,
+  namespace: string,
+  name: string,
+): Promise<ResultOf<'sequence.get'> | undefined> {
+  try {
+    return await admin.request({ op: 'sequence.get', namespace, name, scope: SCOPE })
+  } catch (error) {
+    if (error instanceof RefusedError && error.code === 'unknownSequence') return undefined
+    throw error
+  }
+}
+
+/** Removes the namespace of this drill. It waits for a lost session of the drill to expire. */
+export async function removeOwn(access: Access, namespace: string): Promise<Leftover | undefined> {
+  const cause = await removeWhenIdle(access, namespace, async () => false)
+  return cause === undefined ? undefined : { kind: 'namespace', name: namespace, cause }
+}
+
+/**
+ * Removes the namespaces that earlier drills have left, and leaves those of running drills alone.
+ *
+ * @returns the names of the removed namespaces
+ */
+export async function removeEarlier(access: Access, own: string): Promise<string[]> {
+  const removed: string[] = []
+  try {
+    for await (const namespace of drillNamespaces(access.admin)) {
+      if (namespace === own) continue
+      // The counter of a running drill moves. A killed drill has sessions too, until they expire.
+      const lastOf = async () => (await counterOf(access.admin, namespace, sequencesOf(namespace).fast))?.next
+      let first: string | undefined
+      const isInUse = async () => {
+        const last = await lastOf()
+        first ??= last
+        return last === undefined || last !== first
+      }
+      if ((await removeWhenIdle(access, namespace, isInUse)) === undefined) removed.push(namespace)
+    }
+  } catch (error) {
+    // The report of this drill must not depend on the leftovers of others. The next run tries again.
+    if (!(error instanceof TrancaError)) throw error
+  }
+  return removed
+}
+
+async function* drillNamespaces(admin: Admin): AsyncGenerator<string> {
+  let after: string | undefined
+  do {
+    const page: ResultOf<'namespace.list'> = await admin.request({
+      op: 'namespace.list',
+      ...(after !== undefined && { after }),
+    })
+    yield* page.namespaces.filter((namespace) => NAME.test(namespace))
+    after = page.next
+  } while (after !== undefined)
+}
+
+/** Returns the code of the cause if the namespace stays. */
+async function removeWhenIdle(
+  access: Access,
+  namespace: string,
+  isInUse: () => Promise<boolean>,
+): Promise<string | undefined> {
+  let cause: string | undefined
+  const isSettled = async (): Promise<boolean> => {
+    try {
+      cause = (await isOfDrill(access.admin, namespace)) ? await remove(access, namespace) : 'foreignContent'
+      return true
+    } catch (error) {
+      if (!(error instanceof TrancaError)) throw error
+      cause = error.code
+      const isBusy = ['session', 'reserved', 'inDoubt'].includes(String(error.detail.obstacle))
+      return !isBusy || (await isInUse())
+    }
+  }
+  await waitFor(isSettled, limits.sessionTtlMs * 1.5)
+  return cause
+}
+
+/** @throws RefusedError `removalRefused` while the namespace has a session */
+async function isOfDrill(admin: Admin, namespace: string): Promise<boolean> {
+  const own: readonly string[] = Object.values(sequencesOf(namespace))
+  const { names, sequences, semaphores, databases, next } = await admin.request({
+    op: 'sequence.removal',
+    namespace,
+    ...TENANT,
+  })
+  const hasOthers = semaphores + databases > 0 || sequences > own.length || next !== undefined
+  return !hasOthers && sequences > 0 && names.every((name) => own.includes(name))
+}
+
+async function remove({ connection }: Access, namespace: string): Promise<undefined> {
+  const within = { deadlineMs: connection.deadlineMs }
+  await withSession({ ...connection, namespace }, async (session) => {
+    const closed = await session.request({ op: 'sequence.close', ...TENANT }, within)
+    // The numbers of a drill are on no document, so the records for an auditor are empty.
+    const request = { op: 'sequence.remove', ...TENANT, ...closed, digest: EMPTY_DIGEST } as const
+    let after: string | undefined
+    do {
+      after = (await session.request({ ...request, ...(after !== undefined && { after }) }, within)).next
+    } while (after !== undefined)
+    // The cluster would otherwise remember the removed name permanently.
+    await session.request({ op: 'sequence.close', ...TENANT, reuse: true }, within)
+  })
+  return undefined
+}
+
+const EMPTY_DIGEST = createHash('sha256').digest('hex')

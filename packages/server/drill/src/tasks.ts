@@ -1,0 +1,101 @@
+import type { RequestOf, ResultOf, SequenceSpec } from '@tranca/client'
+import type { Random } from '@tranca/tool'
+
+export type TaskOperation =
+  | 'lock.acquire'
+  | 'lock.release'
+  | 'sequence.next'
+  | 'sequence.reserve'
+  | 'sequence.confirm'
+  | 'license.checkout'
+  | 'license.checkin'
+
+export type TaskRequest = { [N in TaskOperation]: RequestOf<N> }[TaskOperation]
+
+/** The user who runs a task, and the things that the task works on. */
+export interface TaskClient {
+  readonly owner: string
+  /** The names of the two sequences. */
+  readonly fast: string
+  readonly gapless: string
+  readonly product: number
+  /** The number of locks for which the clients compete. */
+  readonly locks: number
+  readonly lockWaitMs: number
+  readonly random: Random
+  /** Runs while the task holds its lock or license. */
+  readonly hold?: () => Promise<void>
+  perform<N extends TaskOperation>(request: RequestOf<N>): Promise<ResultOf<N>>
+}
+
+export const SCOPE = { company: '', branch: '' } as const
+
+const spec = {
+  digits: 'decimal',
+  width: 10,
+  prefix: '',
+  start: '0000000001',
+  reset: 'never',
+  utcOffsetMinutes: 0,
+  reservationTtlMs: 0,
+  warnBelow: 0,
+} as const
+
+export const sequenceSpecs = {
+  fast: { kind: 'fast', ...spec },
+  gapless: { kind: 'gapless', ...spec },
+} as const satisfies Readonly<Record<string, SequenceSpec>>
+
+/** The text of a number of these sequences. */
+export function numberText(number: number): string {
+  return String(number).padStart(spec.width, '0')
+}
+
+export function lockName(number: number): string {
+  return `job-${number}`
+}
+
+/** The units of work of a load. Each rejects with the error of the client library. */
+export const tasks = {
+  async lock({ owner, random, locks, lockWaitMs: waitMs, hold, perform }: TaskClient): Promise<void> {
+    const name = lockName(random.integer(0, locks - 1))
+    const wanted = [{ name, mode: 'exclusive' as const }]
+    const { token } = await perform<'lock.acquire'>({
+      op: 'lock.acquire',
+      owner,
+      locks: wanted,
+      waitMs,
+      priority: 0,
+    })
+    if (hold !== undefined) await hold()
+    await perform<'lock.release'>({ op: 'lock.release', owner, names: [name], token })
+  },
+
+  async next({ owner, fast: name, perform }: TaskClient): Promise<void> {
+    await perform<'sequence.next'>({ op: 'sequence.next', owner, name, scope: SCOPE, count: 1 })
+  },
+
+  async gapless({ owner, gapless: name, perform }: TaskClient): Promise<void> {
+    const { value } = await perform<'sequence.reserve'>({ op: 'sequence.reserve', owner, name, scope: SCOPE })
+    await perform<'sequence.confirm'>({ op: 'sequence.confirm', owner, name, scope: SCOPE, value })
+  },
+
+  async license({ owner, product, hold, perform }: TaskClient): Promise<void> {
+    const { grant } = await perform<'license.checkout'>({
+      op: 'license.checkout',
+      owner,
+      feature: '',
+      product,
+      user: owner,
+      group: '01',
+      company: '',
+      host: '',
+      units: 1,
+      mode: 'use',
+      waitMs: 0,
+      priority: 0,
+    })
+    if (hold !== undefined) await hold()
+    await perform<'license.checkin'>({ op: 'license.checkin', owner, grant })
+  },
+} as const

@@ -1,0 +1,153 @@
+import { type Admin, TrancaError } from '@tranca/client'
+import { mayTakeOver, votersOf } from '@tranca/health/internal'
+import { type ClusterWatch, workingIn } from './cluster-watch.ts'
+import { limits } from './limits.ts'
+import type { Load } from './load.ts'
+import type { Fault, Leftover, Reason } from './report.ts'
+import { waitFor } from './waiting.ts'
+
+/** Causes one fault at the leader. It returns the cause if it has failed. */
+export type FaultCommand = (
+  trial: { readonly number: number; readonly leader: string; readonly address: string },
+  signal: AbortSignal,
+) => Promise<string | undefined>
+
+export interface TrialsContext {
+  readonly admin: Admin
+  readonly watch: ClusterWatch
+  readonly load: Load
+  readonly signal: AbortSignal
+  /** The time limit for a planned change of the leader. */
+  readonly timeoutMs: number
+}
+
+/** The faults that the drill causes itself. The first trial that goes wrong ends them. */
+export class Trials {
+  readonly faults: Fault[] = []
+  readonly leftBehind: Leftover[] = []
+  /** The reason why the trials have ended early. */
+  reason: Reason | undefined
+  isWaitingForHealth = false
+  readonly #context: TrialsContext
+  /** The number of voters that worked at the start. Each trial waits until as many work again. */
+  readonly #workingCount: number
+
+  constructor(context: TrialsContext) {
+    this.#context = context
+    this.#workingCount = workingIn(context.watch.status).length
+  }
+
+  /** Promotes and drains each member that may lead, and then gives the leadership back to the first leader. */
+  async planned(): Promise<void> {
+    const { watch } = this.#context
+    const first = { id: watch.status.node, name: watch.status.name }
+    const members = votersOf(watch.status).filter(mayTakeOver)
+    for (const member of members) if (!(await this.#promote(member)) || !(await this.#drain(member))) return
+    if (members.some(({ id }) => id === first.id)) await this.#promote(first)
+  }
+
+  /** @param untilMs the time up to which a fault may come late, if that is later than the usual wait */
+  async commanded(command: FaultCommand, count: number, untilMs: number): Promise<void> {
+    const { load, signal, watch } = this.#context
+    for (let number = 1; number <= count && (await this.#whenHealthy()); number++) {
+      const { status } = watch
+      const { node, name: leader, members } = status
+      const address = members.find(({ id }) => id === node)!.client
+      const [atMs, silenceCount] = [load.now(), load.log.count]
+      let hasLostVoter = false
+      const hasFault = () => {
+        hasLostVoter ||= workingIn(watch.status).length < this.#workingCount
+        const silences =
+          load.log.count > silenceCount ? load.log.silences.filter((one) => one.toMs > atMs) : []
+        const hasRestarted = watch.status.term !== status.term
+        return hasLostVoter || hasRestarted || silences.some(({ before, after }) => before !== after)
+      }
+      // A voter may leave and come back while the command runs.
+      const timer = setInterval(hasFault, limits.pollMs)
+      const error = await command({ number, leader, address }, signal).finally(() => clearInterval(timer))
+      if (!this.#record({ atMs, kind: 'command', member: leader }, signal.aborted ? undefined : error)) return
+      const isSilent = () => load.silentMs >= limits.statusMs
+      const withinMs = Math.max(limits.faultWaitMs, untilMs - load.now())
+      if (await waitFor(() => hasFault() || isSilent(), withinMs, signal)) continue
+      if (!signal.aborted) this.reason = { code: 'noFault' }
+      return
+    }
+  }
+
+  async #promote({ id, name }: Member): Promise<boolean> {
+    const { admin, load, watch } = this.#context
+    if (!(await this.#whenHealthy())) return false
+    if (watch.status.node === id) return true
+    const atMs = load.now()
+    const request = admin.request({ op: 'leader.transfer', to: id })
+    return this.#record(
+      { atMs, kind: 'promote', member: name },
+      await this.#handOver(request, (now) => now === id),
+    )
+  }
+
+  async #drain({ id, name }: Member): Promise<boolean> {
+    const { admin, load, watch } = this.#context
+    if (!(await this.#whenHealthy())) return false
+    // An administrator has drained this member meanwhile, and the drill must not end that drain.
+    if (watch.status.members.some((member) => member.id === id && member.drained)) return true
+    const atMs = load.now()
+    const request = admin.request({ op: 'member.drain', id, forMs: limits.drainMs })
+    const error = await this.#handOver(request, (now) => now !== id)
+    const undrain = () => failureOf(admin.request({ op: 'member.undrain', id }))
+    let cause = await undrain()
+    if (cause === 'outcomeUnknown') cause = await undrain()
+    if (cause !== undefined) this.leftBehind.push({ kind: 'drained', name, cause })
+    return this.#record({ atMs, kind: 'drain', member: name }, error)
+  }
+
+  /** Waits until the request has led to the right leader. Returns the code of the cause if it has not. */
+  async #handOver(
+    request: Promise<unknown>,
+    isRight: (leader: number) => boolean,
+  ): Promise<string | undefined> {
+    const { timeoutMs, watch } = this.#context
+    const error = await failureOf(request)
+    if (error !== undefined && error !== 'outcomeUnknown') return error
+    const hasMoved = await waitFor(async () => (await watch.look()) && isRight(watch.status.node), timeoutMs)
+    return hasMoved ? undefined : 'transferFailed'
+  }
+
+  #record(fault: Fault, error: string | undefined): boolean {
+    this.faults.push({ ...fault, atMs: Math.round(fault.atMs), ...(error !== undefined && { error }) })
+    if (error !== undefined) this.reason = { code: 'faultFailed', detail: error }
+    return error === undefined
+  }
+
+  /** Waits until the load is served, all voters are back, and the cluster would survive the loss of its leader. */
+  async #whenHealthy(): Promise<boolean> {
+    const { load, signal, watch } = this.#context
+    let sinceMs = load.now()
+    const isCalm = () => watch.caughtUp.length >= this.#workingCount && load.silentMs < limits.silenceMinMs
+    const isHealthy = async () => {
+      this.isWaitingForHealth = !isCalm() || watch.obstacle !== undefined
+      if (this.isWaitingForHealth) sinceMs = load.now()
+      if (load.now() - sinceMs < limits.calmMs) return false
+      this.isWaitingForHealth = (await watch.obstacleOfAll()) !== undefined || !isCalm()
+      return !this.isWaitingForHealth
+    }
+    const isReady = await waitFor(isHealthy, limits.healthWaitMs, signal)
+    if (!isReady && !signal.aborted) this.reason = { code: 'notHealthy' }
+    return isReady && !signal.aborted
+  }
+}
+
+interface Member {
+  readonly id: number
+  readonly name: string
+}
+
+async function failureOf(request: Promise<unknown>): Promise<string | undefined> {
+  try {
+    await request
+    return undefined
+  } catch (error) {
+    if (error instanceof TrancaError) return error.code
+    throw error
+  }
+}
