@@ -8,7 +8,7 @@ import { etcdSilence, otherClients, silences, strike } from './silences.ts'
 
 const TRIALS = { shipped: 4, address: 3 } as const
 
-const addressRows: Readonly<Record<Client, string>> = {
+const addressRows: Readonly<Partial<Record<Client, string>>> = {
   standing: 'only the virtual address',
   python: 'the same in Python',
   fresh: 'the same, new connections',
@@ -32,7 +32,7 @@ export const lostMachine: Part = {
     if (ours.some(({ twoOwnersMs }) => twoOwnersMs > 0))
       throw new Error('two machines had the virtual address')
     const silencesOf = (rows: readonly Row[], client: string): number[] =>
-      rows.map(({ silentMs }) => silentMs[client as Client])
+      rows.map(({ silentMs }) => silentMs[client as Client]!)
     return [
       figure('no power', silences(power)),
       figure('a pulled cable', silences(cable)),

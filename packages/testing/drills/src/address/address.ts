@@ -8,10 +8,11 @@ import { thisMachine } from '../machine.ts'
 import { median } from '../median.ts'
 import { defineDrill, withCleanup } from '../runner.ts'
 import { type Fault, faults } from './faults.ts'
+import { compileJavaClient } from './java-client.ts'
 import { Keepalived } from './keepalived.ts'
 import { type Family, Lab } from './lab.ts'
 import { openMembers } from './members.ts'
-import { type Client, clients, monotonicMs, type Sight, Watcher } from './watcher.ts'
+import { type Client, monotonicMs, type Sight, Watcher } from './watcher.ts'
 
 export type Mover = 'tranca' | 'keepalived'
 
@@ -41,6 +42,7 @@ export const address = defineDrill({
     'only-address': {
       about: "a firewall keeps the clients from the members' own addresses, which their libraries learn",
     },
+    'all-libraries': { about: 'also a session of the clients for asyncio and for Java; needs javac' },
     ipv6: { about: 'with an address of IPv6', notWith: ['peer'] },
     peer: {
       about: 'then the same with keepalived moving the address, as in docs/virtual-address.md',
@@ -48,16 +50,26 @@ export const address = defineDrill({
     },
     json: { about: 'write everything that was seen to this file', text: 'FILE' },
   },
-  async run({ trials, 'only-address': isConfined, ipv6, peer, json }, { names, directory, signal, say }) {
+  async run(options, { names, directory, signal, say }) {
+    const { trials, 'only-address': isConfined, ipv6, peer, json } = options
     // Nobody can serve a client that reaches neither the leader nor another member.
     const possible = faults.filter(({ name }) => !isConfined || name !== 'client-cut')
     if (isConfined && names.includes('client-cut'))
       throw new UsageError('--only-address: not with client-cut')
     const wanted = names.length === 0 ? possible : possible.filter(({ name }) => names.includes(name))
+    const java = options['all-libraries'] ? await compileJavaClient(join(directory, 'classes')) : undefined
     const rows: Row[] = []
     const movers: readonly Mover[] = peer ? ['tranca', peer] : ['tranca']
     for (const mover of movers) {
-      const given = { wanted, trials, home: directory, signal, isConfined, family: ipv6 ? 6 : 4 } as const
+      const given = {
+        wanted,
+        trials,
+        home: directory,
+        signal,
+        isConfined,
+        java,
+        family: ipv6 ? 6 : 4,
+      } as const
       await drillMover(mover, given, (row) => {
         rows.push(row)
         say(`  ${mover} ${row.fault} ${row.trial}: ${textOf(row)}`)
@@ -83,6 +95,7 @@ export async function drillMover(
     signal: AbortSignal
     family: Family
     isConfined: boolean
+    java?: readonly string[] | undefined
   },
   onRow: (row: Row) => void,
 ): Promise<void> {
@@ -102,7 +115,7 @@ export async function drillMover(
       const keepalived = new Keepalived(lab, directory, ports)
       defer(() => keepalived.close())
     }
-    const watcher = new Watcher(lab, ports)
+    const watcher = new Watcher(lab, ports, [], given.java)
     defer(() => watcher.close())
     await watcher.whenReady
     for (const fault of given.wanted) {
@@ -115,9 +128,9 @@ export async function drillMover(
         const fromMs = monotonicMs()
         // What a fault waits for itself, such as the end of a process, is part of it.
         await fault.strike(struck)
-        const { serves = clients } = fault
+        const { serves } = fault
         // Where nobody is served, a stranger has taken the address from a leader that still had it.
-        const oneOwnerMs = serves.length === 0 ? monotonicMs() : fromMs
+        const oneOwnerMs = serves?.length === 0 ? monotonicMs() : fromMs
         if (fault.lastsMs !== undefined) await delay(fault.lastsMs, undefined, { signal })
         await served(watcher, monotonicMs(), signal, serves)
         const toMs = monotonicMs()
@@ -125,9 +138,9 @@ export async function drillMover(
         await cluster.whenReady({ signal, timeoutMs: limits.patienceMs })
         await served(watcher, monotonicMs(), signal)
         await delay(AFTER_MS, undefined, { signal })
-        const { silentMs } = watcher.between(fromMs, toMs)
+        const { silentMs, laterMs } = watcher.between(fromMs, toMs)
         const { twoOwnersMs } = watcher.between(oneOwnerMs, monotonicMs())
-        onRow({ mover, fault: fault.name, trial, silentMs, twoOwnersMs })
+        onRow({ mover, fault: fault.name, trial, silentMs, laterMs, twoOwnersMs })
       }
     }
   })
@@ -144,14 +157,15 @@ async function served(
 
 function textOf({ silentMs, twoOwnersMs }: Sight): string {
   const owners = twoOwnersMs > 0 ? `TWO OWNERS for ${Math.round(twoOwnersMs)} ms` : 'one owner'
-  const silences = clients.map((client) => `${Math.round(silentMs[client])} ms (${client})`)
+  const silences = Object.entries(silentMs).map(([client, ms]) => `${Math.round(ms)} ms (${client})`)
   return `no answer for ${silences.join(', ')}; ${owners}`
 }
 
 function table(rows: readonly Row[], wanted: readonly Fault[], movers: readonly Mover[]): string[] {
+  const clients = Object.keys(rows[0]?.silentMs ?? {}) as Client[]
   const head = [
-    `| fault | moved by | ${clients.map((client) => `${client}: median, worst`).join(' | ')} | two owners |`,
-    '|---|---|---|---|---|---|',
+    `| fault | moved by | ${clients.map((client) => `${client}: median, worst`).join(' | ')} | last session after fresh | two owners |`,
+    `|${'---|'.repeat(clients.length + 4)}`,
   ]
   const cell = (values: readonly number[]) =>
     `${Math.round(median(values))}, ${Math.round(Math.max(...values))} ms`
@@ -161,7 +175,8 @@ function table(rows: readonly Row[], wanted: readonly Fault[], movers: readonly 
       return movers.flatMap((mover) => {
         const some = rows.filter((row) => row.fault === name && row.mover === mover)
         if (some.length === 0) return []
-        const cells = clients.map((client) => cell(some.map(({ silentMs }) => silentMs[client])))
+        const cells = clients.map((client) => cell(some.map(({ silentMs }) => silentMs[client]!)))
+        cells.push(cell(some.map(({ laterMs }) => Math.max(...Object.values(laterMs)))))
         const twoMs = Math.round(Math.max(...some.map(({ twoOwnersMs }) => twoOwnersMs)))
         return [`| ${name} | ${mover} | ${cells.join(' | ')} | ${twoMs === 0 ? 'never' : `${twoMs} ms`} |`]
       })

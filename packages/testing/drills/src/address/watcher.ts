@@ -5,9 +5,16 @@ import { fileURLToPath } from 'node:url'
 import type { Lab } from './lab.ts'
 
 /** Connections that are made anew; a session of the TypeScript client, and one of the Python client. */
-export const clients = ['fresh', 'standing', 'python'] as const
+const usualClients = ['fresh', 'standing', 'python'] as const
+/** The usual clients, a session of the Python client for asyncio, and one of the Java client. */
+const allClients = [...usualClients, 'asyncio', 'java'] as const
 
-export type Client = (typeof clients)[number]
+export type Client = (typeof allClients)[number]
+
+/** A time in ms for each client that was watched. */
+export type ByClient = Readonly<
+  Partial<Record<Client, number>> & Record<(typeof usualClients)[number], number>
+>
 
 const CLIENT = fileURLToPath(new URL('./client-main.js', import.meta.url))
 /** Python's sockets speak ARP; Node's do not. */
@@ -24,9 +31,27 @@ export function monotonicMs(): number {
 /** What was seen between two moments, in ms. */
 export interface Sight {
   /** The longest time without an answer. */
-  readonly silentMs: Readonly<Record<Client, number>>
+  readonly silentMs: ByClient
+  /**
+   * How much later that time ended than for new connections. The lengths do not show this, because a leader that is cut off
+   * still tells new connections that it leads.
+   */
+  readonly laterMs: ByClient
   /** How long two machines answered at the address. */
   readonly twoOwnersMs: number
+}
+
+interface Gap {
+  readonly fromMs: number
+  readonly toMs: number
+}
+
+function longestGap(moments: readonly number[], fromMs: number, toMs: number): Gap {
+  const edges = [fromMs, ...moments.filter((atMs) => atMs > fromMs && atMs < toMs), toMs]
+  return edges
+    .slice(1)
+    .map((toMs, at) => ({ fromMs: edges[at]!, toMs }))
+    .reduce((longest, one) => (one.toMs - one.fromMs > longest.toMs - longest.fromMs ? one : longest))
 }
 
 /** One machine answers, another one, and the first again: within this time the address was at both. */
@@ -35,16 +60,22 @@ const TOGETHER_MS = 100
 /** A host that knows one address: a client there, and an observer that asks every 20 ms who has it. */
 export class Watcher {
   readonly #children: ChildProcess[] = []
-  readonly #moments: Record<Client, number[]> = { fresh: [], standing: [], python: [] }
+  readonly #clients: readonly Client[]
+  readonly #moments: Record<Client, number[]> = { fresh: [], standing: [], python: [], asyncio: [], java: [] }
   readonly #owners: { readonly atMs: number; readonly hardware: string }[] = []
   readonly whenReady: Promise<void>
 
-  /** @param preload options of Node for the TypeScript client */
+  /**
+   * @param preload options of Node for the TypeScript client
+   * @param java the command that starts the Java client; with it, all clients are watched
+   */
   constructor(
     lab: Lab,
     ports: { readonly client: string; readonly admin: string },
     preload: readonly string[] = [],
+    java?: readonly string[],
   ) {
+    this.#clients = java === undefined ? usualClients : allClients
     const own = lab.ownOf('app')
     this.#run(lab, ['python3', OBSERVER, 'eth0', own, lab.address], ([atMs, hardware]) => {
       this.#owners.push({ atMs: Number(atMs), hardware: hardware! })
@@ -56,9 +87,12 @@ export class Watcher {
       'python3',
       PYTHON_CLIENT,
     ]
-    this.#run(lab, [...python, lab.atMoving(ports.client)], ([, atMs]) => {
-      this.#moments.python.push(Number(atMs))
-    })
+    const programs = [[...python, 'python'], ...(java === undefined ? [] : [[...python, 'asyncio'], java])]
+    for (const program of programs) {
+      this.#run(lab, [...program, lab.atMoving(ports.client)], ([kind, atMs]) => {
+        this.#moments[kind as Client].push(Number(atMs))
+      })
+    }
     this.whenReady = new Promise((resolve) => {
       const client = [process.execPath, ...preload, CLIENT, lab.atMoving(ports.client), ports.admin]
       this.#run(lab, client, ([kind, atMs]) => {
@@ -69,17 +103,16 @@ export class Watcher {
   }
 
   /** Whether these have had an answer since then; if all have, the observer must have had one as well. */
-  isServed(sinceMs: number, who: readonly Client[] = clients): boolean {
-    const isSeen = who !== clients || (this.#owners.at(-1)?.atMs ?? 0) > sinceMs
+  isServed(sinceMs: number, who: readonly Client[] = this.#clients): boolean {
+    const isSeen = who !== this.#clients || (this.#owners.at(-1)?.atMs ?? 0) > sinceMs
     return isSeen && who.every((client) => (this.#moments[client].at(-1) ?? 0) > sinceMs)
   }
 
   between(fromMs: number, toMs: number): Sight {
-    const gapOf = (moments: readonly number[]): number => {
-      const inside = moments.filter((atMs) => atMs > fromMs && atMs < toMs)
-      const edges = [fromMs, ...inside, toMs]
-      return Math.max(...edges.slice(1).map((atMs, at) => atMs - edges[at]!))
-    }
+    const byClient = (measure: (gap: Gap) => number) =>
+      Object.fromEntries(
+        this.#clients.map((client) => [client, measure(longestGap(this.#moments[client], fromMs, toMs))]),
+      ) as ByClient
     const owners = this.#owners.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     const doubles = owners.filter(({ hardware }, at) => {
       const [before, after] = [owners[at - 1], owners[at + 1]]
@@ -88,20 +121,17 @@ export class Watcher {
     })
     const [first, last] = [doubles[0], doubles.at(-1)]
     const twoOwnersMs = first && last ? Math.max(20, last.atMs - first.atMs) : 0
-    const { fresh, standing, python } = this.#moments
+    const fresh = longestGap(this.#moments.fresh, fromMs, toMs)
     return {
-      silentMs: { fresh: gapOf(fresh), standing: gapOf(standing), python: gapOf(python) },
+      silentMs: byClient((gap) => gap.toMs - gap.fromMs),
+      laterMs: byClient((gap) => gap.toMs - fresh.toMs),
       twoOwnersMs,
     }
   }
 
   /** The longest time without an answer for the TypeScript session. */
-  longestSilence(sinceMs: number): { readonly fromMs: number; readonly toMs: number } {
-    const edges = [sinceMs, ...this.#moments.standing.filter((atMs) => atMs > sinceMs), monotonicMs()]
-    return edges
-      .slice(1)
-      .map((toMs, at) => ({ fromMs: edges[at]!, toMs }))
-      .reduce((longest, one) => (one.toMs - one.fromMs > longest.toMs - longest.fromMs ? one : longest))
+  longestSilence(sinceMs: number): Gap {
+    return longestGap(this.#moments.standing, sinceMs, monotonicMs())
   }
 
   async close(): Promise<void> {
