@@ -65,7 +65,7 @@ def hold(identity, kind, owner, name, waitMs=0, reentrant=True, ttlMs=None, idle
 def perform(op, identity, /, **fields):
     global client
     if op == "features":
-        return {"tls": True, "hosts": True, "standby": True}
+        return {"tls": True, "hosts": True, "standby": True, "knocks": True}
     if op == "open":
         addresses, namespace = fields.pop("addresses"), fields.pop("namespace")
         terms = {"client": fields["client"], "ttl_ms": fields["ttlMs"], "on_lost": on_lost, "standby": True}

@@ -84,6 +84,10 @@ class Line:
         self.members = []
         # How long the other machine needed to take the connection.
         self.connect_s = 0.0
+        # The IP address and the port of the other machine.
+        self.peer = ("", 0)
+        # True: it goes to the virtual address. A member then names an address of the leader that is no member's own.
+        self.is_virtual = False
         self.heard = time.monotonic()
         self._socket = connection
         self._received = bytearray()
@@ -213,7 +217,7 @@ class Line:
             if relay:
                 hi["relay"] = True
             connection.sendall(frame([0, 0, [], *_contract.OPERATIONS["hello"].request.write({"hi": hi})]))
-            line.connect_s = connect_s
+            line.connect_s, line.peer = connect_s, connection.getpeername()[:2]
             line._learn(line._greeted(until))
             connection.setblocking(False)
             return line
@@ -237,7 +241,8 @@ class Line:
 
     def _learn(self, welcome: dict) -> None:
         self.welcome, self.term, self.members = welcome, _term_of(welcome), welcome.get("members", [])
-        named = welcome.get("leader", {}).get("node")
+        named, address = (welcome.get("leader", {}).get(field) for field in ("node", "address"))
+        self.is_virtual = address is not None and "members" in welcome and address not in self.members
         if welcome["role"] == "leader" and not welcome.get("draining"):
             self.leader = self.node
         elif named != self.node:

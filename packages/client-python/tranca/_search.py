@@ -123,7 +123,7 @@ class Search:
         """The time for a connection to an address that may be moving."""
         if self._lost is None or self._lost.address != address or time.monotonic() >= self._moved_at:
             return None
-        return min(CONNECT_TIMEOUT_S, max(MOVE_STEP_S, CONNECT_SLACK * self._lost.connect_s))
+        return move_step(self._lost)
 
     def _is_over_after(self, pause):
         """Ends early when another leader is named: everybody may know more by then."""
@@ -182,6 +182,11 @@ class Search:
             if hint != self._hint:
                 self._hint = hint
                 self._changed.notify_all()
+
+
+def move_step(lost: Line) -> float:
+    """Seconds between two attempts at the address of this connection, while that address may be moving."""
+    return min(CONNECT_TIMEOUT_S, max(MOVE_STEP_S, CONNECT_SLACK * lost.connect_s))
 
 
 def describe(answers: "dict[str, str]") -> str:

@@ -20,12 +20,13 @@ from ._codes import Codes
 from ._confirmations import Confirmations
 from ._farewell import CLOSE_ID, LostSession
 from ._holdings import Holding, Holdings, Key, lock_keys
+from ._knocker import Knocker
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
 from ._marks import keep_mark, show_mark
 from ._outage import PROBE_S, OutageDetector, may_fail_fast
 from ._pending import Pending
 from ._real_time import time
-from ._search import NO_ANSWER, Search, describe
+from ._search import NO_ANSWER, Search, describe, move_step
 from ._standbys import Standbys
 from ._steps import BLOCKING, Future, Steps, must_be_able_to_wait
 from ._threads import call_back, cannot_wait, log, start_own
@@ -36,6 +37,8 @@ from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 OUTSTANDING_MAX = 32_768
 SILENCE_PING_S = 0.3
 SILENCE_MAX_S = 0.6
+# After a move of the virtual address, the next machine resets the connection only when it gets a packet.
+VIRTUAL_SILENCE_PING_S = 0.1
 # Standby connections tell if another member leads, so dials can wait: handshakes would keep a busy leader busy.
 STOOD_BY_SILENCE_MAX_S = 1.0
 # With them, the members get this time to name the next leader before any TLS handshake begins.
@@ -107,6 +110,8 @@ class Session:
         self._lost = None
         self._seek_at = None
         self._search = None
+        # Set from the first knock until the leader speaks or is left, so that one silence causes only one more search.
+        self._knocker = None
         self._binding = None
         self._bound = False
         self._proven = None
@@ -418,8 +423,7 @@ class Session:
         finally:
             # Another thread may have ended the session in the middle of a turn.
             self._end(Closed())
-            if self._search is not None:
-                self._search.stop()
+            self._stop_search()
             self._use(None)
             self._standbys.close()
             self._read_inbox()
@@ -558,7 +562,7 @@ class Session:
         self._bound = False
         self._binding = self._farewell_at = None
         self._is_proof_asked = False
-        self._pinged = self._awaited = None
+        self._end_silence()
         if line is not None:
             self._selector.register(line, selectors.EVENT_READ)
 
@@ -569,7 +573,9 @@ class Session:
         if self._bound and not self._is_proof_asked:
             due.append(self._proven.monotonic + self._ttl / 3)
         if self._line is not None and self._awaited is not None and self._search is None:
-            due.append(self._awaited + (SILENCE_PING_S if self._pinged is None else self._silence_max))
+            due.append(self._awaited + (self._silence_ping if self._pinged is None else self._silence_max))
+        if self._knock_at is not None:
+            due.append(self._knock_at)
         if self._seek_at is not None:
             due.append(self._seek_at)
         elif self._bound and self._search is None:
@@ -579,6 +585,22 @@ class Session:
         if self._busy:
             due.append(self._busy[0][0])
         return max(0.0, min(due) - now)
+
+    @property
+    def _has_only_virtual(self) -> bool:
+        """True if the leader is connected at the virtual address, and no other member can report its successor."""
+        return self._line is not None and self._line.is_virtual and not self._standbys.lines
+
+    @property
+    def _silence_ping(self) -> float:
+        return VIRTUAL_SILENCE_PING_S if self._has_only_virtual else SILENCE_PING_S
+
+    @property
+    def _knock_at(self) -> Optional[float]:
+        """When the knocks begin, if the ping gets no answer."""
+        if self._pinged is None or self._knocker is not None or not self._has_only_virtual:
+            return None
+        return self._pinged + move_step(self._line)
 
     @property
     def _silence_max(self) -> float:
@@ -612,9 +634,8 @@ class Session:
 
     def _move_to(self, line: Line) -> None:
         self._answers = {**self._last_answers(), line.address: "it leads, and has not opened the session"}
-        if self._search is not None:
-            self._search.stop()
-        self._search = self._seek_at = None
+        self._stop_search()
+        self._seek_at = None
         self._use(line)
         self.leader = line.address
         self.cluster = line.welcome.get("cluster")
@@ -726,17 +747,33 @@ class Session:
         if self._line is None or self._awaited is None:
             return
         silent = time.monotonic() - self._awaited
-        if silent >= SILENCE_PING_S and self._pinged is None:
+        if silent >= self._silence_ping and self._pinged is None:
             self._pinged = time.monotonic()
             self._line.send(frame([PING, 0]))
         elif silent >= self._silence_max:
             self._seek()
+        if self._knock_at is not None and time.monotonic() >= self._knock_at:
+            self._knocker = Knocker(self._line, partial(self._post, self._on_knock_answered))
 
-    def _on_message(self, message):
-        self._awaited = self._pinged = None
+    def _on_knock_answered(self, knocker: Knocker) -> None:
+        """A running member is at the virtual address. The search begins anew, because its attempt may wait at the old machine."""
+        if knocker is self._knocker:
+            self._stop_search()
+            self._seek()
+
+    def _end_silence(self) -> None:
+        if self._knocker is not None:
+            self._knocker.stop()
+        self._awaited = self._pinged = self._knocker = None
+
+    def _stop_search(self) -> None:
         if self._search is not None:
             self._search.stop()
             self._search = None
+
+    def _on_message(self, message):
+        self._end_silence()
+        self._stop_search()
         tag = message[0]
         if tag == OK:
             self._on_answer(message[1], message[2:])

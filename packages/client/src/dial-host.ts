@@ -75,6 +75,10 @@ class NameWire implements Wire {
     for (const wire of this.#dialed) wire.unref?.()
   }
 
+  knock(onAnswer: () => void): () => void {
+    return this.#chosen?.knock?.(onAnswer) ?? (() => undefined)
+  }
+
   #dialNext(): void {
     clearTimeout(this.#timer)
     const ip = this.#remainingIps.shift()

@@ -1,6 +1,7 @@
 import type { Clock } from './clock.ts'
 import { type Endpoint, pauseBefore } from './endpoint.ts'
 import { ConnectionError } from './errors.ts'
+import { Knocker } from './knocker.ts'
 import type { Limits } from './limits.ts'
 import { Link, type LinkOptions, type LinkOwner } from './link.ts'
 import type { Random } from './random.ts'
@@ -30,11 +31,20 @@ const connectSlack = 3
 export class Dialer {
   readonly #owner: LinkOwner
   readonly #options: DialOptions
-  #moving: { readonly address: string; readonly stepMs: number; readonly untilMs: number } | undefined
+  readonly #knocker: Knocker
+  #moving:
+    | {
+        readonly address: string
+        readonly isVirtual: boolean
+        readonly stepMs: number
+        readonly untilMs: number
+      }
+    | undefined
 
   constructor(owner: LinkOwner, options: DialOptions) {
     this.#owner = owner
     this.#options = options
+    this.#knocker = new Knocker(options.clock)
   }
 
   /**
@@ -75,10 +85,32 @@ export class Dialer {
    * Records that the leader on this connection is unresponsive or disconnected. For a while, its address is then dialed
    * at short intervals, because the address may be moving to another machine.
    */
-  expectMove({ address, connectMs = 0 }: Link): void {
+  expectMove({ address, isVirtual, connectMs = 0 }: Link): void {
     const { clock, limits } = this.#options
     const stepMs = Math.min(limits.dialTimeoutMs, Math.max(limits.connectMinMs, connectSlack * connectMs))
-    this.#moving = { address, stepMs, untilMs: clock.now() + limits.addressMoveMs }
+    this.#moving = { address, isVirtual, stepMs, untilMs: clock.now() + limits.addressMoveMs }
+  }
+
+  /** Returns true if this connection goes to the virtual address, and was opened while that address may be moving. */
+  isAtMovingAddress(link: Link): boolean {
+    return this.#moving?.isVirtual === true && this.#stepMs(link) !== undefined
+  }
+
+  /**
+   * Knocks at the address of a silent leader while that address may be moving; call `expectMove` first. When a running
+   * member answers, the endpoint's connection is closed, because it may wait at the leader's old machine.
+   * The endpoint is then due, and `onDue` is called.
+   */
+  knock(silent: Link, endpoint: Endpoint, onDue: () => void): void {
+    this.#knocker.start(silent, this.#moving!, () => {
+      this.drop(endpoint)
+      endpoint.dueMs = 0
+      onDue()
+    })
+  }
+
+  stopKnocking(): void {
+    this.#knocker.stop()
   }
 
   /**

@@ -85,6 +85,8 @@ export interface SearchOptions extends DialOptions {
  * announce itself, and no TLS handshake is needed at the moment when all clients would need one. If any member reports
  * a leader of a higher term, the client leaves the current leader immediately, because a machine that has lost power
  * does not close its connections.
+ *
+ * A client that reaches only the virtual address has no standby connections. It knocks there instead (`knocker.ts`).
  */
 export class LeaderSearch implements LinkOwner {
   readonly #options: SearchOptions
@@ -166,6 +168,7 @@ export class LeaderSearch implements LinkOwner {
     if (this.#status === 'closed') return
     this.#status = 'closed'
     this.#timer.set(Number.POSITIVE_INFINITY)
+    this.#dialer.stopKnocking()
     this.#leader?.close(gently)
     this.#leader = undefined
     for (const endpoint of this.#endpoints.values()) this.#dialer.drop(endpoint)
@@ -270,6 +273,7 @@ export class LeaderSearch implements LinkOwner {
   onHeard(link: Link): void {
     if (this.#status !== 'suspecting' || link !== this.#leader) return
     this.#status = 'following'
+    this.#dialer.stopKnocking()
     this.#silence.noteFalseAlarm(this.#clock.now())
     this.#spareLinksUntilMs = this.#clock.now() + this.#limits.scoutMs
   }
@@ -326,6 +330,11 @@ export class LeaderSearch implements LinkOwner {
     return this.#options.standby && this.#book.ready().some(({ link }) => link.node !== this.#leader?.node)
   }
 
+  /** Returns true if the leader is connected at the virtual address, and no other member can report its successor. */
+  #hasOnlyVirtual(leader: Link): boolean {
+    return leader.isVirtual && !this.#hasStandby()
+  }
+
   #onMembers(link: Link, addresses: readonly string[]): void {
     this.#book.learnAll(addresses)
     if (link !== this.#leader) return
@@ -368,6 +377,7 @@ export class LeaderSearch implements LinkOwner {
       endpoint.lastError = undefined
     }
     this.#leader = link
+    this.#dialer.stopKnocking()
     // After a failover with standby connections, give the new leader more time to respond. If the client suspected it
     // and dialed again, the TLS handshake would add to the load that makes the new leader slow.
     if (this.#clusterId !== undefined && this.#hasStandby()) this.#silence.noteNewLeader(this.#clock.now())
@@ -422,6 +432,7 @@ export class LeaderSearch implements LinkOwner {
 
   #loseLeader(link: Link, error: Error, refused: boolean): void {
     this.#leader = undefined
+    this.#dialer.stopKnocking()
     this.#dialer.expectMove(link)
     if (this.#status !== 'suspecting' || this.#searchStartMs > this.#clock.now()) this.#beginSearch()
     this.#status = 'seeking'
@@ -535,7 +546,7 @@ export class LeaderSearch implements LinkOwner {
    * time of the next check.
    */
   #watchLeader(link: Link, nowMs: number): number {
-    const dueMs = this.#silence.watch(link, nowMs)
+    const dueMs = this.#silence.watch(link, nowMs, this.#hasOnlyVirtual(link))
     if (dueMs === undefined && this.#status === 'following') this.#suspect(link)
     return dueMs ?? Number.POSITIVE_INFINITY
   }
@@ -566,16 +577,22 @@ export class LeaderSearch implements LinkOwner {
   /**
    * Marks the unresponsive leader as suspected of having failed, and starts a search for another leader. If a standby
    * connection is open, new connection attempts are delayed, because that connection will report a new leader. If the
-   * leader is only overloaded, TLS handshakes from all its clients would keep it overloaded.
+   * leader is only overloaded, TLS handshakes from all its clients would keep it overloaded. For the same reason, the
+   * virtual address is dialed only when a knock there is answered, or after the same delay.
    */
   #suspect(leader: Link): void {
     this.#dialer.expectMove(leader)
     this.#status = 'suspecting'
-    this.#beginSearch(this.#hasStandby() ? this.#limits.busyLeaderMs * this.#silence.patience : 0)
+    const busyMs = this.#limits.busyLeaderMs * this.#silence.patience
+    this.#beginSearch(this.#hasStandby() ? busyMs : 0)
     for (const endpoint of this.#endpoints.values()) {
       endpoint.failures = 0
       endpoint.dueMs = this.#searchStartMs
     }
+    const virtual = this.#endpoints.get(leader.address)
+    if (virtual === undefined || !leader.canKnock || !this.#hasOnlyVirtual(leader)) return
+    virtual.dueMs += busyMs
+    this.#dialer.knock(leader, virtual, () => this.#pump())
   }
 
   /**
@@ -583,7 +600,7 @@ export class LeaderSearch implements LinkOwner {
    * backoff has ended. Returns the time of the next check.
    */
   #seek(nowMs: number): number {
-    const { dialsMax, scoutMs } = this.#limits
+    const { dialsMax } = this.#limits
     let dueMs = Number.POSITIVE_INFINITY
     let dials = 0
     const hintDue = nowMs >= this.#hintUntilMs
@@ -592,10 +609,7 @@ export class LeaderSearch implements LinkOwner {
       if (link === undefined) continue
       const ready = link.status === 'ready'
       const misled = ready && hintDue && link.node === this.#hint?.node
-      // Measure the idle time of a connection from its last received bytes or the start of the search, not from its
-      // dial. Otherwise a connection with a slow handshake would be closed as soon as it is ready.
-      const quietMs = Math.max(link.heardMs, this.#searchStartMs)
-      const untilMs = ready ? quietMs + scoutMs : this.#dialer.deadlineOf(endpoint, link)
+      const untilMs = ready ? this.#watchScout(link, nowMs) : this.#dialer.deadlineOf(endpoint, link)
       // If this follower reports a leader that the client cannot reach, the follower may be able to relay the
       // connection to that leader.
       const mayRelay = ready && !link.relay && link.leader !== undefined && !this.#book.isReached(link.leader)
@@ -624,6 +638,18 @@ export class LeaderSearch implements LinkOwner {
       } else dueMs = Math.min(dueMs, endpoint.dueMs)
     }
     return dueMs
+  }
+
+  /**
+   * Returns the time at which a ready connection of the search is checked again. If that time has come, the connection
+   * is to be closed. At the virtual address it is pinged like a leader's, because the address is about to leave its node.
+   */
+  #watchScout(link: Link, nowMs: number): number {
+    if (this.#dialer.isAtMovingAddress(link) && this.#owner.isWaiting())
+      return this.#silence.watch(link, nowMs, true) ?? nowMs
+    // Measure the idle time of a connection from its last received bytes or the start of the search, not from its dial.
+    // Otherwise a connection with a slow handshake would be closed as soon as it is ready.
+    return Math.max(link.heardMs, this.#searchStartMs) + this.#limits.scoutMs
   }
 
   /**

@@ -51,9 +51,12 @@ export class LeaderSilence {
   /**
    * Pings the leader if a ping is due. Returns the time of the next check, or undefined if a ping was not answered in
    * time.
+   *
+   * @param mayMove true if the address may move to another machine, and no other member would report that. A waiting
+   *   client then pings every `probeMs`, because the next machine resets the connection only when it gets a packet.
    */
-  watch(link: Link, nowMs: number): number | undefined {
-    const { waitProbeMs } = this.#limits
+  watch(link: Link, nowMs: number, mayMove: boolean): number | undefined {
+    const waitProbeMs = mayMove ? this.#limits.probeMs : this.#limits.waitProbeMs
     const probeMs = nowMs < this.#busyUntilMs ? waitProbeMs : this.#limits.probeMs
     const silenceMs = this.#silenceMs(nowMs)
     if (link.pingedMs !== undefined) {

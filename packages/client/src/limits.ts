@@ -91,7 +91,7 @@ export interface Limits {
   readonly probeMs: number
   /**
    * The time without any received bytes after which the client pings the leader, while requests are waiting in queues
-   * of the cluster.
+   * of the cluster. A client that reaches only the virtual address uses `probeMs` instead.
    */
   readonly waitProbeMs: number
   /**

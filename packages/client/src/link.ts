@@ -180,6 +180,20 @@ export class Link {
     return this.#welcome?.via !== undefined
   }
 
+  /**
+   * True if this connection has reached the leader through the virtual address, which moves with the leader. A member
+   * then names that address as the leader's, and it is none of the members' own addresses.
+   */
+  get isVirtual(): boolean {
+    const { leader, members } = this.#welcome ?? {}
+    return leader?.address !== undefined && members?.includes(leader.address) === false
+  }
+
+  /** False if the program's own transport cannot send knocks. */
+  get canKnock(): boolean {
+    return this.#wire.knock !== undefined
+  }
+
   get welcome(): Welcome | undefined {
     return this.#welcome
   }
@@ -226,6 +240,11 @@ export class Link {
   ping(): void {
     encodePing(this.#writer, ++this.#nonce)
     this.pingedMs = this.#scheduleWrite(true)
+  }
+
+  /** See {@link Wire.knock}. */
+  knock(onAnswer: () => void): () => void {
+    return this.#wire.knock?.(() => this.#guarded(onAnswer)) ?? (() => undefined)
   }
 
   /**

@@ -125,6 +125,7 @@ export function wireOf(
       return socket.writableLength
     },
     unref: () => void socket.unref(),
+    knock: (onAnswer) => knockAt(socket, onAnswer),
     close(gently = false) {
       if (!live) return
       live = false
@@ -139,4 +140,14 @@ export function wireOf(
       setTimeout(() => socket.destroy(), lingerMs).unref()
     },
   }
+}
+
+/** Implements `Wire.knock` for the remote end of a socket. */
+function knockAt({ remoteAddress: host, remotePort: port }: Socket, onAnswer: () => void): () => void {
+  if (host === undefined || port === undefined) return () => undefined
+  const socket = net.connect({ host, port }).unref()
+  // A knock that fails has no answer, and the caller knocks again.
+  socket.on('error', () => undefined)
+  socket.once('end', onAnswer).end().resume()
+  return () => void socket.off('end', onAnswer).destroy()
 }

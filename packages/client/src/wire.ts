@@ -29,4 +29,11 @@ export interface Wire {
   close(gently?: boolean): void
   /** Lets the Node.js process exit even while this connection is open. */
   unref?(): void
+  /**
+   * Sends a knock to the IP address and port of this connection. A knock is a second TCP connection that ends without a
+   * byte, so it needs no TLS handshake. A running node answers by closing its own side, and a frozen one does not.
+   *
+   * @returns a function that cancels the knock; `onAnswer` is not called after it
+   */
+  knock?(onAnswer: () => void): () => void
 }

@@ -71,7 +71,7 @@ function hold(
 }
 
 async function perform({ id, op, cancelable, ...fields }: Request): Promise<object> {
-  if (op === 'features') return { hosts: true, standby: true }
+  if (op === 'features') return { hosts: true, standby: true, knocks: true }
   if (op === 'open') {
     if (fields.hosts !== undefined) resolveWith(fields.hosts)
     addresses = fields.addresses ?? []

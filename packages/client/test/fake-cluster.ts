@@ -111,6 +111,8 @@ export class FakeCluster {
   leaderIsShy = false
   /** False: the members are of an earlier release. */
   namesTerms = true
+  /** The address that the greeting names as the leader's, because the clients come through it. */
+  virtualAddress: string | undefined
   readonly features: string[] = []
   pings = 0
   #term = 1
@@ -367,7 +369,7 @@ export class FakeCluster {
       node: node.id,
       name: `n${node.id}`,
       role: node === this.leader ? 'leader' : 'follower',
-      leader: this.leader && hintOf(this.leader),
+      leader: this.leader && { node: this.leader.id, address: this.virtualAddress ?? this.leader.address },
       term: this.#namedTerm(),
       incarnation: node.incarnation,
       members: this.addresses,

@@ -69,7 +69,7 @@ public final class Driver {
   private static Map<String, Object> perform(Object id, String operation, Map<String, Object> fields) {
     switch (operation) {
       case "features":
-        return Map.of("tls", true, "hosts", true, "standby", true);
+        return Map.of("tls", true, "hosts", true, "standby", true, "knocks", true);
       case "open":
         String addresses = String.join(",", texts(fields.get("addresses")));
         Tranca.Builder builder = Tranca.at(addresses).standby(true);

@@ -55,6 +55,8 @@ export class KitCluster {
   sendsMarks = false
   /** True: the program itself may pass a wrong field, which its client leaves to the cluster to refuse. */
   refusesWrongFields = false
+  /** The address that the nodes name as the leader's, because the client comes through it. */
+  virtualAddress: string | undefined
   /** The last mark that a client got. */
   mark: Uint8Array | undefined
   readonly #ledger: Ledger
@@ -449,7 +451,7 @@ export class KitCluster {
     const at = this.#leader
     return at === undefined
       ? undefined
-      : { node: at + 1, address: this.nodes[at]!.address, name: `k${at + 1}` }
+      : { node: at + 1, address: this.virtualAddress ?? this.nodes[at]!.address, name: `k${at + 1}` }
   }
 
   #step<T>(apply: () => T): T {

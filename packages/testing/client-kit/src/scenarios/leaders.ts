@@ -1,4 +1,5 @@
-import { after, type Scenario, Unexpected } from '../stage.ts'
+import { VirtualAddress } from '../cluster/virtual-address.ts'
+import { after, type Scenario, Unexpected, Unsupported, until } from '../stage.ts'
 
 const patienceMs = 5_000
 /** More than a client may want to remember. */
@@ -32,6 +33,34 @@ export const leaders: readonly Scenario[] = [
       const tookMs = Math.round(performance.now() - startMs)
       if (tookMs > patienceMs) throw new Unexpected(`it took ${tookMs} ms`)
       return `the next leader did the work after ${tookMs} ms`
+    },
+  },
+  {
+    name: 'address-moves',
+    expects: 'a client knocks at a silent virtual address, and connects anew when a knock is answered',
+    isTimed: true,
+    async run({ cluster, done, open, next }) {
+      if ((await done('features')).knocks !== true) throw new Unsupported('the client sends no knocks')
+      const virtual = await VirtualAddress.start(cluster)
+      try {
+        await open({ addresses: [virtual.address] })
+        await next()
+        virtual.freeze()
+        const answered = next()
+        answered.catch(() => undefined)
+        // The ordinary search begins later, and its attempt hangs at the frozen leader.
+        await until('the silent address was not dialed', async () => virtual.arrivals.includes('greeting'))
+        if (virtual.arrivals[0] !== 'knock')
+          throw new Unexpected('the silent leader got a greeting before a knock')
+        cluster.lead(1)
+        virtual.moveTo(1)
+        await answered
+        const seen = virtual.arrivals.join(', ')
+        if (!/^(knock, )+greeting$/.test(seen)) throw new Unexpected(`the next leader got: ${seen}`)
+        return `the next leader got: ${seen}`
+      } finally {
+        virtual.close()
+      }
     },
   },
   {

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
@@ -74,6 +75,8 @@ final class Line {
   final View view;
   /** How long the other machine needed to take the connection. */
   final long connectNs;
+  /** The IP address and the port of the other machine. */
+  final SocketAddress peer;
   /** Without TLS: to close it never waits for a peer that does not read. */
   private final Socket transport;
   private final Socket socket;
@@ -86,6 +89,7 @@ final class Line {
     this.address = attempt.address;
     this.label = attempt.label;
     this.connectNs = connectNs;
+    this.peer = transport.getRemoteSocketAddress();
     this.view = new View(welcome);
     this.transport = transport;
     this.socket = socket;
@@ -161,7 +165,7 @@ final class Line {
     }
   }
 
-  private static int leftMs(long untilNs) throws SocketTimeoutException {
+  static int leftMs(long untilNs) throws SocketTimeoutException {
     long left = TimeUnit.NANOSECONDS.toMillis(untilNs - System.nanoTime());
     if (left <= 0) throw new SocketTimeoutException("no answer to hello");
     return (int) left;

@@ -42,7 +42,7 @@ final class Search {
    * The address of a lost leader may be moving to another machine. Until it is there, the first packet of a connection is lost,
    * and the system sends it again only after a second. So for this time that address is dialed anew in short steps.
    */
-  private static final long MOVE_NS = TimeUnit.SECONDS.toNanos(5);
+  static final long MOVE_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long MOVE_STEP_MS = 100;
   /** A step is at least this many times as long as the last connection there needed. */
   private static final int CONNECT_SLACK = 3;
@@ -144,6 +144,11 @@ final class Search {
   /** The time for a connection to an address that may be moving; 0: this one is not. */
   private int stepMs(String address) {
     if (lost == null || !lost.address.equals(address) || System.nanoTime() - startedNs >= MOVE_NS) return 0;
+    return moveStepMs(lost);
+  }
+
+  /** The time between two attempts at the address of this connection, while that address may be moving. */
+  static int moveStepMs(Line lost) {
     long measuredMs = TimeUnit.NANOSECONDS.toMillis(CONNECT_SLACK * lost.connectNs);
     return (int) Math.min(Line.CONNECT_TIMEOUT_MS, Math.max(MOVE_STEP_MS, measuredMs));
   }

@@ -33,6 +33,8 @@ final class Session implements Caller, Line.Receiver {
   private static final int OUTSTANDING_MAX = 32_768;
   private static final long SILENCE_PING_NS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final long SILENCE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(600);
+  /** After a move of the virtual address, the next machine resets the connection only when it gets a packet. */
+  private static final long VIRTUAL_SILENCE_PING_NS = TimeUnit.MILLISECONDS.toNanos(100);
   /** Standby connections tell if another member leads, so dials can wait: handshakes would keep a busy leader busy. */
   private static final long STOOD_BY_SILENCE_MAX_NS = TimeUnit.SECONDS.toNanos(1);
   /** With them, the members get this time to name the next leader before any TLS handshake begins. */
@@ -107,7 +109,9 @@ final class Session implements Caller, Line.Receiver {
   /** The last jump of the clock after which the cluster was asked. */
   private Long askedJumpNs;
   private Long awaitedNs;
-  private boolean isPinged;
+  private Long pingedNs;
+  /** Set from the first knock until the leader speaks or is left, so that one silence causes only one more search. */
+  private Knocker knocker;
   private int takeovers;
   /** How many connections in a row were given up without an answer to a request. */
   private int failures;
@@ -447,7 +451,7 @@ final class Session implements Caller, Line.Receiver {
       // A defect must not leave callers waiting for ever.
       finish(() -> new TrancaException("internal", "the client failed: " + error));
     } finally {
-      if (search != null) search.stop();
+      stopSearch();
       use(null);
       standbys.close();
       // Adds to the table what callers have asked for meanwhile.
@@ -501,8 +505,9 @@ final class Session implements Caller, Line.Receiver {
     long due = provenNs == null ? openUntilNs : System.nanoTime() + Math.min(guarantee.untilLostNs(), soonNs);
     if (isBound && !isProofAsked) due = Math.min(due, provenNs + ttlNs / 3);
     if (line != null && awaitedNs != null && search == null) {
-      due = Math.min(due, awaitedNs + (isPinged ? silenceMaxNs() : SILENCE_PING_NS));
+      due = Math.min(due, awaitedNs + (pingedNs != null ? silenceMaxNs() : silencePingNs()));
     }
+    if (awaitsFirstKnock()) due = Math.min(due, firstKnockNs());
     if (seekAtNs != null) due = Math.min(due, seekAtNs);
     else if (isBound && search == null) due = Math.min(due, standbys.dueNs());
     if (isFarewellDue) due = Math.min(due, unended.closeAtNs);
@@ -538,10 +543,47 @@ final class Session implements Caller, Line.Receiver {
     if (line == null || awaitedNs == null) return;
     if (now - awaitedNs >= silenceMaxNs()) {
       seek();
-    } else if (now - awaitedNs >= SILENCE_PING_NS && !isPinged) {
-      isPinged = true;
+    } else if (now - awaitedNs >= silencePingNs() && pingedNs == null) {
+      pingedNs = now;
       line.ping();
     }
+    if (awaitsFirstKnock() && now >= firstKnockNs()) knocker = new Knocker(line, source -> post(() -> onKnockAnswered(source)));
+  }
+
+  /** True if the leader is connected at the virtual address, and no other member can report its successor. */
+  private boolean hasOnlyVirtual() {
+    return line != null && line.view.isVirtual && standbys.isEmpty();
+  }
+
+  private boolean awaitsFirstKnock() {
+    return pingedNs != null && knocker == null && hasOnlyVirtual();
+  }
+
+  private long firstKnockNs() {
+    return pingedNs + TimeUnit.MILLISECONDS.toNanos(Search.moveStepMs(line));
+  }
+
+  /** A running member is at the virtual address. The search begins anew, because its attempt may wait at the old machine. */
+  private void onKnockAnswered(Knocker source) {
+    if (source != knocker) return;
+    stopSearch();
+    seek();
+  }
+
+  private void endSilence() {
+    if (knocker != null) knocker.stop();
+    knocker = null;
+    awaitedNs = null;
+    pingedNs = null;
+  }
+
+  private void stopSearch() {
+    if (search != null) search.stop();
+    search = null;
+  }
+
+  private long silencePingNs() {
+    return hasOnlyVirtual() ? VIRTUAL_SILENCE_PING_NS : SILENCE_PING_NS;
   }
 
   private long silenceMaxNs() {
@@ -574,8 +616,7 @@ final class Session implements Caller, Line.Receiver {
   }
 
   private void moveTo(Line found) {
-    if (search != null) search.stop();
-    search = null;
+    stopSearch();
     seekAtNs = null;
     use(found);
     leader = found.address;
@@ -592,8 +633,7 @@ final class Session implements Caller, Line.Receiver {
     binding = null;
     isFarewellDue = false;
     isProofAsked = false;
-    awaitedNs = null;
-    isPinged = false;
+    endSilence();
     // Whatever is in the table is sent again on the next connection.
     busyUntilNs.clear();
   }
@@ -749,12 +789,8 @@ final class Session implements Caller, Line.Receiver {
   }
 
   private void hear(List<?> message) {
-    awaitedNs = null;
-    isPinged = false;
-    if (search != null) {
-      search.stop();
-      search = null;
-    }
+    endSilence();
+    stopSearch();
     Object tag = message.get(0);
     if (tag.equals(Line.OK)) {
       onAnswer((Long) message.get(1), message.subList(2, message.size()));

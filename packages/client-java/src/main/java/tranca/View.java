@@ -8,6 +8,8 @@ import java.util.Objects;
 final class View {
   final Object cluster;
   final Long node;
+  /** True: the connection goes to the virtual address. A member then names an address of the leader that is no member's own. */
+  final boolean isVirtual;
   List<?> members;
   private final Object incarnation;
   /** The leader and its term; each may be null. */
@@ -20,7 +22,9 @@ final class View {
     incarnation = welcome.get("incarnation");
     members = (List<?>) welcome.getOrDefault("members", List.of());
     term = (Long) welcome.get("term");
-    Long named = (Long) Fields.of(welcome.getOrDefault("leader", Map.of())).get("node");
+    Map<String, Object> hint = Fields.of(welcome.getOrDefault("leader", Map.of()));
+    isVirtual = hint.get("address") != null && welcome.containsKey("members") && !members.contains(hint.get("address"));
+    Long named = (Long) hint.get("node");
     if ("leader".equals(welcome.get("role")) && !Boolean.TRUE.equals(welcome.get("draining"))) leader = node;
     else if (!Objects.equals(named, node)) leader = named;
   }

@@ -1,0 +1,41 @@
+import type { Clock, Timer } from './clock.ts'
+import type { Link } from './link.ts'
+
+/**
+ * Finds out when a running member is at the virtual address again, while the leader there is silent.
+ *
+ * The machine of a frozen leader still accepts connections. An ordinary attempt would wait there for its whole timeout,
+ * although the address has moved meanwhile, and repeated attempts would pile TLS handshakes on a leader that is only
+ * slow. So the client sends knocks (see `Wire.knock`), one after another, until one is answered.
+ */
+export class Knocker {
+  readonly #clock: Clock
+  #current: { readonly timer: Timer; readonly cancel: () => void } | undefined
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Knocks at the address of `link` every `stepMs` until `untilMs`. The first answer ends the knocks. */
+  start(
+    link: Link,
+    times: { readonly stepMs: number; readonly untilMs: number },
+    onAnswer: () => void,
+  ): void {
+    this.stop()
+    if (this.#clock.now() >= times.untilMs) return
+    const cancel = link.knock(() => {
+      this.stop()
+      onAnswer()
+    })
+    const timer = this.#clock.setTimer(() => this.start(link, times, onAnswer), times.stepMs)
+    this.#current = { timer, cancel }
+  }
+
+  stop(): void {
+    if (this.#current === undefined) return
+    this.#clock.clearTimer(this.#current.timer)
+    this.#current.cancel()
+    this.#current = undefined
+  }
+}
