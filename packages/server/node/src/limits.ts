@@ -681,6 +681,11 @@ export const limits = {
    */
   addressLeaseElections: 1.4,
   addressLeaseMsMin: 700,
+  /**
+   * The longest round-trip time to a member at which the virtual IP address has a short lease. A knock of the helper
+   * process takes two round trips, and must leave time for a second attempt.
+   */
+  addressKnockRoundTripMsMax: 35,
   /** A lower bound on the time that a member's process needs to start and become the leader. */
   processStartMsMin: 30,
   /**

@@ -66,6 +66,7 @@ export async function hubOf(
       onSnapshotStream: () => none,
       onRelayStream: () => none,
       isLed: () => true,
+      onConnection: none,
       onGone: none,
       ...handlers,
     }),

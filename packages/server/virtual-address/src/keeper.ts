@@ -1,5 +1,6 @@
 import { Followed } from './followed.ts'
 import { limits } from './limits.ts'
+import type { ShortLease } from './machine.ts'
 import type { AddressMessage, Claim, LeaseAnswer } from './messages.ts'
 import type { AddressState, Obstacle } from './state.ts'
 
@@ -12,7 +13,12 @@ export type Effect =
   /** Who answers at the address? */
   | { readonly kind: 'probe' }
   /** The address is at this machine until `leasedMs` of this clock; if the helper fails, until `untilMs` at most. */
-  | { readonly kind: 'renew'; readonly untilMs: number; readonly leasedMs: number }
+  | {
+      readonly kind: 'renew'
+      readonly untilMs: number
+      readonly leasedMs: number
+      readonly short?: ShortLease
+    }
   | { readonly kind: 'drop' }
 
 export type Order = Exclude<Effect['kind'], 'send'>
@@ -24,8 +30,11 @@ export type Outcome =
    * interface.
    */
   | { readonly kind: 'probe'; readonly hardware?: string | undefined; readonly own: string }
-  /** `announceFailure`: why the other machines were not told that the address is here. */
-  | { readonly kind: 'renew'; readonly announceFailure?: string | undefined }
+  /**
+   * `announceFailure`: why the other machines were not told that the address is here. `keepsShortLease`: the helper
+   * enforces the short lease of the order.
+   */
+  | { readonly kind: 'renew'; readonly announceFailure?: string | undefined; readonly keepsShortLease?: true }
   | { readonly kind: 'drop' }
   | { readonly kind: Order; readonly obstacle: Obstacle; readonly reason: string }
 
@@ -34,6 +43,11 @@ export interface KeeperOptions {
   readonly lifetimeMs: number
   /** Shorter than the lifetime. Only for a machine whose helper enforces it, and whose probes can see another owner. */
   readonly leaseMs?: number | undefined
+  /**
+   * Returns the address at which this member notes the knocks of a leader's helper, by calls of `knocked`. Without this
+   * option, the member neither names a short lease nor relies on one.
+   */
+  readonly knockAt?: ((leader: number) => string | undefined) | undefined
   readonly nowMs: number
   /**
    * The term of the last log entry on this member's disk. So after a restart, it still knows which leaders are too old.
@@ -53,6 +67,13 @@ interface Heard {
   readonly holds: boolean
   readonly able: boolean
   readonly sees: string | undefined
+  readonly knockAt?: string | undefined
+}
+
+/** The ends of the lease and of the short lease. They are equal if a question named no short lease. */
+interface Ends {
+  readonly leasedMs: number
+  readonly shortMs: number
 }
 
 /**
@@ -68,7 +89,8 @@ interface Heard {
  * 3. A new leader first asks a majority. So it learns of each leader that may have the address. It takes the address
  *    only after one of these events: the old leader says that it dropped the address; the process of the old leader is
  *    gone and nobody answers at the address; the lease that the old leader named has ended, and since then nobody
- *    has answered at the address; or the lifetime has passed.
+ *    has answered at the address; or the lifetime has passed. A short lease counts like a lease, but each knock of
+ *    the old leader's helper begins it again.
  *
  * The rules compare only the speed of clocks, never their time.
  */
@@ -80,10 +102,13 @@ export class AddressKeeper {
   readonly #renewalMs: number
   readonly #others: KeeperOptions['others']
   readonly #isMajority: KeeperOptions['isMajority']
+  readonly #knockAt: KeeperOptions['knockAt']
   readonly #startedMs: number
   readonly #term: KeeperOptions['term']
   /** The leaders that this member followed, when it last did, and when all that it granted them ends. */
-  readonly #followed = new Map<number, { readonly atMs: number; readonly leasedMs: number }>()
+  readonly #followed = new Map<number, Ends & { readonly atMs: number }>()
+  /** The latest moment at which the helper of another member may have knocked here. */
+  #knockedMs = Number.NEGATIVE_INFINITY
   /** Hardware addresses of the members, from their own messages. */
   readonly #hardware = new Map<number, string>()
   /** A moment after which the process of a member was gone, by the latest report. */
@@ -94,12 +119,18 @@ export class AddressKeeper {
   #led = 0
   #round = 0
   /** The moments of the questions of the last lifetime. Older questions do not count. */
-  readonly #asked = new Map<number, { readonly askedMs: number; readonly leasedMs: number }>()
+  readonly #asked = new Map<number, Ends & { readonly askedMs: number }>()
   /** The followers of this leader, with the latest question that each of them answered. */
   readonly #yes = new Map<number, number>()
   /** The end of the lease that each of them has granted, and the latest one that a majority has. */
   readonly #granted = new Map<number, number>()
   #leasedMs = 0
+  /** The end of the short lease that each follower has granted. */
+  readonly #grantedShort = new Map<number, number>()
+  /** Where the helper must knock, as of the latest question that named a short lease. */
+  #knockAtOthers: readonly string[] = []
+  /** True if the helper said at the last renewal that it enforces short leases. One of an earlier version does not. */
+  #helperKeepsShortLease = false
   /** The latest question that a majority has confirmed, and until when this leader names no lease because of a gap. */
   #confirmedMs = 0
   #unsteadyUntilMs = 0
@@ -110,6 +141,7 @@ export class AddressKeeper {
   #before = new Followed()
   /** The ends of their leases. */
   #leases = new Followed()
+  #shortLeases = new Followed()
   #nextAskMs = 0
   #nextProbeMs = 0
   /** The latest probe began then, and nobody answered it. No process has gone since. */
@@ -145,6 +177,7 @@ export class AddressKeeper {
       leaseMs === undefined ? lifetimeMs / limits.renewalsPerLifetime : leaseMs / limits.renewalsPerLease
     this.#others = options.others
     this.#isMajority = options.isMajority
+    this.#knockAt = options.knockAt
     this.#term = options.term
     this.#startedMs = options.nowMs
     this.#sinceMs = options.nowMs
@@ -222,11 +255,13 @@ export class AddressKeeper {
     this.#asked.clear()
     this.#yes.clear()
     this.#granted.clear()
+    this.#grantedShort.clear()
     this.#leasedMs = 0
     this.#unsteadyUntilMs = 0
     this.#heard.clear()
     this.#before = new Followed()
     this.#leases = new Followed()
+    this.#shortLeases = new Followed()
     if ((this.#freeSinceMs ?? 0) + limits.freeMs <= nowMs) this.#freeSinceMs = undefined
     const isLookedAt = this.#freeSinceMs !== undefined || this.#order === 'probe'
     this.#nextProbeMs = isLookedAt ? Math.min(this.#nextProbeMs, nowMs + limits.retryMs) : nowMs
@@ -268,6 +303,14 @@ export class AddressKeeper {
     return this.#next(nowMs)
   }
 
+  /**
+   * This member has accepted a connection that may be a knock of a leader's helper. Call this before the connection is
+   * closed, because the helper then keeps the address for another short lease.
+   */
+  knocked(nowMs: number): void {
+    this.#knockedMs = nowMs
+  }
+
   receive(from: number, message: AddressMessage, nowMs: number): Effect[] {
     if (message.hardware !== undefined) this.#hardware.set(from, message.hardware)
     if (message.kind === 'claim') this.#claimed(from, message, nowMs)
@@ -277,6 +320,7 @@ export class AddressKeeper {
 
   did(outcome: Outcome, nowMs: number): Effect[] {
     this.#order = undefined
+    if (outcome.kind === 'renew') this.#helperKeepsShortLease = 'keepsShortLease' in outcome
     if ('obstacle' in outcome) this.#refused(outcome, nowMs)
     else if (outcome.kind === 'probe') this.#probed(outcome, nowMs)
     else if (outcome.kind === 'drop') this.#dropped(nowMs)
@@ -314,8 +358,13 @@ export class AddressKeeper {
     if (follows) {
       if (this.#leads) this.#giveUp('none', nowMs)
       const leasedMs = nowMs + (claim.leaseMs ?? this.#lifetimeMs) * limits.clockRateMax
-      const earlierMs = this.#followed.get(from)?.leasedMs ?? leasedMs
-      this.#followed.set(from, { atMs: nowMs, leasedMs: Math.max(leasedMs, earlierMs) })
+      const shortMs = claim.isShort ? nowMs + SHORT_WAIT_MS : leasedMs
+      const earlier = this.#followed.get(from) ?? { leasedMs, shortMs }
+      this.#followed.set(from, {
+        atMs: nowMs,
+        leasedMs: Math.max(leasedMs, earlier.leasedMs),
+        shortMs: Math.max(shortMs, earlier.shortMs),
+      })
     }
     if (claim.held) this.#freeSinceMs = undefined
     if (claim.held && claim.term !== this.#lookedFor) {
@@ -337,6 +386,8 @@ export class AddressKeeper {
       holds: this.#mayHold(nowMs),
       followed: earlier.map(([member, { atMs }]) => [member, nowMs - atMs]),
       leases: earlier.map(([member, { leasedMs }]) => [member, leasedMs - nowMs]),
+      shortLeases: earlier.map(([member, { shortMs }]) => [member, shortMs - nowMs]),
+      knockAt: this.#knockAt?.(from),
       remembersMs: nowMs - this.#startedMs,
       able: this.#obstacle === undefined,
       hardware: this.#own,
@@ -354,21 +405,30 @@ export class AddressKeeper {
       if (this.#state !== 'held') this.#nextAskMs = Math.min(this.#nextAskMs, nowMs + pauseMs)
       return
     }
-    this.#heard.set(from, { holds: answer.holds, able: answer.able, sees: answer.sees })
+    this.#heard.set(from, {
+      holds: answer.holds,
+      able: answer.able,
+      sees: answer.sees,
+      knockAt: answer.knockAt,
+    })
     this.#yes.set(from, Math.max(asked.askedMs, this.#yes.get(from) ?? 0))
     this.#granted.set(from, Math.max(asked.leasedMs, this.#granted.get(from) ?? 0))
+    this.#grantedShort.set(from, Math.max(asked.shortMs, this.#grantedShort.get(from) ?? 0))
     this.#noteGap(nowMs)
     // It followed itself until now. Perhaps nobody else of this majority did.
     if (answer.holds) {
       this.#before.bound(from, from, nowMs)
       this.#leases.bound(from, from, Number.POSITIVE_INFINITY)
+      this.#shortLeases.bound(from, from, Number.POSITIVE_INFINITY)
       if (this.#state !== 'held') this.#nextAskMs = Math.min(this.#nextAskMs, nowMs + limits.retrySoonMs)
     }
     // The message needed some time to arrive, so the event is at least this old.
     const leases = new Map(answer.leases)
+    const shortLeases = new Map(answer.shortLeases ?? answer.leases)
     for (const [member, agoMs] of answer.followed) {
       this.#before.bound(from, member, nowMs - agoMs)
       this.#leases.bound(from, member, nowMs + (leases.get(member) ?? Number.POSITIVE_INFINITY))
+      this.#shortLeases.bound(from, member, nowMs + (shortLeases.get(member) ?? Number.POSITIVE_INFINITY))
     }
     if (answer.remembersMs < this.#waitMs) this.#before.bound(from, UNKNOWN, nowMs - answer.remembersMs)
   }
@@ -380,14 +440,43 @@ export class AddressKeeper {
     const doubt = wantedMs === undefined ? undefined : this.#doubt(nowMs)
     if (doubt !== undefined) this.#doubted = { doubt, atMs: nowMs }
     const leaseMs = doubt === undefined ? wantedMs : undefined
-    this.#asked.set(round, { askedMs: nowMs, leasedMs: nowMs + (leaseMs ?? this.#lifetimeMs) })
+    const leasedMs = nowMs + (leaseMs ?? this.#lifetimeMs)
+    const knockAt = leaseMs === undefined ? undefined : this.#whereToKnock(nowMs)
+    const isShort = knockAt !== undefined
+    if (isShort) this.#knockAtOthers = knockAt
+    this.#asked.set(round, {
+      askedMs: nowMs,
+      leasedMs,
+      shortMs: isShort ? nowMs + limits.shortLeaseMs : leasedMs,
+    })
     for (const [old, { askedMs }] of this.#asked) {
       if (askedMs <= nowMs - this.#lifetimeMs) this.#asked.delete(old)
     }
     const held = this.#state === 'held'
-    const message: Claim = { kind: 'claim', term: this.#led, round, held, leaseMs, hardware: this.#own }
+    const message: Claim = {
+      kind: 'claim',
+      term: this.#led,
+      round,
+      held,
+      leaseMs,
+      isShort,
+      hardware: this.#own,
+    }
     for (const to of this.#others()) this.#effects.push({ kind: 'send', to, message })
     this.#nextAskMs = nowMs + (held ? this.#renewalMs : limits.askAgainMs)
+  }
+
+  /**
+   * The addresses at which the helper can knock at all other members. Undefined if a knock would fail: then a short
+   * lease would cost the address at the next stall.
+   */
+  #whereToKnock(nowMs: number): string[] | undefined {
+    if (this.#state !== 'held' || !this.#helperKeepsShortLease) return undefined
+    const addresses = this.#others().map((id) => {
+      const isThere = nowMs - (this.#yes.get(id) ?? Number.NEGATIVE_INFINITY) < limits.shortLeaseMs
+      return isThere ? this.#heard.get(id)?.knockAt : undefined
+    })
+    return addresses.every((address) => address !== undefined) ? addresses : undefined
   }
 
   #noteGap(nowMs: number): void {
@@ -434,29 +523,49 @@ export class AddressKeeper {
    * lease, that helper has failed. Then only the lifetime counts: one of many probes would get lost sooner or later.
    */
   #isFree(nowMs: number): boolean {
-    const droppedMs = this.#droppedMs(nowMs)
-    if (droppedMs === Number.NEGATIVE_INFINITY) return true
-    return this.#freeSinceMs !== undefined && droppedMs <= this.#freeSinceMs && this.#occupiedMs < droppedMs
+    return this.#droppedMs(nowMs).some((droppedMs) => {
+      if (droppedMs === Number.NEGATIVE_INFINITY) return true
+      return this.#freeSinceMs !== undefined && droppedMs <= this.#freeSinceMs && this.#occupiedMs < droppedMs
+    })
   }
 
-  /** When the helpers of all earlier leaders have dropped the address. `-Infinity`: none of them can have it. */
-  #droppedMs(nowMs: number): number {
+  /**
+   * When the helpers of all earlier leaders have dropped the address: by their short leases, and by their leases.
+   * `-Infinity`: none of them can have it.
+   */
+  #droppedMs(nowMs: number): number[] {
     const isCleared = (member: number, atMs: number): boolean => {
       if (member === this.#self || this.#heard.get(member)?.holds === false) return true
       return (this.#gone.get(member) ?? Number.NEGATIVE_INFINITY) >= atMs
     }
     const reported = this.#before
       .list()
-      .map((one) => ({ ...one, leasedMs: this.#leases.latestMs(one.member) }))
+      .map((one) => ({
+        ...one,
+        leasedMs: this.#leases.latestMs(one.member),
+        shortMs: this.#shortLeases.latestMs(one.member),
+      }))
     const own = [...this.#followed].map(([member, followed]) => ({ member, ...followed }))
-    const unknown = { member: UNKNOWN, atMs: this.#startedMs, leasedMs: Number.POSITIVE_INFINITY }
+    const unknown = {
+      member: UNKNOWN,
+      atMs: this.#startedMs,
+      leasedMs: Number.POSITIVE_INFINITY,
+      shortMs: Number.POSITIVE_INFINITY,
+    }
     const owners = [...reported, ...own, unknown].filter(({ member, atMs }) => {
       if (atMs + this.#waitMs <= nowMs) return false
       if (member === UNKNOWN) return !this.#others().every((one) => isCleared(one, atMs))
       return !isCleared(member, atMs)
     })
-    if (owners.length > 0 && this.#leaseMs === undefined) return Number.POSITIVE_INFINITY
-    return Math.max(...owners.map(({ leasedMs }) => leasedMs + limits.leaseGraceMs))
+    if (owners.length > 0 && this.#leaseMs === undefined) return [Number.POSITIVE_INFINITY]
+    const shortEnds = owners.map(({ member, leasedMs, shortMs }) => {
+      // The helper of a leader that this member never followed may not know this member, and so does not knock here.
+      const isKnockedAt = this.#knockAt !== undefined && this.#followed.has(member)
+      return isKnockedAt ? Math.min(leasedMs, Math.max(shortMs, this.#knockedMs + SHORT_WAIT_MS)) : leasedMs
+    })
+    return [shortEnds, owners.map(({ leasedMs }) => leasedMs)].map(
+      (ends) => Math.max(...ends) + limits.leaseGraceMs,
+    )
   }
 
   get #mayProbe(): boolean {
@@ -477,15 +586,15 @@ export class AddressKeeper {
     }
     if (this.#leads && nowMs >= this.#nextAskMs) this.#ask(nowMs)
     if (this.#leads && this.#mayProbe) {
-      const droppedMs = this.#droppedMs(nowMs)
-      if (this.#probeBeganMs < droppedMs) this.#nextProbeMs = Math.min(this.#nextProbeMs, droppedMs)
+      const ahead = this.#droppedMs(nowMs).filter((droppedMs) => this.#probeBeganMs < droppedMs)
+      this.#nextProbeMs = Math.min(this.#nextProbeMs, ...ahead)
     }
     if (this.#order === undefined) {
       this.#orderedMs = nowMs
       if (this.#mustDrop) this.#give({ kind: 'drop' })
       else if (this.#leads && this.#mayRenew(nowMs)) {
         this.#untilMs = this.#nextUntilMs
-        this.#give({ kind: 'renew', untilMs: this.#untilMs, leasedMs: this.#leasedMs })
+        this.#give({ kind: 'renew', untilMs: this.#untilMs, leasedMs: this.#leasedMs, ...this.#shortLease() })
       } else if (this.#mayProbe && nowMs >= this.#nextProbeMs) {
         this.#probeBeganMs = nowMs
         this.#nextProbeMs = nowMs + (this.#leads ? limits.retryMs : limits.lookMs)
@@ -493,6 +602,12 @@ export class AddressKeeper {
       }
     }
     return this.#done()
+  }
+
+  #shortLease(): { short?: ShortLease } {
+    if (this.#knockAt === undefined) return {}
+    const untilMs = this.#agreedMs(this.#grantedShort, this.#leasedMs) ?? 0
+    return { short: { untilMs, knockAt: this.#knockAtOthers } }
   }
 
   #mayRenew(nowMs: number): boolean {
@@ -574,3 +689,6 @@ export class AddressKeeper {
 
 /** Means an unknown leader that was followed before the memory of a member begins. */
 const UNKNOWN = 0
+
+/** How long a short lease may last by the clock of another member. */
+const SHORT_WAIT_MS = limits.shortLeaseMs * limits.clockRateMax

@@ -13,6 +13,25 @@ export const limits = {
   unsteadyMs: 30_000,
   /** Time for the helper to drop the address at the end of its lease. Then the next leader begins to probe. */
   leaseGraceMs: 25,
+  /**
+   * The short lease: the time after which a leader's machine that has lost contact drops the address. Members do not
+   * exchange this number, so all versions must have the same one. It is safe for these reasons:
+   *
+   * - The old machine counts from the moment before it sent a question that a majority confirmed, or before it began
+   *   knocks that every other member noted.
+   * - The other members count from the moment at which the question or knock arrived, which is later. The next leader
+   *   learns of the question from its majority, and has noted the knock itself.
+   * - They count `clockRateMax` times as long, because their clocks may be faster.
+   * - The next leader adds `leaseGraceMs` for the helper's timer and the removal. Then it probes, which takes another
+   *   `probes` times `probeWaitMs`. If anybody answers, it waits for the whole lease.
+   */
+  shortLeaseMs: 270,
+  /** The helper begins to knock this long before the short lease ends. A timely renewal comes first, so an idle one never knocks. */
+  knockBeforeMs: 120,
+  /** Pause before the helper knocks again at a member. The kernel would repeat a lost packet only after a second. */
+  knockAgainMs: 20,
+  /** A timer that is later than this shows that its process was paused. */
+  timerLateMs: 10,
   /** Renewals of the lease tell the kernel only when its lifetime grows by so much. */
   kernelStepMs: 500,
   /**

@@ -1,5 +1,12 @@
 import type { Outcome } from './keeper.ts'
 
+/** An end of the lease that comes earlier, unless the helper still reaches every other member. */
+export interface ShortLease {
+  readonly untilMs: number
+  /** The address of each other member's port, as `host:port`. */
+  readonly knockAt: readonly string[]
+}
+
 /** How this machine takes, keeps and drops the address. Each call returns its result and never throws. */
 export interface AddressMachine {
   /** How often the process that does this died alone, and was started again; absent: there is none. */
@@ -10,8 +17,9 @@ export interface AddressMachine {
    * Takes or keeps the address until this time of `performance.now()`, and no longer.
    *
    * @param leasedMs it is dropped already then, unless the process that does this has failed; default: `untilMs`
+   * @param short a machine that enforces it says so in its outcome
    */
-  renew(untilMs: number, leasedMs?: number): Promise<Outcome>
+  renew(untilMs: number, leasedMs?: number, short?: ShortLease): Promise<Outcome>
   drop(): Promise<Outcome>
   /** Drops the address, and then ends the machine's processes. */
   close(): Promise<void>

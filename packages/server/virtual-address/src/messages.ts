@@ -8,6 +8,8 @@ export interface Claim {
   readonly held: boolean
   /** A yes to this question counts for this time: then the sender's helper drops the address. Absent: for a lifetime. */
   readonly leaseMs?: number | undefined
+  /** The sender's helper drops the address already after `limits.shortLeaseMs`, unless it knocks at every member. */
+  readonly isShort?: boolean | undefined
   /** The hardware address of the sender's interface, if it is known. */
   readonly hardware?: string | undefined
 }
@@ -24,6 +26,10 @@ export interface LeaseAnswer {
   readonly followed: readonly (readonly [member: number, agoMs: number])[]
   /** When all that the sender granted to each of them ends, in ms from now. Absent: a lifetime after it was followed. */
   readonly leases?: readonly (readonly [member: number, leftMs: number])[] | undefined
+  /** The same for the short leases. Absent: they end with `leases`. */
+  readonly shortLeases?: readonly (readonly [member: number, leftMs: number])[] | undefined
+  /** The address at which the sender notes the knocks of the receiver's helper. Absent: it notes none. */
+  readonly knockAt?: string | undefined
   /** The memory of the sender covers only this time, in ms. */
   readonly remembersMs: number
   /** The sender's machine could take the address. */

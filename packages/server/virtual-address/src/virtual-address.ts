@@ -128,6 +128,11 @@ export class VirtualAddress {
     this.#do(this.#keeper.gone(member, sinceMs, this.#clock.nowMs()))
   }
 
+  /** This member has accepted a connection at its port for members; see `AddressKeeper.knocked`. */
+  knocked(): void {
+    this.#keeper.knocked(this.#clock.nowMs())
+  }
+
   /** This member sends heartbeats now, if it leads. */
   heartbeat(): void {
     const effects = this.#keeper.heartbeat(this.#clock.nowMs())
@@ -183,7 +188,7 @@ export class VirtualAddress {
   }
 
   #order(effect: Exclude<Effect, { kind: 'send' }>): ReturnType<AddressMachine['probe']> {
-    if (effect.kind === 'renew') return this.#machine.renew(effect.untilMs, effect.leasedMs)
+    if (effect.kind === 'renew') return this.#machine.renew(effect.untilMs, effect.leasedMs, effect.short)
     return effect.kind === 'drop' ? this.#machine.drop() : this.#machine.probe()
   }
 

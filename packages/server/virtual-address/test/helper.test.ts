@@ -165,6 +165,20 @@ await t.test('the helper and a real kernel', { skip: whyNoHosts() }, async (t) =
     a.child.kill('SIGKILL')
   })
 
+  await t.test('the helper drops it at the end of the short lease, if nobody notes its knocks', async (t) => {
+    const a = await open('a', addresses[0].args)
+    const renew = `renew ${LIFETIME_MS} ${LIFETIME_MS - 1}`
+    await a.do(`${renew} -1 10.9.0.2:5655`)
+    t.notOk(await lab.has('a', '10.9.0.10'), 'one that has ended does not bring the address')
+    const untilMs = monotonicMs() + LIFETIME_MS
+    await a.do(`${renew} ${LIFETIME_MS - 3_000} 10.9.0.2:5655`)
+    t.ok(await lab.has('a', '10.9.0.10'))
+    await a.do(renew)
+    t.match(await a.do(`${renew} 300 10.9.0.2:5655`), { keepsShortLease: true })
+    await lab.until('a', '10.9.0.10', false)
+    t.ok(monotonicMs() < untilMs - 5_000, 'long before the lease ends')
+  })
+
   await t.test('a helper that dies alone is there again, and the address never goes', async (t) => {
     const a = await open('a', addresses[0].args)
     await a.do(`renew ${LIFETIME_MS}`)

@@ -17,10 +17,11 @@ for await (const line of createInterface({ input: process.stdin })) {
     process.stdout.write(`${helper[line]}\n`)
     continue
   }
-  const [order, ms, leaseMs = ms] = line.split(' ')
+  const [order, ms, leaseMs = ms, shortMs, ...knockAt] = line.split(' ')
+  const short = shortMs === undefined ? undefined : { untilMs: performance.now() + Number(shortMs), knockAt }
   const outcome =
     order === 'renew'
-      ? await helper.renew(performance.now() + Number(ms), performance.now() + Number(leaseMs))
+      ? await helper.renew(performance.now() + Number(ms), performance.now() + Number(leaseMs), short)
       : await (order === 'drop' ? helper.drop() : helper.probe())
   process.stdout.write(`${JSON.stringify(outcome)}\n`)
 }

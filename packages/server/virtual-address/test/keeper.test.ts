@@ -209,6 +209,38 @@ test('never two members have the address, whatever clocks, pauses and wires do',
   t.pass()
 })
 
+test('never two members have the address when a leader is cut off, also during a stall', async (t) => {
+  const start = testSeed()
+  let quickMoves = 0
+  for (let seed = start; seed < start + 600; seed++) {
+    const numbers = new Random(seed)
+    const random = (n: number) => numbers.below(n)
+    const world = new World(random, random(3) === 0 ? 5 : 3)
+    const [old, next] = [world.machines[0]!, world.machines[1]!]
+    let hadTwo = false
+    const pass = (ms: number) =>
+      world.pass(ms, () => {
+        hadTwo ||= world.owners().length > 1
+      })
+    pass(3_100)
+    world.elect(old)
+    pass(900 + random(100))
+    if (random(2) === 0) world.freeze(old, 2_000)
+    // The next leader may lose contact first, and then knows the last lease only from the others.
+    if (random(3) === 0) world.cut(old.id, next.id)
+    pass(random(400))
+    const hadIt = world.owners().includes(old.id)
+    for (const { id } of world.machines) world.cut(old.id, id)
+    pass(random(100))
+    world.elect(next)
+    pass(300)
+    if (hadIt && world.owners().includes(next.id)) quickMoves++
+    pass(600)
+    if (hadTwo) return t.fail(`TRANCA_SEED=${seed}\n${world.trace.join('\n')}`)
+  }
+  t.ok(quickMoves > 30, `${quickMoves} moves came within 400 ms, so the short lease was in use`)
+})
+
 test('a member whose disk is about to store the new term is asked again soon', async (t) => {
   const keeper = new AddressKeeper({
     self: 1,

@@ -9,6 +9,7 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
   let term = 1
   const keeper = new AddressKeeper({
     ...options,
+    knockAt: () => 'm1:5655',
     self: 1,
     lifetimeMs: 3_000,
     nowMs: 0,
@@ -22,6 +23,11 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
     tells: (): Partial<LeaseAnswer> | undefined => ({}),
     isOccupied: (): boolean => false,
     helperBackMs: 0,
+    /** What member 3 adds to its answers; undefined: it is silent. */
+    third: undefined as Partial<LeaseAnswer> | undefined,
+    isHelperOld: false,
+    /** Whether the last question named a short lease. */
+    isShort: false,
   }
   const orders: { readonly effect: Effect; readonly atMs: number }[] = []
   const claimed: (number | undefined)[] = []
@@ -31,13 +37,20 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
       if (effect.kind !== 'send') {
         pending = { effect, atMs: world.nowMs - START_MS }
         orders.push(pending)
-      } else if (effect.to === 2 && effect.message.kind === 'claim') {
+      } else if (effect.message.kind === 'claim') {
         const { round, leaseMs } = effect.message
-        claimed.push(leaseMs)
+        if (effect.to === 2) claimed.push(leaseMs)
+        world.isShort = effect.message.isShort === true
         const yes = { kind: 'answer', term, round, follows: true, holds: false, able: true } as const
-        const reported = world.tells()
+        const reported = effect.to === 2 ? world.tells() : world.third
         if (reported)
-          carryOut(keeper.receive(2, { ...yes, followed: [], remembersMs: 60_000, ...reported }, world.nowMs))
+          carryOut(
+            keeper.receive(
+              effect.to,
+              { ...yes, followed: [], remembersMs: 60_000, ...reported },
+              world.nowMs,
+            ),
+          )
       }
     }
   }
@@ -48,9 +61,8 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
         const { kind } = pending.effect
         pending = undefined
         const hardware = world.isOccupied() ? 'm3' : undefined
-        carryOut(
-          keeper.did(kind === 'probe' ? { kind, own: 'm1', hardware } : { kind: kind as 'drop' }, nowMs),
-        )
+        const done = { kind: kind as 'renew', ...(!world.isHelperOld && { keepsShortLease: true as const }) }
+        carryOut(keeper.did(kind === 'probe' ? { kind, own: 'm1', hardware } : done, nowMs))
       }
       if (nowMs >= keeper.dueMs) carryOut(keeper.tick(nowMs))
     }
@@ -59,8 +71,8 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
   keeper.did({ kind: 'drop' }, 1)
   keeper.did({ kind: 'probe', own: 'm1' }, 60)
   /** Member 3 asks, and was the leader until now. */
-  const follow = (leaseMs: number | undefined): void => {
-    const claim = { kind: 'claim', term, round: 1, held: true, leaseMs, hardware: 'm3' } as const
+  const follow = (leaseMs: number | undefined, isShort = false): void => {
+    const claim = { kind: 'claim', term, round: 1, held: true, leaseMs, isShort, hardware: 'm3' } as const
     carryOut(keeper.receive(3, claim, world.nowMs))
   }
   const lead = (): void => carryOut(keeper.lead(++term, world.nowMs))
@@ -109,6 +121,66 @@ await t.test('if somebody answers at the address after the lease, only the lifet
     const one = member()
     one.world.isOccupied = () => one.world.nowMs - START_MS >= fromMs && one.world.nowMs - START_MS < untilMs
     t.equal(takenAfter(one, 700), seconds, what)
+  }
+})
+
+await t.test('the next leader waits only for the short lease if nothing speaks against it', async (t) => {
+  type Member = ReturnType<typeof member>
+  const reports = (fields: Partial<LeaseAnswer>) => (one: Member) => {
+    one.world.tells = () => {
+      const agoMs = one.world.nowMs - START_MS
+      const shortLeases = fields.shortLeases?.map(([id, ms]) => [id, ms - agoMs] as const)
+      return { followed: [[3, agoMs]], leases: [[3, 707 - agoMs]], shortLeases }
+    }
+  }
+  const cases: [string, (one: Member) => void, number][] = [
+    ['the cable is pulled', () => undefined, 0.3],
+    ['an earlier question named none', (one) => one.follow(700), 0.7],
+    ['the helper has knocked', (one) => one.keeper.knocked(START_MS + 140), 0.4],
+    ['knocks never prolong the lease', (one) => one.keeper.knocked(START_MS + 2_000), 0.7],
+    ['another member granted a later one', reports({ shortLeases: [[3, 500]] }), 0.5],
+    ['another member knows no short leases', reports({}), 0.7],
+    [
+      'somebody answers after its end',
+      (one) => {
+        one.world.isOccupied = () => one.world.nowMs < START_MS + 350
+      },
+      0.7,
+    ],
+    [
+      'a late knock does not restore the trust in a helper that has failed',
+      (one) => {
+        one.keeper.knocked(START_MS + 900)
+        one.world.isOccupied = () => one.world.nowMs < START_MS + 800
+      },
+      3,
+    ],
+  ]
+  for (const [what, prepare, seconds] of cases) {
+    const one = member()
+    prepare(one)
+    one.follow(700, true)
+    t.equal(takenAfter(one), seconds, what)
+  }
+  const newcomer = member()
+  reports({ shortLeases: [[3, 273]] })(newcomer)
+  t.equal(takenAfter(newcomer), 0.7, 'it never followed the old leader, whose helper may not know it')
+})
+
+await t.test('a leader names a short lease only while its helper can knock at every member', async (t) => {
+  const { world, lead, pass } = member()
+  const able = { tells: () => ({ knockAt: 'm2:5655' }), third: { knockAt: 'm3:5655' }, isHelperOld: false }
+  lead()
+  for (const [what, change, isShort] of [
+    ['it can', {}, true],
+    ['a member is silent', { third: undefined }, false],
+    ['a member notes no knocks', { third: {} }, false],
+    ['the helper is of an earlier version', { isHelperOld: true }, false],
+    ['it can again', {}, true],
+  ] as const) {
+    Object.assign(world, able, change)
+    pass(500)
+    t.equal(world.isShort, isShort, what)
   }
 })
 

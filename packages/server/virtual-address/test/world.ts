@@ -1,10 +1,14 @@
 import { AddressKeeper, type Effect, type Outcome } from '../src/keeper.ts'
 import { limits } from '../src/limits.ts'
+import { ShortLeaseGuard } from '../src/short-lease.ts'
 
 const LIFETIME_MS = 3_000
 const LEASE_MS = 700
 /** Both ends of what two clocks may differ by. */
 const RATES = [1, limits.clockRateMax] as const
+
+const rareKinds = ['lifetime', 'earlier', 'lease', 'oldHelper'] as const
+type Kind = (typeof rareKinds)[number] | 'short'
 
 interface Event {
   readonly atMs: number
@@ -17,8 +21,10 @@ interface Machine {
   readonly id: number
   readonly rate: number
   readonly offsetMs: number
-  /** `lifetime`: it is configured without a lease. `earlier`: its version knows nothing of leases. */
-  readonly kind: 'lease' | 'lifetime' | 'earlier'
+  /** `lifetime`: it is configured without a lease. `earlier`: its version knows nothing of leases. `lease`: its version knows nothing of short leases. `oldHelper`: only its helper does not. */
+  readonly kind: Kind
+  /** The helper's side of the short lease. */
+  guard: ShortLeaseGuard | undefined
   keeper: AddressKeeper | undefined
   /** Counts processes: what was meant for an earlier one is void. */
   run: number
@@ -54,7 +60,8 @@ export class World {
       id: at + 1,
       rate: RATES[random(2)]!,
       offsetMs: random(1_000_000),
-      kind: (['lifetime', 'earlier'] as const)[random(8)] ?? 'lease',
+      kind: rareKinds[random(12)] ?? 'short',
+      guard: undefined,
       keeper: undefined,
       run: 0,
       term: 0,
@@ -78,10 +85,13 @@ export class World {
     machine.run++
     machine.leads = 0
     const others = this.machines.filter((one) => one !== machine).map(({ id }) => id)
+    const isShort = machine.kind === 'short' || machine.kind === 'oldHelper'
+    machine.guard = machine.kind === 'short' ? this.#guardOf(machine) : undefined
     machine.keeper = new AddressKeeper({
       self: machine.id,
       lifetimeMs: LIFETIME_MS,
-      leaseMs: machine.kind === 'lease' ? LEASE_MS : undefined,
+      leaseMs: isShort || machine.kind === 'lease' ? LEASE_MS : undefined,
+      knockAt: isShort ? () => `${machine.id}` : undefined,
       nowMs: this.#clock(machine),
       term: () => machine.term,
       others: () => others,
@@ -89,6 +99,39 @@ export class World {
     })
     this.#say(`${machine.id} starts`)
     this.#tick(machine)
+  }
+
+  #guardOf(machine: Machine): ShortLeaseGuard {
+    const { run } = machine
+    const cancelable = (start: (act: () => void) => void, callback: () => void) => {
+      let isOpen = true
+      start(() => isOpen && machine.run === run && callback())
+      return () => {
+        isOpen = false
+      }
+    }
+    const guard: ShortLeaseGuard = new ShortLeaseGuard({
+      nowMs: () => this.#clock(machine),
+      after: (ms, callback) => cancelable((act) => this.#after(ms / machine.rate, act), callback),
+      knock: (address, noted) =>
+        cancelable((act) => this.#knock(machine, this.machines[Number(address) - 1]!, act), noted),
+      ended: () =>
+        this.#after(this.#random(20), () => {
+          if (machine.run === run && guard.isOver) machine.hasUntilMs = 0
+        }),
+    })
+    return guard
+  }
+
+  #knock(from: Machine, to: Machine, noted: () => void): void {
+    if (!this.#isOpen(from, to) || this.#random(20) === 0) return
+    this.#after(1 + this.#random(3), () =>
+      this.#call(to, (keeper, nowMs) => {
+        keeper.knocked(nowMs)
+        this.#after(1 + this.#random(3), noted)
+        return []
+      }),
+    )
   }
 
   kill(machine: Machine, withHelper: boolean): void {
@@ -240,7 +283,12 @@ export class World {
     if (effect.kind === 'send') {
       const to = this.machines[effect.to - 1]!
       const isEarlier = machine.kind === 'earlier' || to.kind === 'earlier'
-      const message = { ...effect.message, ...(isEarlier && { leaseMs: undefined, leases: undefined }) }
+      const knowsNoShort = isEarlier || machine.kind === 'lease' || to.kind === 'lease'
+      const message = {
+        ...effect.message,
+        ...(isEarlier && { leaseMs: undefined, leases: undefined }),
+        ...(knowsNoShort && { isShort: undefined, shortLeases: undefined, knockAt: undefined }),
+      }
       // Some are lost, and some overtake others.
       if (this.#random(20) === 0) return
       this.#after(this.#random(10) === 0 ? this.#random(400) : 1 + this.#random(3), () => {
@@ -259,15 +307,26 @@ export class World {
         })
         outcome = { kind: 'probe', own: `m${machine.id}`, ...(owner && { hardware: `m${owner.id}` }) }
       } else if (effect.kind === 'renew') {
-        outcome = { kind: 'renew' }
+        outcome = { kind: 'renew', ...(machine.guard && { keepsShortLease: true }) }
         // The helper of a process that is gone gives the address up after this order.
-        if (machine.run === run) machine.hasUntilMs = Math.min(effect.untilMs, effect.leasedMs)
+        if (machine.run === run) this.#renew(machine, effect)
       } else if (machine.run === run) {
         machine.hasUntilMs = 0
+        machine.guard?.stop()
         machine.isOrphan = false
       }
       if (machine.run === run) this.#call(machine, (keeper, nowMs) => keeper.did(outcome, nowMs))
     })
+  }
+
+  #renew(machine: Machine, { untilMs, leasedMs, short }: Extract<Effect, { kind: 'renew' }>): void {
+    const nowMs = this.#clock(machine)
+    if (machine.guard && short) {
+      if (machine.hasUntilMs <= nowMs && short.untilMs <= nowMs) return
+      if (short.untilMs < leasedMs) machine.guard.renew(short)
+      else machine.guard.stop()
+    }
+    machine.hasUntilMs = Math.min(untilMs, leasedMs)
   }
 
   #after(ms: number, run: () => void): void {

@@ -1,5 +1,10 @@
 import type { Sentence } from '@tranca/tool/sentences'
-import { type AddressMachine, type AddressState, VirtualAddress } from '@tranca/virtual-address'
+import {
+  type AddressMachine,
+  type AddressMessage,
+  type AddressState,
+  VirtualAddress,
+} from '@tranca/virtual-address'
 import { addressPlace, addressTimes, type VirtualAddressConfig } from '../config/virtual-address.ts'
 import { limits } from '../limits.ts'
 import type { FollowsLeader } from '../members/hand-overs.ts'
@@ -19,6 +24,8 @@ import { unlessWitness } from './witness-machine.ts'
  */
 const troubles: ReadonlySet<AddressState> = new Set(['taken', 'noPermission', 'interfaceDown', 'failed'])
 
+type AddressPeers = Pick<PeerHub, 'send' | 'machineOf' | 'reachedBy'>
+
 const HELPER_DIED = 'the helper process for the virtual address died, and was started again'
 const NOT_ANNOUNCED =
   'the virtual address was not announced, so other machines may still send to its old place'
@@ -31,7 +38,7 @@ export class Address implements Part, FollowsLeader {
   readonly #context: NodeContext
   readonly #config: VirtualAddressConfig
   readonly #machine: AddressMachine
-  readonly #peers: Pick<PeerHub, 'send'>
+  readonly #peers: AddressPeers
   readonly #handOver: () => Promise<void>
   /** The error message for each member whose configuration has a different virtual IP address, by member id. */
   readonly #addressConflicts = new Map<number, Sentence>()
@@ -55,7 +62,7 @@ export class Address implements Part, FollowsLeader {
     options: {
       readonly config: VirtualAddressConfig
       readonly machine: AddressMachine
-      readonly peers: Pick<PeerHub, 'send'>
+      readonly peers: AddressPeers
       /** Transfers leadership to a member whose machine can hold the virtual IP address, if there is such a member. */
       readonly handOver: () => Promise<void>
     },
@@ -77,16 +84,21 @@ export class Address implements Part, FollowsLeader {
   readonly messages = new Map([
     [
       FrameKind.address,
-      (from: number, bytes: Buffer) => this.#address?.receive(from, decodeAddressMessage(bytes)),
+      (from: number, bytes: Buffer) =>
+        this.#address?.receive(from, this.#checkKnockAt(from, decodeAddressMessage(bytes))),
     ],
   ])
 
   takesPart(replica: Replica): void {
     const { config, environment, logger, members, storage } = this.#context
     const { address, prefix, interface: device } = addressPlace(this.#config)
+    const times = addressTimes(this.#config, config.timing)
+    // An administrator who has raised the election timeout or set a lifetime wants patience, and gets no short lease.
+    const hasShortLease = times.leaseMs === limits.addressLeaseMsMin
     this.#address = new VirtualAddress({
       self: config.id,
-      ...addressTimes(this.#config, config.timing),
+      ...times,
+      knockAt: hasShortLease ? (leader) => this.#peers.reachedBy(leader) : undefined,
       named: { address: `${address}/${prefix}`, interface: device },
       clock: environment.clock,
       machine: unlessWitness(this.#machine, () => this.#isWitness),
@@ -126,6 +138,23 @@ export class Address implements Part, FollowsLeader {
    */
   gone(member: number, sinceMs: number): void {
     this.#address?.gone(member, sinceMs + limits.processStartMsMin)
+  }
+
+  /** Handles a new connection at the port for members, which may be a knock of the leader's helper process. */
+  knocked(): void {
+    this.#address?.knocked()
+  }
+
+  /**
+   * Removes `knockAt` from a member's answer unless this machine reaches that member directly and quickly. A proxy could
+   * close a connection that the member never saw, and the reply of a distant member would come too late.
+   */
+  #checkKnockAt(from: number, message: AddressMessage): AddressMessage {
+    if (message.kind !== 'answer' || message.knockAt === undefined) return message
+    const machine = this.#peers.machineOf(from)
+    const isUsable =
+      machine?.addresses.includes(message.knockAt) && machine.roundTripMs <= limits.addressKnockRoundTripMsMax
+    return isUsable ? message : { ...message, knockAt: undefined }
   }
 
   tick(): void {

@@ -5,6 +5,10 @@ import { packr, unpack } from '../peers/greeting.ts'
 
 const count = z.int().min(0)
 const hardware = z.string().max(100).optional()
+const leases = z
+  .array(z.tuple([z.int().min(1), z.number()]))
+  .max(limits.membersMax)
+  .optional()
 
 const messageSchema = z.discriminatedUnion('kind', [
   z.object({
@@ -13,6 +17,7 @@ const messageSchema = z.discriminatedUnion('kind', [
     round: count,
     held: z.boolean(),
     leaseMs: z.number().min(1).optional(),
+    isShort: z.boolean().optional(),
     hardware,
   }),
   z.object({
@@ -22,10 +27,9 @@ const messageSchema = z.discriminatedUnion('kind', [
     follows: z.boolean(),
     holds: z.boolean(),
     followed: z.array(z.tuple([z.int().min(1), z.number().min(0)])).max(limits.membersMax),
-    leases: z
-      .array(z.tuple([z.int().min(1), z.number()]))
-      .max(limits.membersMax)
-      .optional(),
+    leases,
+    shortLeases: leases,
+    knockAt: z.string().max(100).optional(),
     remembersMs: z.number().min(0),
     able: z.boolean(),
     hardware,

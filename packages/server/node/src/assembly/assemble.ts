@@ -178,6 +178,7 @@ function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): 
       }),
     onRelayStream: (from, stream) => clients.relayed(from, stream),
     isLed: () => (replica()?.leadership.leader ?? 0) !== 0,
+    onConnection: () => address?.knocked(),
     onGone: (id, sinceMs) => {
       snapshots.gone(id)
       address?.gone(id, sinceMs)

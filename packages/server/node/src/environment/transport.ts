@@ -72,7 +72,8 @@ export interface Listener {
 
 /** The network layer, which accepts and opens connections. Addresses have the form `host:port`. */
 export interface Transport {
-  listen(address: string, onStream: (stream: Stream) => void): Promise<Listener>
+  /** @param onConnection called for each TCP connection, also if it is refused or never completes a TLS handshake */
+  listen(address: string, onStream: (stream: Stream) => void, onConnection?: () => void): Promise<Listener>
   /**
    * Opens a connection. The caller may write to the returned stream at once. A refused connection is reported as
    * `onClose('ECONNREFUSED')`.
@@ -172,7 +173,9 @@ export async function listenOn(
   server: Server,
   { host, port }: Address,
   open: ReadonlySet<Socket>,
+  onConnection?: () => void,
 ): Promise<Listener> {
+  if (onConnection) server.on('connection', onConnection).on('drop', onConnection)
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
     server.listen(port, host, 1024, () => {
@@ -208,7 +211,7 @@ const unreachable: ReadonlySet<string | undefined> = new Set([
 
 /** The production transport, over plain TCP. */
 export const tcpTransport: Transport = {
-  async listen(address, onStream) {
+  async listen(address, onStream, onConnection) {
     const { host, port } = parseAddress(address, { listen: true })
     const open = new Set<Socket>()
     const server = createServer({ ...keptAlive, noDelay: true, pauseOnConnect: true }, (accepted) => {
@@ -220,7 +223,7 @@ export const tcpTransport: Transport = {
       if (socket === accepted) socket.on('data', stream.receive).resume()
       onStream(stream)
     })
-    return listenOn(server, { host, port }, open)
+    return listenOn(server, { host, port }, open, onConnection)
   },
   dial(address, onOpen) {
     const options = { ...parseAddress(address, { listen: true }), ...keptAlive, noDelay: true }

@@ -82,6 +82,8 @@ export interface PeerHandlers {
   afterRaftTurn(callback: () => void): void
   /** Returns true if the local member knows of a current leader. */
   isLed(): boolean
+  /** Called for each connection at the port for members, before its handshake and before it can be closed. */
+  onConnection(): void
   /**
    * Called when a member's process has died: its connection closed, and the next attempt was refused or reached a new
    * process.
@@ -228,7 +230,11 @@ export class PeerHub {
 
   /** Listens for other members on one address. Call this once for each network path. */
   async listen(address: string): Promise<void> {
-    const listener = await this.#transport.listen(address, (stream) => this.#inbound.accept(stream))
+    const listener = await this.#transport.listen(
+      address,
+      (stream) => this.#inbound.accept(stream),
+      () => this.#handlers().onConnection(),
+    )
     if (this.#closed) return listener.close()
     this.#listeners.push(listener)
   }
@@ -284,6 +290,11 @@ export class PeerHub {
    */
   machineOf(id: number): PeerMachine | undefined {
     return this.#links.get(id)?.machine
+  }
+
+  /** Returns the local address at which a member's connection has arrived, or undefined if it has no connection. */
+  reachedBy(id: number): string | undefined {
+    return this.#inbound.streamOf(id)?.local
   }
 
   addressOf(id: number): string | undefined {

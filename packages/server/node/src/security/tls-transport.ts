@@ -32,7 +32,7 @@ export function tlsTransport(
   const why = (error: unknown): string => String(certificateTrouble(String(error), systemClock.wallMs()))
   const rarely = new RateLimitedLog(options.logger, systemClock)
   return {
-    listen(address, onStream) {
+    listen(address, onStream, onConnection) {
       const open = new Set<Socket>()
       const server = createServer({
         ...contextOptions(),
@@ -78,7 +78,7 @@ export function tlsTransport(
         }
         onStream(stream)
       })
-      return listenOn(server, parseAddress(address, { listen: true }), open)
+      return listenOn(server, parseAddress(address, { listen: true }), open, onConnection)
     },
     dial(address, onOpen) {
       const { host, port } = parseAddress(address, { listen: true })

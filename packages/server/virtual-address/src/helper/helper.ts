@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import type { Order, Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
 import { type InterfaceAddress, monotonicMs } from '../linux/linux-machine.ts'
-import type { AddressMachine } from '../machine.ts'
+import type { AddressMachine, ShortLease } from '../machine.ts'
 import { afterAwake } from './awake-timer.ts'
 import { Lines, type Request, readReply } from './protocol.ts'
 
@@ -92,11 +92,17 @@ export class Helper implements AddressMachine {
     return this.#ask('probe', (number) => ({ number, op: 'probe' }))
   }
 
-  renew(untilMs: number, leasedMs = untilMs): Promise<Outcome> {
+  renew(untilMs: number, leasedMs = untilMs, short?: ShortLease): Promise<Outcome> {
     return this.#ask('renew', (number) => {
       // In this order, a pause between the two readings of the clock makes the time shorter, never longer.
       const aheadMs = monotonicMs() - performance.now()
-      return { number, op: 'renew', untilMs: untilMs + aheadMs, leasedMs: leasedMs + aheadMs }
+      return {
+        number,
+        op: 'renew',
+        untilMs: untilMs + aheadMs,
+        leasedMs: leasedMs + aheadMs,
+        short: short && { ...short, untilMs: short.untilMs + aheadMs },
+      }
     })
   }
 

@@ -51,7 +51,11 @@ async function carryOut(machine: AddressMachine, request: Request): Promise<Outc
   switch (request.op) {
     case 'renew':
       // A wrong node cannot keep the address permanently.
-      return machine.renew(Math.min(request.untilMs, monotonicMs() + limits.lifetimeMsMax), request.leasedMs)
+      return machine.renew(
+        Math.min(request.untilMs, monotonicMs() + limits.lifetimeMsMax),
+        request.leasedMs,
+        request.short,
+      )
     case 'drop':
       return machine.drop()
     case 'probe':

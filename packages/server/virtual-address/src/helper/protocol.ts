@@ -1,17 +1,23 @@
 import type { Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
+import type { ShortLease } from '../machine.ts'
 
 /**
  * All that the helper understands: a line of JSON each, carried out in order. The answer is an `Outcome` with the
  * number of the request. The address and the interface are fixed at its start: whoever speaks to it cannot name others.
  *
  * - `renew`: take or keep the address until the given moment of the machine's monotonic clock. The kernel enforces
- *   `untilMs`, and the helper the earlier `leasedMs`.
+ *   `untilMs`, and the helper the earlier `leasedMs` and `short`. A helper of 0.5.0 ignores `short`.
  * - `drop`: remove the address.
  * - `probe`: which machine answers at the address, and could this machine take it?
  */
 export type Request = { readonly number: number } & (
-  | { readonly op: 'renew'; readonly untilMs: number; readonly leasedMs?: number }
+  | {
+      readonly op: 'renew'
+      readonly untilMs: number
+      readonly leasedMs?: number
+      readonly short?: ShortLease | undefined
+    }
   | { readonly op: 'drop' }
   | { readonly op: 'probe' }
 )

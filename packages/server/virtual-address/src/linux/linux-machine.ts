@@ -2,11 +2,13 @@ import { isIPv6 } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
-import type { AddressMachine } from '../machine.ts'
+import type { AddressMachine, ShortLease } from '../machine.ts'
 import { Orders } from '../orders.ts'
+import { ShortLeaseGuard } from '../short-lease.ts'
 import { Announcer } from './announcer.ts'
 import { canonical, type InterfaceView, interfacesOf } from './interface.ts'
 import { Ip } from './ip.ts'
+import { knock } from './knock.ts'
 
 /** Milliseconds of the machine's monotonic clock. All processes of the machine see the same clock. */
 export function monotonicMs(): number {
@@ -36,6 +38,12 @@ export class LinuxMachine implements AddressMachine {
   /** The `untilMs` that the kernel was told last. */
   #kernelMs = 0
   readonly #orders = new Orders()
+  readonly #short: ShortLeaseGuard = new ShortLeaseGuard({
+    nowMs: monotonicMs,
+    after: afterReading,
+    knock,
+    ended: () => void this.#orders.inTurn(async () => (this.#short.isOver ? this.#drop() : { kind: 'drop' })),
+  })
 
   constructor(place: InterfaceAddress) {
     this.#place = place
@@ -48,9 +56,12 @@ export class LinuxMachine implements AddressMachine {
     return this.#orders.inTurn(() => this.#probe())
   }
 
-  /** Both are times of `monotonicMs`. */
-  renew(untilMs: number, leasedMs = untilMs): Promise<Outcome> {
-    return this.#orders.inTurn(() => this.#renew(untilMs, Math.min(leasedMs, untilMs)))
+  /** All times are of `monotonicMs`. */
+  async renew(untilMs: number, leasedMs = untilMs, short?: ShortLease): Promise<Outcome> {
+    const outcome = await this.#orders.inTurn(() => this.#renew(untilMs, Math.min(leasedMs, untilMs), short))
+    return short === undefined || 'obstacle' in outcome
+      ? outcome
+      : { ...outcome, kind: 'renew', keepsShortLease: true }
   }
 
   drop(): Promise<Outcome> {
@@ -91,10 +102,13 @@ export class LinuxMachine implements AddressMachine {
     return { kind: 'probe', own: view.hardware }
   }
 
-  async #renew(untilMs: number, leasedMs: number): Promise<Outcome> {
+  async #renew(untilMs: number, leasedMs: number, short: ShortLease | undefined): Promise<Outcome> {
+    // Knocks may have kept an address beyond the short lease of this order, but they never bring one back.
+    const endMs = this.#isHere ? leasedMs : Math.min(leasedMs, short?.untilMs ?? leasedMs)
     // Whole seconds, rounded down, because the kernel may remove it up to a second late.
     const seconds = Math.floor((untilMs - monotonicMs()) / 1_000)
-    if (seconds < 1 || leasedMs <= monotonicMs()) return { kind: 'renew' }
+    if (seconds < 1 || endMs <= monotonicMs()) return { kind: 'renew' }
+    if (this.#isHere) this.#guard(short, leasedMs)
     if (this.#isHere && leasedMs < untilMs && untilMs < this.#kernelMs + limits.kernelStepMs) {
       this.#dropAt(leasedMs)
       return this.#renewed
@@ -109,11 +123,12 @@ export class LinuxMachine implements AddressMachine {
     this.#isHere = true
     this.#kernelMs = untilMs
     // This process or the whole machine was frozen in the meantime.
-    if (leasedMs <= monotonicMs()) {
+    if (endMs <= monotonicMs()) {
       await this.#drop()
       return { kind: 'renew' }
     }
     this.#dropAt(leasedMs)
+    if (isNew) this.#guard(short, leasedMs)
     if (isNew) this.#announcer.start(monotonicMs())
     else this.#announcer.renewed(monotonicMs())
     const view = await this.#look()
@@ -123,6 +138,11 @@ export class LinuxMachine implements AddressMachine {
   get #renewed(): Outcome {
     const announceFailure = this.#announcer.failure
     return { kind: 'renew', ...(announceFailure !== undefined && { announceFailure }) }
+  }
+
+  #guard(short: ShortLease | undefined, leasedMs: number): void {
+    if (short !== undefined && short.untilMs < leasedMs) this.#short.renew(short)
+    else this.#short.stop()
   }
 
   /** After a pause of this process, a renewal may wait in its socket. That one is read first. */
@@ -135,6 +155,7 @@ export class LinuxMachine implements AddressMachine {
 
   async #drop(): Promise<Outcome> {
     clearTimeout(this.#deadline)
+    this.#short.stop()
     this.#announcer.stop()
     if (!this.#isHere && (await this.#isGone())) return { kind: 'drop' }
     this.#isHere = false
@@ -164,6 +185,18 @@ export class LinuxMachine implements AddressMachine {
 
   #found(view: InterfaceView): InterfaceView['addresses'][number] | undefined {
     return view.addresses.find((one) => canonical(one.address) === canonical(this.#place.address))
+  }
+}
+
+/** A timer that lets this process read its sockets first: after a pause, an answer may wait there. The result cancels it. */
+function afterReading(ms: number, callback: () => void): () => void {
+  let immediate: NodeJS.Immediate | undefined
+  const timer = setTimeout(() => {
+    immediate = setImmediate(callback)
+  }, ms)
+  return () => {
+    clearTimeout(timer)
+    clearImmediate(immediate)
   }
 }
 
