@@ -257,10 +257,10 @@ const ofEachChange = [
   },
   {
     name: 'address-drill',
-    short: drill('address cable helper squatter --trials 1'),
+    short: drill('address stall cable helper squatter --trials 1'),
     full: drill('address --trials 2'),
     long: drill('address'),
-    seconds: 27,
+    seconds: 30,
     ...realMembers,
   },
 ]

@@ -7,6 +7,7 @@ import { limits } from '../limits.ts'
 import { thisMachine } from '../machine.ts'
 import { median } from '../median.ts'
 import { defineDrill, withCleanup } from '../runner.ts'
+import { watchDrops } from './drops.ts'
 import { type Fault, faults } from './faults.ts'
 import { compileJavaClient } from './java-client.ts'
 import { Keepalived } from './keepalived.ts'
@@ -20,6 +21,8 @@ export interface Row extends Sight {
   readonly mover: Mover
   readonly fault: string
   readonly trial: number
+  /** How often a machine dropped the address although the fault is one that it must keep it through. */
+  readonly needlessDrops: number
 }
 
 /** Both are watched for a while after they are served: a second owner may come late. */
@@ -78,10 +81,14 @@ export const address = defineDrill({
     for (const line of table(rows, wanted, movers)) say(line)
     if (json !== undefined)
       writeFileSync(json, `${JSON.stringify({ format: 1, machine: thisMachine(), rows }, undefined, 2)}\n`)
-    const violations = rows
-      .filter(({ mover, twoOwnersMs }) => mover === 'tranca' && twoOwnersMs > 0)
-      .map((row) => `${row.fault} ${row.trial}: ${textOf(row)}`)
-    return [{ promise: 'never two owners', violations }]
+    const trialsWith = (count: 'twoOwnersMs' | 'needlessDrops') =>
+      rows
+        .filter((row) => row.mover === 'tranca' && row[count] > 0)
+        .map((row) => `${row.fault} ${row.trial}: ${textOf(row)}`)
+    return [
+      { promise: 'never two owners', violations: trialsWith('twoOwnersMs') },
+      { promise: 'a brief stall does not cost the address', violations: trialsWith('needlessDrops') },
+    ]
   },
 })
 
@@ -117,6 +124,8 @@ export async function drillMover(
     }
     const watcher = new Watcher(lab, ports, [], given.java)
     defer(() => watcher.close())
+    let drops = 0
+    watchDrops(lab, defer, () => drops++)
     await watcher.whenReady
     for (const fault of given.wanted) {
       for (let trial = 1; trial <= given.trials; trial++) {
@@ -126,6 +135,7 @@ export async function drillMover(
         await served(watcher, monotonicMs(), signal)
         const struck = { lab, cluster, admin, leader, signal }
         const fromMs = monotonicMs()
+        drops = 0
         // What a fault waits for itself, such as the end of a process, is part of it.
         await fault.strike(struck)
         const { serves } = fault
@@ -134,13 +144,14 @@ export async function drillMover(
         if (fault.lastsMs !== undefined) await delay(fault.lastsMs, undefined, { signal })
         await served(watcher, monotonicMs(), signal, serves)
         const toMs = monotonicMs()
+        const needlessDrops = fault.keepsAddress ? drops : 0
         await fault.mend(struck)
         await cluster.whenReady({ signal, timeoutMs: limits.patienceMs })
         await served(watcher, monotonicMs(), signal)
         await delay(AFTER_MS, undefined, { signal })
         const { silentMs, laterMs } = watcher.between(fromMs, toMs)
         const { twoOwnersMs } = watcher.between(oneOwnerMs, monotonicMs())
-        onRow({ mover, fault: fault.name, trial, silentMs, laterMs, twoOwnersMs })
+        onRow({ mover, fault: fault.name, trial, silentMs, laterMs, twoOwnersMs, needlessDrops })
       }
     }
   })
@@ -155,10 +166,10 @@ async function served(
   await until('clients are served', () => watcher.isServed(sinceMs, who), { signal })
 }
 
-function textOf({ silentMs, twoOwnersMs }: Sight): string {
+function textOf({ silentMs, twoOwnersMs, needlessDrops }: Row): string {
   const owners = twoOwnersMs > 0 ? `TWO OWNERS for ${Math.round(twoOwnersMs)} ms` : 'one owner'
   const silences = Object.entries(silentMs).map(([client, ms]) => `${Math.round(ms)} ms (${client})`)
-  return `no answer for ${silences.join(', ')}; ${owners}`
+  return `no answer for ${silences.join(', ')}; ${owners}${needlessDrops > 0 ? '; DROPPED' : ''}`
 }
 
 function table(rows: readonly Row[], wanted: readonly Fault[], movers: readonly Mover[]): string[] {

@@ -22,10 +22,14 @@ export interface Fault {
   mend(struck: Struck): Promise<void>
   /** Who is served while it lasts, after a moment; as a rule all. */
   readonly serves?: readonly Client[]
+  /** True if the address must stay at the leader's machine all the time. */
+  readonly keepsAddress?: true
 }
 
 /** Longer than any lifetime in question, so that a return finds another owner. */
 const AWAY_MS = 8_000
+/** Longer than the short lease of the address, and shorter than an election time-out. */
+const STALL_MS = 300
 const FLAPS = 10
 const FLAP_MS = 300
 
@@ -33,14 +37,16 @@ const nothing = async (): Promise<void> => undefined
 const heal = ({ lab }: Struck): Promise<void> => lab.heal()
 const restart = ({ cluster, leader }: Struck): Promise<void> => cluster.restart(leader.name)
 
+async function promote({ admin, cluster, leader }: Struck): Promise<void> {
+  const next = cluster.members.find((one) => one.id === (leader.id % 3) + 1)!
+  await admin.request({ op: 'leader.transfer', to: next.id }, { deadlineMs: 30_000 })
+}
+
 export const faults: readonly Fault[] = [
   {
     name: 'promote',
     summary: 'leadership is handed to another member',
-    async strike({ admin, cluster, leader }) {
-      const next = cluster.members.find((one) => one.id === (leader.id % 3) + 1)!
-      await admin.request({ op: 'leader.transfer', to: next.id }, { deadlineMs: 30_000 })
-    },
+    strike: promote,
     mend: nothing,
   },
   {
@@ -61,6 +67,22 @@ export const faults: readonly Fault[] = [
     strike: ({ lab, leader }) => lab.killHelper(leader.name),
     lastsMs: AWAY_MS / 2,
     mend: nothing,
+  },
+  {
+    name: 'stall',
+    summary: `the leader stands still for ${STALL_MS} ms, and must keep the address`,
+    async strike({ cluster, leader, signal }) {
+      await cluster.kill(leader.name, 'SIGSTOP')
+      try {
+        await delay(STALL_MS, undefined, { signal })
+      } finally {
+        await cluster.kill(leader.name, 'SIGCONT')
+      }
+    },
+    lastsMs: STALL_MS,
+    keepsAddress: true,
+    // A leader that has stalled names no lease for half a minute, which would change the next trial.
+    mend: promote,
   },
   {
     name: 'freeze',

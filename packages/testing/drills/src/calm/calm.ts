@@ -2,10 +2,11 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Random } from '@tranca/tool'
+import { end } from '../address/drops.ts'
 import { buildRelease, releases } from '../earlier-build.ts'
 import { limits } from '../limits.ts'
 import { defineDrill } from '../runner.ts'
-import { end, type Price, Side } from './side.ts'
+import { type Price, Side } from './side.ts'
 
 const BETWEEN_MS = [500, 1_500] as const
 const LEADER_SHARE = 0.6

@@ -1,6 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { createInterface } from 'node:readline'
+import { watchDrops } from '../address/drops.ts'
 import { Lab } from '../address/lab.ts'
 import { openMembers } from '../address/members.ts'
 import { monotonicMs, Watcher } from '../address/watcher.ts'
@@ -55,8 +53,8 @@ export class Side {
       if (!(await lab.processesAt(name)).includes(pid!)) {
         throw new DrillError('CANNOT', `${name} does not run in the drill's own network namespace`)
       }
-      this.#countDrops(name)
     }
+    watchDrops(lab, this.#defer, () => this.#seen.addressDrops++)
     const watcher = new Watcher(lab, ports, checkout ? preloadOf(clientOf(checkout)) : [])
     this.#watcher = watcher
     this.#defer(() => watcher.close())
@@ -106,18 +104,4 @@ export class Side {
     )
     return Math.max(...answers.map(({ status }) => status.term))
   }
-
-  /** The kernel reports each removal, whoever has caused it. */
-  #countDrops(place: string): void {
-    const [program, ...args] = [...this.#lab.at(place), 'ip', '-o', 'monitor', 'address']
-    const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-    this.#defer(() => end(child))
-    createInterface({ input: child.stdout }).on('line', (line) => {
-      if (line.startsWith('Deleted') && line.includes(` ${this.#lab.address}/`)) this.#seen.addressDrops++
-    })
-  }
-}
-
-export async function end(child: ChildProcess): Promise<void> {
-  if (child.exitCode === null && child.signalCode === null && child.kill('SIGKILL')) await once(child, 'exit')
 }
