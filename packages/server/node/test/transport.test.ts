@@ -170,16 +170,23 @@ t.test('a stream that is full says when it is not', async (t) => {
   await all
 })
 
-await t.test("a member counts a knock of the address's helper before the helper gets its reply", async (t) => {
-  const logged: string[] = []
-  const logger = pino({}, { write: (line) => void logged.push(line) })
-  // A knock begins no handshake, so no certificate is needed.
-  const credentials = { options: {}, version: 0, refresh: () => ({ version: 0 }) }
-  for (const transport of [tcpTransport, tlsTransport(credentials as never, { mutual: true, logger })]) {
-    let knocks = 0
-    const listener = await transport.listen('127.0.0.1:0', () => undefined, () => knocks++)
-    t.teardown(() => listener.close())
-    t.equal(await new Promise((resolve) => knock(`127.0.0.1:${listener.port}`, () => resolve(knocks))), 1)
-  }
-  t.strictSame(logged, [])
-})
+await t.test(
+  "a member counts a knock of the address's helper before the helper gets its reply",
+  async (t) => {
+    const logged: string[] = []
+    const logger = pino({}, { write: (line) => void logged.push(line) })
+    // A knock begins no handshake, so no certificate is needed.
+    const credentials = { options: {}, version: 0, refresh: () => ({ version: 0 }) }
+    for (const transport of [tcpTransport, tlsTransport(credentials as never, { mutual: true, logger })]) {
+      let knocks = 0
+      const listener = await transport.listen(
+        '127.0.0.1:0',
+        () => undefined,
+        () => knocks++,
+      )
+      t.teardown(() => listener.close())
+      t.equal(await new Promise((resolve) => knock(`127.0.0.1:${listener.port}`, () => resolve(knocks))), 1)
+    }
+    t.strictSame(logged, [])
+  },
+)

@@ -538,13 +538,11 @@ export class AddressKeeper {
       if (member === this.#self || this.#heard.get(member)?.holds === false) return true
       return (this.#gone.get(member) ?? Number.NEGATIVE_INFINITY) >= atMs
     }
-    const reported = this.#before
-      .list()
-      .map((one) => ({
-        ...one,
-        leasedMs: this.#leases.latestMs(one.member),
-        shortMs: this.#shortLeases.latestMs(one.member),
-      }))
+    const reported = this.#before.list().map((one) => ({
+      ...one,
+      leasedMs: this.#leases.latestMs(one.member),
+      shortMs: this.#shortLeases.latestMs(one.member),
+    }))
     const own = [...this.#followed].map(([member, followed]) => ({ member, ...followed }))
     const unknown = {
       member: UNKNOWN,
