@@ -69,6 +69,14 @@ export const faults: readonly Fault[] = [
     mend: nothing,
   },
   {
+    name: 'freeze',
+    summary: 'the leader stands still (SIGSTOP), and goes on later',
+    strike: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGSTOP'),
+    lastsMs: AWAY_MS,
+    mend: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGCONT'),
+  },
+  // This fault comes after `freeze`, because followers that have seen a stall wait longer for a frozen leader.
+  {
     name: 'stall',
     summary: `the leader stands still for ${STALL_MS} ms, and must keep the address`,
     async strike({ cluster, leader, signal }) {
@@ -83,13 +91,6 @@ export const faults: readonly Fault[] = [
     keepsAddress: true,
     // A leader that has stalled names no lease for half a minute, which would change the next trial.
     mend: promote,
-  },
-  {
-    name: 'freeze',
-    summary: 'the leader stands still (SIGSTOP), and goes on later',
-    strike: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGSTOP'),
-    lastsMs: AWAY_MS,
-    mend: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGCONT'),
   },
   {
     name: 'cable',
