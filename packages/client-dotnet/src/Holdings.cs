@@ -26,12 +26,19 @@ namespace Tranca
         internal bool IsRepeated;
         /// <summary>True if another grant or call of the owner, for one of these names, has ended since this turn began.</summary>
         internal bool HasOutlivedRival;
+        /// <summary>The number of older calls of the same owner at the last check in <see cref="Holdings.CheckNested"/>.</summary>
+        internal int OlderCount = -1;
+        /// <summary>The number of checks in a row at which <see cref="OlderCount"/> has stayed the same.</summary>
+        internal int StillChecks;
         internal readonly TaskCompletionSource<bool> Begun = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     /// <summary>Everything that the objects of this client hold, by kind, owner and name; and the tasks that wait for their turn.</summary>
     internal sealed class Holdings
     {
+        /// <summary>The number of checks, one a second, after which a queue that has not moved is taken to be stuck.</summary>
+        private const int StillChecksMax = 3;
+
         private readonly Caller caller;
         private readonly Dictionary<Key, List<Holding>> table = new Dictionary<Key, List<Holding>>();
         private readonly Dictionary<string, List<Turn>> turns = new Dictionary<string, List<Turn>>();
@@ -229,12 +236,21 @@ namespace Tranca
             return turn;
         }
 
-        /// <summary>Lets a waiting call pass all other calls of its owner, sent or not, unless a grant of the owner blocks the call.</summary>
-        internal void BeginUnlessHeld(Turn turn)
+        /// <summary>
+        /// Begins the turn of a call whose task holds a lock, unless a grant of its owner blocks the call. A call that is sent early
+        /// keeps its order in the cluster, except toward a list of names that has not been sent. So it overtakes such a list only if
+        /// the owner's older calls stand still.
+        /// </summary>
+        internal void CheckNested(Turn turn)
         {
             lock (table)
             {
-                if (!HoldersOf(turn).Any()) turn.Begun.TrySetResult(true);
+                if (turn.Begun.Task.IsCompleted) return;
+                var older = turns[turn.Owner].TakeWhile(one => one != turn).ToList();
+                turn.StillChecks = older.Count == turn.OlderCount ? turn.StillChecks + 1 : 0;
+                turn.OlderCount = older.Count;
+                var isBehindList = older.Any(one => !one.Begun.Task.IsCompleted && one.Names.Count > 1 && one.Names.Overlaps(turn.Names));
+                if ((!isBehindList || turn.StillChecks >= StillChecksMax) && !HoldersOf(turn).Any()) turn.Begun.TrySetResult(true);
             }
         }
 

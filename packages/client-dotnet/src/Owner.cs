@@ -35,6 +35,9 @@ namespace Tranca
             Name = name;
         }
 
+        /// <summary>True for the owner of one <see cref="Connector"/> lock and its nested calls, which has no re-entrant locks.</summary>
+        internal bool IsOfOneTask { get; set; }
+
         /// <summary>For requests that any session may send.</summary>
         private ICaller AnySession => (ICaller)sessions ?? caller;
 
@@ -79,7 +82,8 @@ namespace Tranca
 
         /// <summary>
         /// Runs the work while it holds the lock. The request tells the cluster which task holds the lock, so the wait of
-        /// another task of this owner is not taken for a deadlock. A re-entrant lock needs feature level 9 for that.
+        /// another task of this owner is not taken for a deadlock. For a re-entrant lock, that needs feature level 9, and
+        /// holds until the wait has lasted for 10 seconds or has reached its time limit.
         /// </summary>
         public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {
@@ -133,7 +137,10 @@ namespace Tranca
             if (within.Length > 0) fields["within"] = new JArray(within);
             if (waitMs == 0) return fields;
             var inside = TaskLocks.Names(names.Length);
-            if (isScoped || inside.Length > 0) fields["inside"] = new JArray(inside);
+            if (!isScoped && inside.Length == 0) return fields;
+            fields["inside"] = new JArray(inside);
+            // The work under a re-entrant lock of this owner may be waiting for the calling task, as for the worker of a queue.
+            if (!IsOfOneTask) fields["unsure"] = true;
             return fields;
         }
 

@@ -116,7 +116,7 @@ namespace Tranca
                 cancellation.ThrowIfCancellationRequested();
                 if (!turn.Begun.Task.IsCompleted && stepMs == ms) throw holdings.Refusal("timeout", turn);
                 // The calls ahead may be waiting, through the cluster's queue, for a lock that this task holds.
-                if (holdsLocks) holdings.BeginUnlessHeld(turn);
+                if (holdsLocks) holdings.CheckNested(turn);
             }
             await turn.Begun.Task.ConfigureAwait(false);
         }

@@ -52,7 +52,7 @@ namespace Tranca
         internal bool DropHint(RefusedException refusal)
         {
             var field = (string)refusal.Problem["field"];
-            var isHint = Path == "/v1/ops/lock.acquire" ? field == "scoped" || field == "inside"
+            var isHint = Path == "/v1/ops/lock.acquire" ? field == "scoped" || field == "inside" || field == "unsure"
                 : Path.EndsWith("/rollback", StringComparison.Ordinal) ? field == "cause"
                 : field == "mode" && (Path == "/v1/ops/lock.release" || Path == "/v1/ops/lock.downgrade");
             var fields = isHint ? Json.Parse(Encoding.UTF8.GetString(Body)) : null;

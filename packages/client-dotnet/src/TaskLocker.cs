@@ -104,7 +104,7 @@ namespace Tranca
                 var shared = enclosing.SelectMany(block => block.Grants).Distinct().Where(grant => wanted.Any(grant.Held.Has)).ToList();
                 foreach (var grant in shared) grant.Users++;
                 var outer = enclosing.FirstOrDefault();
-                var owner = outer?.Owner ?? new Owner(sessions, Invariant($"{user} (task {++taskCount})").TrimStart(' '));
+                var owner = outer?.Owner ?? new Owner(sessions, Invariant($"{user} (task {++taskCount})").TrimStart(' ')) { IsOfOneTask = true };
                 return new Block { Outer = outer, Owner = owner, Grants = shared };
             }
         }

@@ -122,8 +122,12 @@ internal static class Web
         await UntilAsync(async () => await HoldersAsync("x") + await HoldersAsync("y") == 2);
         tasks.AddRange(new[] { hold(one, "y"), hold(two, "x") });
         await UntilAsync(async () => tasks.Any(task => task.IsCompleted) || await QueuedAsync("x") + await QueuedAsync("y") == 2);
+        // The cluster cannot tell this task from a worker for which the holder of y waits.
+        var brief = new LockOptions { Wait = TimeSpan.FromMilliseconds(50) };
+        var ofWorker = await CodeAsync(two.Owner("app").WithLockAsync(brief, held => Task.CompletedTask, CancellationToken.None, "x"));
         mayEnd.SetResult(true);
         Print("one lock for each task", await CodeAsync(Task.WhenAll(tasks)));
+        Print("a worker's time limit", ofWorker);
     }
 
     /// <summary>Ana's first task needs a free lock, for which her second task waits behind Bia's list, which waits for the first task.</summary>

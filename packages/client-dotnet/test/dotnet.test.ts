@@ -117,6 +117,7 @@ for (const { name, missing, compile } of compilers) {
         'exclusive inside shared: upgrade',
         'the work throws: argument ok',
         'one lock for each task: ok',
+        "a worker's time limit: deadlock",
         'a fixed order: ok',
         'no names, no session: True 0 True',
         'an outage: unreachable at once unreachable',

@@ -302,10 +302,18 @@ class Locks(Case):
                 await is_held[inner].wait()
                 await (await asyncio.create_task(connector.owner(outer).lock(inner))).release()
 
-        with mock.patch("tranca.owner.OVERDUE_MS", 20):
-            ends = await asyncio.wait_for(asyncio.gather(nest("a", "b"), nest("b", "a"), return_exceptions=True), PATIENCE_S)
+        ends = await asyncio.wait_for(asyncio.gather(nest("a", "b"), nest("b", "a"), return_exceptions=True), PATIENCE_S)
         self.assertEqual([end.code for end in ends if end is not None], ["deadlock"])
 
+    def test_a_deadlock_through_a_worker_thread_is_no_timeout(self) -> None:
+        threads, connector = self.threads(), self.blocking()
+        ana, bia = connector.owner("ana"), connector.owner("bia")
+        with ana.lock("a"), bia.lock("b"):
+            threads.submit(ana.lock, "b")
+            self.until_queued(connector, "b", 1)
+            self.assertEqual(threads.submit(bia.lock, "a", wait_ms=50).exception(PATIENCE_S).code, "deadlock")
+
+    @mock.patch("tranca._task_locks.WITHOUT_BLOCK_S", 0)
     def test_a_lock_without_a_block_belongs_to_all_threads_of_its_owner(self) -> None:
         threads, connector = self.threads(), self.blocking()
         ana, bia = connector.owner("ana"), connector.owner("bia")

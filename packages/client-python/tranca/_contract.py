@@ -240,6 +240,7 @@ OPERATIONS = {
             "within",
             "scoped",
             "inside",
+            "unsure",
         ),
         Row("token", "counts"),
     ),

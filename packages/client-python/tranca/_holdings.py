@@ -31,9 +31,8 @@ class Holding:
         self.token: int | None = None
         # A lock that re-entrant calls of its owner do not enter.
         self.is_alone = False
-        # Only for a re-entrant lock of a blocking call: its thread, and a future that is done when its `with` block has begun.
-        self.thread: object = None
-        self.entered: Future | None = None
+        # For a re-entrant lock of a blocking call, until its `with` block begins: its thread, and the monotonic time of the grant.
+        self.unentered: tuple[object, float] | None = None
         # When a reservation was asked for, and its seconds.
         self.lifetime: tuple[Moment, float] | None = None
 

@@ -87,8 +87,6 @@ class Session:
         self._jumped = (None, 0.0)
         self._before = before
         self._given_up = None
-        # True once a thread has kept a re-entrant lock without `with`: see `has_lock_without_block`.
-        self.has_locks_without_block = False
         # Only the session of a connector with `fail_fast` has a detector.
         self.outage: Optional[OutageDetector] = None
         # All below belongs to the session's thread.

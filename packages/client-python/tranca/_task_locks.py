@@ -10,7 +10,8 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, NamedTuple
 
 from ._holdings import Holding
-from ._steps import Future, Steps
+from ._real_time import time
+from ._steps import Future
 
 if TYPE_CHECKING:
     from ._session import Session
@@ -19,18 +20,14 @@ WITHIN_MAX = 64
 INSIDE_MAX = 1_000
 # The limit on the characters of all names of a request that has `inside`. With more, the request might not fit into a frame.
 NAMES_LENGTH_MAX = 160_000
-# The time that a thread gets between the return of `lock` and the start of its `with` block.
-ENTER_S = 0.1
-# The wait after which a task that was started inside a block counts as a part of that block. The cluster has the same limit.
-OVERDUE_MS = 10_000
+# The time after which a thread's lock whose `with` block has not begun counts as a lock without a block.
+WITHOUT_BLOCK_S = 1.0
 
 
 class _Taken(NamedTuple):
     task: object
     owner: str
     holding: Holding
-    # True for a lock that `async with` has asked for. The cluster counts a request as within it only if the request names it.
-    is_scoped: bool
 
 
 # True while `async with` awaits a call, whose result is then certainly used as a block.
@@ -45,19 +42,17 @@ _plain: dict[Holding, str] = {}
 
 def remember(task: object, owner: str, holding: Holding, is_block: bool) -> None:
     """Records that the task has got a lock that is not re-entrant."""
-    is_async = not isinstance(task, int)
-    _name(_Taken(task, owner, holding, is_async and is_block))
-    if is_async and not is_block:
+    _name(_Taken(task, owner, holding))
+    if not isinstance(task, int) and not is_block:
         _plain[holding] = owner
         holding.end.listen(lambda: _plain.pop(holding, None))
 
 
 def enter(task: object, holding: Holding, names: list[str]) -> None:
     """The task begins the block of the lock, so it is the holder."""
-    if holding.entered is not None:
-        holding.entered.settle()
+    holding.unentered = None
     if (owner := _plain.pop(holding, None)) is not None:
-        _name(_Taken(task, owner, holding, False))
+        _name(_Taken(task, owner, holding))
     enter_block(holding.end, names)
 
 
@@ -77,30 +72,21 @@ def within_of(task: object, owner: str, is_of_task: bool) -> list[int | None] | 
     return None if around or owner in list(_plain.values()) else []
 
 
-def inherited_of(task: object, owner: str) -> list[int | None]:
-    """Returns the tokens of the locks in whose `async with` blocks this task of asyncio was started, and that are still held."""
-    around = [one for one in _taken.get() if one.owner == owner and not one.holding.end.is_done]
-    return [one.holding.token for one in around if one.is_scoped and one.task != task]
-
-
 def inside_of(wanted: list[str]) -> list[str] | None:
     """Returns the field `inside` of a request for the `wanted` names, or None if the request has no space for the field."""
     inside = list(dict.fromkeys(name for end, names in _blocks.get() if not end.is_done for name in names))[-INSIDE_MAX:]
     return inside if sum(map(len, [*wanted, *inside])) <= NAMES_LENGTH_MAX else None
 
 
-def has_lock_without_block(session: Session, owner: str, thread: object) -> Steps[bool]:
+def has_lock_without_block(session: Session, owner: str, thread: object) -> bool:
     """Returns True if a thread has taken a re-entrant lock for the owner without `with`. Any thread may continue the work under such a
     lock, so no request of the owner can say inside which locks it waits."""
     for holding in session._holdings.of_owner(owner):
-        entered = holding.entered
-        if entered is None or entered.is_done or holding.end.is_done:
+        if (unentered := holding.unentered) is None or holding.end.is_done:
             continue
-        # The other thread may be about to enter its block. A program that also takes locks without `with` waits only once.
-        if holding.thread != thread and not session.has_locks_without_block:
-            yield entered, ENTER_S
-        if not entered.is_done:
-            session.has_locks_without_block = True
+        taker, since = unentered
+        # Another thread that has just got its lock may be about to enter the block.
+        if taker == thread or time.monotonic() - since >= WITHOUT_BLOCK_S:
             return True
     return False
 

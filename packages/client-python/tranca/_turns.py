@@ -18,6 +18,8 @@ from .errors import Refused
 REENTRANT, ALONE, CHAIN = "reentrant", "alone", "chain"
 # The interval at which a waiting call that holds other locks checks whether it may pass the calls ahead of it.
 PASS_S = 1.0
+# The number of such checks after which a queue that has not moved is taken to be stuck.
+STILL_CHECKS_MAX = 3
 OWN_LOCK = ": the same owner holds or awaits this lock, in this task or another, and one of the calls is not re-entrant"
 
 
@@ -33,6 +35,8 @@ class Turns:
         self._next_deadline = math.inf
         # The time of the next check of each call that holds other locks, with the earliest first.
         self._checks: dict[Pending, float] = {}
+        # For each such call: the number of older calls of its owner, and the number of checks at which that has stayed the same.
+        self._progress: dict[Pending, tuple[int, int]] = {}
 
     def add(self, pending: Pending) -> None:
         """A request that is added again keeps its place and its deadline."""
@@ -55,6 +59,7 @@ class Turns:
             return
         self._lists.discard(pending)
         self._checks.pop(pending, None)
+        self._progress.pop(pending, None)
         for key in dict.fromkeys(lock_keys(pending.fields)):
             del self._queues[key][pending]
             if not self._queues[key]:
@@ -123,12 +128,23 @@ class Turns:
         """Returns the calls that hold other locks, and after `PASS_S` still wait only for calls ahead of them. Those calls may wait
         in the cluster for one of these other locks."""
         for pending in list(takewhile(lambda one: self._checks[one] <= now, self._checks)):
-            if pending.identity is None and self._holders(pending):
+            if pending.identity is None and (self._stays_behind_list(pending) or self._holders(pending)):
                 self._check_later(pending)
                 continue
             del self._checks[pending]
             if pending.identity is None:
                 yield pending
+
+    def _stays_behind_list(self, pending: Pending) -> bool:
+        """Counts one check of the call. A call that is sent early keeps its order in the cluster, except toward a list of names that
+        has not been sent. So it stays behind such a list until no older call of its owner has ended for `STILL_CHECKS_MAX` checks."""
+        older = [one for one in takewhile(lambda one: one is not pending, self._deadlines) if one.fields["owner"] == pending.fields["owner"]]
+        older_count, still_checks = self._progress.get(pending, (-1, 0))
+        still_checks = still_checks + 1 if older_count == len(older) else 0
+        self._progress[pending] = (len(older), still_checks)
+        keys = set(lock_keys(pending.fields))
+        lists = (one for one in older if one.identity is None and one in self._lists)
+        return still_checks < STILL_CHECKS_MAX and any(not keys.isdisjoint(lock_keys(one.fields)) for one in lists)
 
     def _check_later(self, pending: Pending) -> None:
         self._checks.pop(pending, None)

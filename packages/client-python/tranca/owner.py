@@ -7,10 +7,11 @@ from collections.abc import Callable, Iterable
 from typing import Any, Optional, Union
 
 from ._holdings import Holding
-from ._steps import BLOCKING, Block, Future, Steps, call
-from ._task_locks import OVERDUE_MS, has_lock_without_block, inherited_of, inside_of, is_entering, remember, within_of
+from ._real_time import time
+from ._steps import BLOCKING, Block, Steps, call
+from ._task_locks import has_lock_without_block, inside_of, is_entering, remember, within_of
 from ._turns import ALONE, CHAIN, REENTRANT
-from .errors import Closed, Refused
+from .errors import Closed
 from .held import Chain, Code, EmptyLock, Grant, Held, Lock, Number, Permits
 from .sequence import Sequence
 
@@ -79,25 +80,20 @@ class Owner(Block):
         task, is_of_task = self._runner.caller(), form in (ALONE, CHAIN)
         # A blocking call cannot see whether `with` follows, so each of its locks counts as that of its thread at first.
         is_thread, is_block = isinstance(task, int), form == CHAIN or is_entering.get()
-        hints = {"ofTask": is_of_task or None, "scoped": is_thread or is_block or None}
+        # A task of asyncio may wait for its children, which `within` cannot express. So its lock with `ofTask` is not scoped.
+        hints = {"ofTask": is_of_task or None, "scoped": is_thread or (is_block and not is_of_task) or None}
         hints["within"] = within_of(task, self.name, is_of_task)
         session = yield from self._live()
-        if form is not None and wait_ms and not (yield from has_lock_without_block(session, self.name, task)):
+        if form is not None and wait_ms and not has_lock_without_block(session, self.name, task):
             inside = inside_of(names)
-            hints["inside"] = inside if inside or hints["scoped"] else None
-        # The block that started this task may not wait for it. So the request names that block only after a long wait.
-        is_child = form is not None and not is_thread and isinstance(wait_ms, int) and wait_ms == WAIT_FOREVER and inherited_of(task, self.name)
-        try:
-            lock = yield from self._request_lock(session, names, mode, OVERDUE_MS if is_child else wait_ms, priority, form, hints)
-        except Refused as refusal:
-            if not is_child or refusal.code != "timeout":
-                raise
-            hints["within"] = [*(hints["within"] or ()), *inherited_of(task, self.name)] or None
-            lock = yield from self._request_lock(session, names, mode, wait_ms, priority, form, hints)
+            if inside is not None and (inside or is_thread or is_block):
+                # A block of this owner may be waiting for the calling thread or task, as for a worker of a pool.
+                hints.update(inside=inside, unsure=True)
+        lock = yield from self._request_lock(session, names, mode, wait_ms, priority, form, hints)
         if is_of_task:
             remember(task, self.name, lock._holding, is_block)
         elif is_thread:
-            lock._holding.thread, lock._holding.entered = task, Future()
+            lock._holding.unentered = (task, time.monotonic())
         return lock
 
     def _lock_for_block(self, names: list[str], mode: str, wait_ms: float, priority: int, within: list[int]) -> Steps[Lock]:

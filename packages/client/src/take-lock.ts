@@ -150,7 +150,7 @@ async function waitForTurn(
   const overdue = clock.setTimer(() => lockQueue.markOverdue(place), overdueMs)
   const tryToOvertake = () => {
     overtaking = clock.setTimer(tryToOvertake, overtakeEveryMs)
-    lockQueue.overtakeIfUnheld(place)
+    lockQueue.checkNested(place)
   }
   let overtaking = holdsLock ? clock.setTimer(tryToOvertake, overtakeEveryMs) : undefined
   try {

@@ -12,6 +12,9 @@ import type { Granted } from './holding.ts'
  */
 export type LockForm = 'reentrant' | 'alone' | 'chain'
 
+/** The number of checks, one a second, after which a queue that has not moved is taken to be stuck. */
+const stillChecksMax = 3
+
 type GrantOf = (owner: string, name: string) => Granted | undefined
 
 /**
@@ -38,6 +41,10 @@ export interface LockQueueEntry {
    * there, so names that become free one by one cost only one pass in total.
    */
   at: number
+  /** The number of older calls of the same owner at the last `checkNested`. */
+  olderCount?: number
+  /** The number of checks in a row at which `olderCount` has stayed the same. */
+  stillChecks: number
   waiting?: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined
 }
 
@@ -72,7 +79,7 @@ export class LockQueue {
   enter(owner: string, names: readonly string[], form: LockForm, within: readonly number[]): LockQueueEntry {
     if (this.#end !== undefined) throw this.#end.error
     if (this.#places.size >= this.#sizeMax) throw new QueueFullError('lock.acquire', this.#sizeMax)
-    const place: LockQueueEntry = { owner, names, form, within, at: 0 }
+    const place: LockQueueEntry = { owner, names, form, within, at: 0, stillChecks: 0 }
     if (names.length > 1) this.#multiNameCallCount++
     this.#places.add(place)
     for (const name of names) {
@@ -140,9 +147,28 @@ export class LockQueue {
     this.#changed(place.owner)
   }
 
-  /** Lets a waiting lock call overtake the calls ahead of it, unless a lock that its owner holds blocks the call. */
-  overtakeIfUnheld(place: LockQueueEntry): void {
-    if (place.names.every((name) => this.#holder(place, name) === undefined)) wake(place)
+  /**
+   * Checks whether a waiting call whose task holds a lock may be sent, and wakes it if so. Call this once a second.
+   *
+   * The calls ahead may wait in the cluster for that lock, and only the cluster can see that. A call that is sent early
+   * keeps its order there, except toward a list of names that has not been sent. So it overtakes such a list only if no
+   * older call of its owner has ended for `stillChecksMax` checks.
+   */
+  checkNested(place: LockQueueEntry): void {
+    const older: LockQueueEntry[] = []
+    for (const other of this.#places) {
+      if (other === place) break
+      if (other.owner === place.owner) older.push(other)
+    }
+    place.stillChecks = older.length === place.olderCount ? place.stillChecks + 1 : 0
+    place.olderCount = older.length
+    if (place.names.some((name) => this.#holder(place, name) !== undefined)) return
+    const names = new Set(place.names)
+    const isBehindList = older.some(
+      (other) =>
+        other.waiting !== undefined && other.names.length > 1 && other.names.some((name) => names.has(name)),
+    )
+    if (!isBehindList || place.stillChecks >= stillChecksMax) wake(place)
   }
 
   leave(place: LockQueueEntry): void {

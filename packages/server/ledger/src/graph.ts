@@ -549,12 +549,12 @@ export abstract class Waiter implements Row, Timed {
   /**
    * The cluster time at which the wait times out, or Infinity if it has no timer. A wait without a time limit may also
    * have a deadline. It does not end then, but is searched for deadlocks again with a stricter rule (see
-   * `wait/overdue.ts`). While `laterMs` is set, this is the time of the next check for idle locks instead.
+   * `wait/overdue.ts`). While `laterMs` is set, this is the time of the next periodic check instead.
    */
   deadlineMs: number
   /**
-   * The waiting request's real deadline while `deadlineMs` is the time of a check for idle locks, and otherwise
-   * undefined. See `wait/idle-locks.ts`.
+   * The waiting request's real deadline while `deadlineMs` is the time of a periodic check, and otherwise
+   * undefined. See `wait/checks.ts`.
    */
   laterMs: number | undefined = undefined
   /**
@@ -574,6 +574,8 @@ export abstract class Waiter implements Row, Timed {
   readonly within: readonly number[]
   /** The names of the locks that the requesting task holds while this request waits, or undefined if they are unknown. */
   readonly inside: ReadonlySet<string> | undefined
+  /** True if the holder of a re-entrant lock that `inside` omits may be waiting for this request. See `wait/overdue.ts`. */
+  readonly isUnsure: boolean
   readonly claims: Claim[] = []
   previousOfOwner: Waiter | undefined = undefined
   nextOfOwner: Waiter | undefined = undefined
@@ -610,8 +612,14 @@ export abstract class Waiter implements Row, Timed {
     this.sinceMs = fields.sinceMs
     this.within = fields.within ?? NO_TOKENS
     this.inside = fields.inside && (fields.inside.length === 0 ? NO_NAMES : new Set(fields.inside))
+    this.isUnsure = fields.unsure === true
     this.body = fields.body ?? 0
     this.request = fields.request ?? ''
+  }
+
+  /** True if `inside` has all locks whose holders wait for this request. */
+  get knowsItsLocks(): boolean {
+    return this.inside !== undefined && !this.isUnsure
   }
 
   /**
@@ -691,6 +699,7 @@ export abstract class Waiter implements Row, Timed {
       ...(this.request !== '' && { request: this.request }),
       ...(this.within.length > 0 && { within: this.within }),
       ...(this.inside && { inside: [...this.inside] }),
+      ...(this.isUnsure && { unsure: true }),
       ...(this.laterMs !== undefined && { laterMs: Number.isFinite(this.laterMs) ? this.laterMs : -1 }),
       ...(this.isOverdue && { overdue: true }),
       ...(this.isPassing && { passing: true }),
@@ -719,6 +728,7 @@ export type WaiterFields = {
   readonly sinceMs: number
   readonly within?: readonly number[] | undefined
   readonly inside?: readonly string[] | undefined
+  readonly unsure?: boolean | undefined
   /**
    * The hash of the request, given when a waiting request is restored from its row. A new request gets its hash later,
    * once it is certain that the request waits.

@@ -49,23 +49,72 @@ t.test('a wait for a license counts for every re-entrant lock of its owner', asy
   t.equal(outcome(b.lock('u', 'X', -1)), 'deadlock')
 })
 
-t.test('only a task that holds a lock overtakes the queue of an idle lock', async (t) => {
-  for (const [level, inside, expected] of [
-    [8, ['M'], 'waits'],
-    [9, [], 'waits'],
-    [9, ['M'], 'ok'],
+t.test(
+  'a task overtakes a list that waits for its lock of another owner, and no other task does',
+  async (t) => {
+    for (const [level, inside, expected] of [
+      [8, ['A'], 'waits'],
+      [9, [], 'waits'],
+      [9, ['M'], 'waits'],
+      [9, ['A'], 'ok'],
+    ] as const) {
+      const world = new World({}, level)
+      const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
+      granted(a.do(block(['A'])))
+      b.do(block(['A', 'B']))
+      c.do(block(['B'], [...inside]))
+      world.failOver()
+      for (let second = 0; second < (expected === 'ok' ? 2 : 15); second++) world.pass(1_000)
+      t.equal(outcome(world.answerOf(c, c.id)), expected, `level ${level}, inside [${inside}]`)
+    }
+  },
+)
+
+t.test('a task overtakes a list that has waited for 3 s for one holder of the same session', async (t) => {
+  const world = new World({}, 9)
+  const [a, b] = [world.open('a'), world.open('b')]
+  granted(a.do(block(['A'], [], { owner: 'ana' })))
+  b.do(block(['A', 'B']))
+  a.do(block(['B'], ['M']))
+  world.pass(2_000)
+  t.equal(outcome(world.answerOf(a, a.id)), 'waits')
+  world.failOver()
+  world.pass(2_000)
+  t.equal(outcome(world.answerOf(a, a.id)), 'ok')
+})
+
+t.test('a cycle through unsure requests is a deadlock after 10 s, or at an earlier time limit', async (t) => {
+  for (const [level, unsure, waitMs, endMs, expected] of [
+    [9, true, -1, 11_000, 'deadlock'],
+    [9, true, 60_000, 11_000, 'deadlock'],
+    [9, true, 3_000, 3_000, 'deadlock'],
+    [9, false, 3_000, 3_000, 'timeout'],
+    [9, false, -1, 15_000, 'waits'],
   ] as const) {
     const world = new World({}, level)
-    const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
-    granted(a.do(block(['A'])))
-    b.do(block(['A', 'B']))
-    c.do(block(['B'], [...inside]))
-    world.pass(1_000)
-    t.equal(outcome(world.answerOf(c, c.id)), 'waits')
+    const [a, b] = [world.open('a'), world.open('b')]
+    granted(a.do(block(['X'])))
+    granted(b.do(block(['Y'])))
+    a.do(block(['Y'], [], { unsure }))
+    b.do(block(['X'], [], { unsure, waitMs }))
+    world.pass(2_000)
+    t.equal(outcome(world.answerOf(b, b.id)), 'waits')
     world.failOver()
-    world.pass(1_000)
-    t.equal(outcome(world.answerOf(c, c.id)), expected)
+    world.pass(endMs - 2_000)
+    const ends = [a, b].map((client) => outcome(world.answerOf(client, client.id)))
+    t.strictSame(ends, ['waits', expected], `unsure: ${unsure}, waitMs: ${waitMs}`)
   }
+})
+
+t.test('a request that knows its locks is never the victim of an assumed cycle', async (t) => {
+  const world = new World({}, 9)
+  const [a, b] = [world.open('a'), world.open('b')]
+  granted(a.do(block(['X'])))
+  granted(b.do(block(['Y'])))
+  a.do(block(['Y'], [], { unsure: true }))
+  b.do(block(['X'], ['Y']))
+  world.pass(11_000)
+  t.strictSame([outcome(world.answerOf(a, a.id)), outcome(world.answerOf(b, b.id))], ['deadlock', 'waits'])
 })
 
 t.test('a nested reader stays behind a writer, and times out at its own limit', async (t) => {

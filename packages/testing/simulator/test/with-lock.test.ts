@@ -150,3 +150,28 @@ await t.test('a task that nests the locks of two owners passes a list that waits
   )
   t.strictSame(ends, ['ok', 'ok'])
 })
+
+await t.test(
+  'a list keeps its place among busy nested calls, in the cluster and in the client',
+  async (t) => {
+    const { tranca, after, codes } = await start(t)
+    const ana = tranca.owner('ana')
+    for (const withLock of [
+      (names: string[], work: () => unknown) => tranca.withLock(names, work),
+      (names: string[], work: () => unknown) => ana.withLock(names, work, alone),
+    ]) {
+      const served: string[] = []
+      const busy = [0, 1, 2, 3, 4].map((at) =>
+        after(100 * at, () => withLock(['X'], () => after(2_500, nothing))),
+      )
+      const list = after(600, () => withLock(['X', 'Y'], () => served.push('list')))
+      const nested = [0, 1, 2].map((at) =>
+        after(1_000 + 3_000 * at, () =>
+          withLock([`A${at}`], () => withLock(['Y'], () => served.push(`nested ${at}`))),
+        ),
+      )
+      t.strictSame(new Set(await codes(...busy, list, ...nested)), new Set(['ok']))
+      t.strictSame(served, ['list', 'nested 0', 'nested 1', 'nested 2'])
+    }
+  },
+)

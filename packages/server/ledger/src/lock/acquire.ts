@@ -16,8 +16,8 @@ import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from 
 import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
+import { planCheck } from '../wait/checks.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
-import { IDLE_CHECK_MS, planIdleCheck } from '../wait/idle-locks.ts'
 import { mayHoldUnlistedLock, OVERDUE_MS } from '../wait/overdue.ts'
 import { reportRefused, reportWaitEnded } from './contention.ts'
 import { checkLineCount, countsOfLines, type LockLine, type Merged, mergeLines } from './lines.ts'
@@ -217,11 +217,11 @@ function wait(
     deadlineMs: timerMs < 0 ? Number.POSITIVE_INFINITY : core.timeMs + timerMs,
     sinceMs: core.wallMs,
     within: knowsTasks ? request.within : undefined,
-    inside: core.level >= INSIDE_LEVEL ? request.inside : undefined,
+    ...(core.level >= INSIDE_LEVEL && { inside: request.inside, unsure: request.unsure }),
   }
   const waiter = new LockWaiter(locks, owner, fields, { belonging: belongingOf(locks, request), places })
   waiter.addClaims(wanted)
-  planIdleCheck(waiter, core.timeMs + IDLE_CHECK_MS)
+  planCheck(waiter, core.timeMs)
   core.emit('lock.queued', session.namespace, wanted[0]!.name, session.id, request.owner)
   locks.waiters.start(waiter)
 }

@@ -2,6 +2,7 @@ import { type Claim, type Owner, ResourceHold, type Waiter, waitersOf } from '..
 import { nameOf } from '../names.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 import { KnotSearch } from './knot.ts'
+import { type KeepRule, knownKeeps } from './overdue.ts'
 
 /**
  * Searches for a deadlock: a cycle of waiting requests. A request waits for the owners whose holds block it, and so for
@@ -25,6 +26,7 @@ export class DeadlockSearch {
   readonly #knots: KnotSearch
   #searchId = 0
   #steps = 0
+  #keeps = knownKeeps
   /**
    * The cost of following one edge of the waiting request that the deadlock search is visiting. It is counted against
    * the search's step limit.
@@ -61,8 +63,9 @@ export class DeadlockSearch {
    * Finds a deadlock cycle through the waiting request `from`, or through any waiting request of the owner if `from` is
    * undefined.
    */
-  find(owner: Owner, from: Waiter | undefined): Cycle | undefined {
+  find(owner: Owner, from: Waiter | undefined, keeps: KeepRule): Cycle | undefined {
     this.#steps = 0
+    this.#keeps = keeps
     const starts = from === undefined ? waitersOf(owner) : [from]
     const { cycle, hasChoice } = this.#round(owner, starts)
     if (cycle !== undefined) return cycle
@@ -79,7 +82,7 @@ export class DeadlockSearch {
         if (late !== undefined) return late
       }
     }
-    return hasChoice ? this.#knots.find(owner, from) : undefined
+    return hasChoice ? this.#knots.find(owner, from, keeps) : undefined
   }
 
   #round(owner: Owner, starts: readonly Waiter[]): Round {
@@ -101,13 +104,13 @@ export class DeadlockSearch {
           if (this.#countStepAndCheckLimit()) return undefined
           if (!claim.isBlockedBy(hold)) continue
           const closes =
-            start === undefined ? hold.owner === owner && isOfWholeOwner(hold) : hold.isKeptBy(start)
-          if (closes) return buildCycle(claim)
+            start === undefined ? hold.owner === owner && isOfWholeOwner(hold) : this.#keeps(hold, start)
+          if (closes) return buildCycle(claim, this.#keeps)
           this.#addKeepersOf(hold, claim)
         }
         for (const { waiter } of claim.ahead()) {
           if (this.#countStepAndCheckLimit()) return undefined
-          if (waiter === start) return buildCycle(claim)
+          if (waiter === start) return buildCycle(claim, this.#keeps)
           this.#add(waiter, claim)
         }
       }
@@ -122,7 +125,7 @@ export class DeadlockSearch {
 
   #addKeepersOf(hold: ResourceHold, from: Claim): void {
     for (let waiter = hold.owner.firstWaiter; waiter !== undefined; waiter = waiter.nextOfOwner) {
-      if (hold.isKeptBy(waiter)) this.#add(waiter, from)
+      if (this.#keeps(hold, waiter)) this.#add(waiter, from)
       this.#steps += this.#weight
     }
   }
@@ -160,7 +163,7 @@ function hasWaiterBehind({ claims }: Waiter): boolean {
  * Builds the deadlock cycle that the search has found, by following the path back from the waiting request that closes
  * the cycle to the first request.
  */
-function buildCycle(last: Claim): Cycle {
+function buildCycle(last: Claim, keeps: KeepRule): Cycle {
   const claims: Claim[] = []
   const members: CycleMember[] = []
   for (let claim: Claim | undefined = last; claim !== undefined; claim = claim.waiter.cameFrom) {
@@ -170,11 +173,11 @@ function buildCycle(last: Claim): Cycle {
   }
   claims.reverse()
   const waiters = claims.map(({ waiter }) => waiter)
-  const isBehind = claims.map((claim, at) => !isHeldUpBy(claim, waiters[(at + 1) % waiters.length]!))
+  const isBehind = claims.map((claim, at) => !isHeldUpBy(claim, waiters[(at + 1) % waiters.length]!, keeps))
   return cycleOf(waiters, members.reverse(), isBehind)
 }
 
-function isHeldUpBy(claim: Claim, keeper: Waiter): boolean {
+function isHeldUpBy(claim: Claim, keeper: Waiter, keeps: KeepRule): boolean {
   const hold = claim.resource.holdOf(keeper.owner)
-  return hold !== undefined && claim.isBlockedBy(hold) && hold.isKeptBy(keeper)
+  return hold !== undefined && claim.isBlockedBy(hold) && keeps(hold, keeper)
 }

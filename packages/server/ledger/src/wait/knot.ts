@@ -1,6 +1,7 @@
 import { type Claim, type Owner, type ResourceHold, type Waiter, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
+import { type KeepRule, knownKeeps } from './overdue.ts'
 
 /**
  * Searches for a deadlock in which some requests wait for a license unit, which any of several owners could release.
@@ -20,6 +21,7 @@ import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 export class KnotSearch {
   readonly #stepsMax: number
   #steps = 0
+  #keeps = knownKeeps
   /**
    * The cost of checking one blocker of the waiting request that the deadlock search is visiting. It is counted against
    * the search's step limit.
@@ -34,8 +36,9 @@ export class KnotSearch {
    * Finds a deadlock cycle that leads back to something the owner holds. It starts at the request `from`, or at all
    * waiting requests of the owner if `from` is undefined.
    */
-  find(owner: Owner, from: Waiter | undefined): Cycle | undefined {
+  find(owner: Owner, from: Waiter | undefined, keeps: KeepRule): Cycle | undefined {
     this.#steps = 0
+    this.#keeps = keeps
     const starts = from === undefined ? waitersOf(owner) : [from]
     const stuck = this.#gather(starts)
     this.#reduce(stuck)
@@ -46,7 +49,7 @@ export class KnotSearch {
     const found = new Set(starts)
     for (const waiter of found) {
       for (const obstacle of this.#obstacles(waiter, undefined)) {
-        for (const each of nextOf(obstacle)) found.add(each)
+        for (const each of nextOf(obstacle, this.#keeps)) found.add(each)
       }
     }
     return found
@@ -66,9 +69,9 @@ export class KnotSearch {
       for (const obstacle of this.#obstacles(waiter, stuck)) {
         const step = { waiter, obstacle }
         const { ahead, hold } = obstacle
-        const isKept = hold === undefined || starts.every((start) => hold.isKeptBy(start))
+        const isKept = hold === undefined || starts.every((start) => this.#keeps(hold, start))
         if (ahead === undefined && obstacle.owner === owner && isKept) return buildCycle(step, cameFrom)
-        for (const each of nextOf(obstacle)) {
+        for (const each of nextOf(obstacle, this.#keeps)) {
           if (stuck.has(each) && !cameFrom.has(each)) cameFrom.set(each, step)
         }
       }
@@ -99,7 +102,7 @@ export class KnotSearch {
     const name = nameOf(claim.resource.key)
     for (let hold = claim.resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
       const { owner } = hold
-      if (!this.#isAnyStuck(keepersOf(hold), isStuck) || !claim.isBlockedBy(hold)) continue
+      if (!this.#isAnyStuck(keepersOf(hold, this.#keeps), isStuck) || !claim.isBlockedBy(hold)) continue
       found.push({ owner, hold, ahead: undefined, name, product: undefined })
     }
     for (const { waiter: ahead } of claim.ahead()) {
@@ -144,17 +147,17 @@ function nonLicenseWaitersOf(owner: Owner): Waiter[] {
   return waitersOf(owner).filter(({ hasChoice }) => !hasChoice)
 }
 
-function keepersOf(hold: ResourceHold): Waiter[] {
-  return waitersOf(hold.owner).filter((waiter) => hold.isKeptBy(waiter))
+function keepersOf(hold: ResourceHold, keeps: KeepRule): Waiter[] {
+  return waitersOf(hold.owner).filter((waiter) => keeps(hold, waiter))
 }
 
 /**
  * Returns the waiting requests that must end before this blocker (a hold, a license unit or an earlier request) can go
  * away.
  */
-function nextOf({ owner, ahead, hold }: Obstacle): Waiter[] {
+function nextOf({ owner, ahead, hold }: Obstacle, keeps: KeepRule): Waiter[] {
   if (ahead !== undefined) return [ahead]
-  return hold === undefined ? nonLicenseWaitersOf(owner) : keepersOf(hold)
+  return hold === undefined ? nonLicenseWaitersOf(owner) : keepersOf(hold, keeps)
 }
 
 function buildCycle(last: Step, cameFrom: ReadonlyMap<Waiter, Step | undefined>): Cycle {

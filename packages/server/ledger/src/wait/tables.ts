@@ -22,7 +22,8 @@ const shape = rowOf({
   request: optional(text),
   within: optional(list(count)),
   inside: optional(list(text)),
-  /** The waiting request's real deadline while its timer is set for a check for idle locks, or -1 if it has none. */
+  unsure: optional(flag),
+  /** The waiting request's real deadline while its timer is set for a periodic check, or -1 if it has none. */
   laterMs: optional(ms),
   overdue: optional(flag),
   passing: optional(flag),

@@ -2,14 +2,16 @@ import { strict as assert } from 'node:assert'
 import type { Core } from '../core.ts'
 import type { Owner, Resource, Session, Waiter, WaitQueue } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { PASSING_LEVEL } from '../levels.ts'
+import { INSIDE_LEVEL, PASSING_LEVEL } from '../levels.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import { StoredAnswer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
 import { Candidates } from './candidates.ts'
+import { planCheck } from './checks.ts'
 import { DeadlockSearch } from './deadlock.ts'
-import { planIdleCheck, waitsForIdleLocks } from './idle-locks.ts'
+import { isBehindOwnTask } from './hidden-waits.ts'
+import { assumedKeeps, hasLasted, type KeepRule, knownKeeps, OVERDUE_MS } from './overdue.ts'
 import { Passers, withEarlierOwnWaiters } from './passers.ts'
 
 /**
@@ -124,27 +126,53 @@ export class Waiters {
   }
 
   timeout(waiter: Waiter): void {
-    if (waiter.laterMs !== undefined) this.#checkIdleLocks(waiter, waiter.laterMs)
+    if (waiter.laterMs !== undefined) this.#check(waiter, waiter.laterMs)
     else if (waiter.waitMs < 0) this.#markOverdue(waiter)
-    else this.refuse(waiter, this.#isBlockedByHardlock(waiter) ? refuse('noHardlock') : waiter.timeout())
+    else this.#endAtTimeLimit(waiter)
+  }
+
+  #endAtTimeLimit(waiter: Waiter): void {
+    if (this.#core.level >= INSIDE_LEVEL)
+      this.#breakAssumedCycles(
+        waiter,
+        assumedKeeps(() => true),
+        true,
+      )
+    if (waiter.gone) return
+    this.refuse(waiter, this.#isBlockedByHardlock(waiter) ? refuse('noHardlock') : waiter.timeout())
   }
 
   #markOverdue(waiter: Waiter): void {
     waiter.isOverdue = true
-    this.#waitUntil(waiter, Number.POSITIVE_INFINITY)
+    this.#check(waiter, Number.POSITIVE_INFINITY)
     this.#breakCycles(waiter.owner, waiter)
   }
 
-  #checkIdleLocks(waiter: Waiter, deadlineMs: number): void {
+  #check(waiter: Waiter, deadlineMs: number): void {
     this.#waitUntil(waiter, deadlineMs)
-    if (waitsForIdleLocks(waiter)) this.#letPass(waiter)
+    if (!waiter.isPassing && isBehindOwnTask(waiter, this.#core)) this.#letPass(waiter)
+    const isLate = ({ sinceMs }: { readonly sinceMs: number }) =>
+      hasLasted(OVERDUE_MS, sinceMs, this.#core.wallMs)
+    if (waiter.isUnsure && isLate(waiter)) this.#breakAssumedCycles(waiter, assumedKeeps(isLate), false)
+  }
+
+  /**
+   * Resolves the cycles through a request that exist only by an assumption about `unsure` requests. They never cause
+   * the refusal of a request whose client knows all locks of its task.
+   *
+   * @param isEnding true if the request's time limit is over. It is then the victim, so that no second request fails.
+   */
+  #breakAssumedCycles(waiter: Waiter, keeps: KeepRule, isEnding: boolean): void {
+    if (waiter.knowsItsLocks || !this.#search.canClose(waiter.owner)) return
+    const choose = (victim: Waiter) => (isEnding || victim.knowsItsLocks ? waiter : victim)
+    this.#breakCycles(waiter.owner, waiter, keeps, choose)
   }
 
   /** Gives a waiting request whose timer has fired its next deadline, and sets the timer again if necessary. */
   #waitUntil(waiter: Waiter, deadlineMs: number): void {
     waiter.deadlineMs = deadlineMs
     waiter.laterMs = undefined
-    planIdleCheck(waiter, this.#core.timeMs)
+    planCheck(waiter, this.#core.timeMs)
     if (Number.isFinite(waiter.deadlineMs)) this.#core.timers.set(waiter)
     this.#core.rows.mark(waiter)
   }
@@ -294,12 +322,18 @@ export class Waiters {
    * each cycle, either one request is allowed to overtake its queues, or one victim is refused so that the others can
    * continue.
    */
-  #breakCycles(owner: Owner, waiter: Waiter | undefined): void {
+  #breakCycles(
+    owner: Owner,
+    waiter: Waiter | undefined,
+    keeps = knownKeeps,
+    choose = (victim: Waiter) => victim,
+  ): void {
     while (waiter?.gone !== true) {
-      const cycle = this.#search.find(owner, waiter)
+      const cycle = this.#search.find(owner, waiter, keeps)
       if (cycle === undefined) return
+      const victim = choose(cycle.victim)
       if (cycle.passer !== undefined && this.#core.level >= PASSING_LEVEL) this.#letPass(cycle.passer)
-      else this.refuse(cycle.victim, cycle.victim.deadlock(cycle.members))
+      else this.refuse(victim, victim.deadlock(cycle.members))
       this.#grantAll()
     }
   }

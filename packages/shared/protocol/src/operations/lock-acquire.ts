@@ -36,7 +36,14 @@ const inside = hintSince(
   9,
   optional(
     list(name, { max: limits.locksPerRequestMax }),
-    'Names of all locks, of any owner, that the asking task holds while it waits. In the search for deadlocks, the request delays the release of a re-entrant lock whose grants are all `scoped` only if it names that lock. If the list is not empty, the request is checked once a second, and passes the queues if nobody holds the locks that it wants.',
+    'Names of all locks, of any owner, that the asking task holds while it waits. In the search for deadlocks, the request delays the release of a re-entrant lock whose grants are all `scoped` only if it names that lock. If the list is not empty, the request is checked once a second, and passes the queues if the requests ahead wait for its task.',
+  ),
+)
+const unsure = hintSince(
+  9,
+  optional(
+    boolean,
+    'True: the holder of a re-entrant lock that `inside` omits may be waiting for this request, as for a worker thread. After 10 s, or when a time limit ends, the request counts as inside all re-entrant locks of its owner.',
   ),
 )
 const counts = documented(
@@ -53,7 +60,7 @@ export const lockAcquire = operation({
   scope: 'namespace',
   waits: true,
   doc: 'Takes all locks or none. It holds none of them while it waits. Each name has a queue: first come, first served. A lock of one company or branch has the name `NAME@COMPANY/BRANCH`, for example `MATA410@01/0101`; clients in all languages use this form.',
-  fields: { owner, locks: lockRequests, waitMs: wait, priority, ofTask, within, scoped, inside },
+  fields: { owner, locks: lockRequests, waitMs: wait, priority, ofTask, within, scoped, inside, unsure },
   result: { token, counts },
   example: { owner: 'u1', locks: [{ name: 'SA1000001' }], waitMs: 5_000 },
   exampleResult: { token: 42, counts: [1] },
@@ -69,13 +76,15 @@ export const lockAcquire = operation({
     const tokens = readOptional(reader, within)
     const isScoped = readOptional(reader, scoped)
     const names = readOptional(reader, inside)
-    if ((isOfTask ?? tokens ?? isScoped ?? names) === undefined) return request
+    const isUnsure = readOptional(reader, unsure)
+    if ((isOfTask ?? tokens ?? isScoped ?? names ?? isUnsure) === undefined) return request
     return {
       ...request,
       ...(isOfTask !== undefined && { ofTask: isOfTask }),
       ...(tokens && { within: tokens }),
       ...(isScoped !== undefined && { scoped: isScoped }),
       ...(names && { inside: names }),
+      ...(isUnsure !== undefined && { unsure: isUnsure }),
     }
   },
   buildResult: (reader) => ({ token: readField(reader, token), counts: readField(reader, counts) }),

@@ -18,6 +18,8 @@ import java.util.function.Predicate;
  */
 final class Turns {
   private static final int OF_OWNER_MAX = 10_000;
+  /** The number of checks, one a second, after which a queue that has not moved is taken to be stuck. */
+  private static final int STILL_CHECKS_MAX = 3;
   private static final String OWN_LOCK =
       ": the same owner holds or awaits this lock, in this thread or another, and one of the calls is not re-entrant";
 
@@ -43,6 +45,10 @@ final class Turns {
     volatile CompletableFuture<Map<String, Object>> ready;
     /** What a refusal says; null: it has not had to wait. */
     volatile Map<String, Object> obstacle;
+    /** The number of older calls of the same owner at the last check in {@link Turns#overtake}. */
+    private int olderCount = -1;
+    /** The number of checks in a row at which `olderCount` has stayed the same. */
+    private int stillChecks;
 
     Turn(String owner, List<String> names, Form form, boolean mayWait, List<Long> within, boolean holdsLocks) {
       this.owner = owner;
@@ -126,10 +132,22 @@ final class Turns {
 
   /**
    * Lets a queued call send its request if no grant of its owner blocks the call. The calls ahead may wait in the cluster for a lock
-   * that the calling thread holds, and only the cluster can resolve that.
+   * that the calling thread holds, and only the cluster can resolve that. A call that is sent early keeps its order in the cluster,
+   * except toward a list of names that has not been sent. So it overtakes such a list only if the owner's older calls stand still.
    */
   void overtake(Turn turn) {
-    if (turn.ready.isDone() || !blockersOf(turn).isEmpty()) return;
+    if (turn.ready.isDone()) return;
+    Set<String> names = new HashSet<>(turn.names);
+    int olderCount = 0;
+    boolean isBehindList = false;
+    for (Turn older : owners.get(turn.owner)) {
+      if (older == turn) break;
+      olderCount++;
+      isBehindList |= !older.ready.isDone() && older.names.size() > 1 && older.names.stream().anyMatch(names::contains);
+    }
+    turn.stillChecks = olderCount == turn.olderCount ? turn.stillChecks + 1 : 0;
+    turn.olderCount = olderCount;
+    if ((isBehindList && turn.stillChecks < STILL_CHECKS_MAX) || !blockersOf(turn).isEmpty()) return;
     turn.ready.complete(Map.of());
     markRivals(turn.owner);
   }
