@@ -46,14 +46,21 @@ await t.test('three members with TLS and hardlocks', async (t) => {
   const run = (...words: string[]) => tranca(words, { state })
   const namespaces = async () => (await reader.request({ op: 'namespace.list' })).namespaces
   const status = async () => (await reader.request({ op: 'status' })).status
+  await until('all members have proved their hardlocks', async () => {
+    const { hardlock } = await status()
+    return hardlock?.members.filter(({ mayLead }) => mayLead).length === said.members.length
+  })
 
   await t.test('planned trials pass, and leave the cluster as it was', async (t) => {
     const before = await status()
     const ran = await run('drill', '--faults', 'planned', '--product', '4000', ...PATIENT, ...JSON_FORM)
     const report = reportOf(ran)
     t.strictSame([ran.code, outcomeOf(report), report.leftBehind], [exitCodes.ok, PASSED, []])
-    const drained = report.faults.flatMap(({ kind, member }) => (kind === 'drain' ? [member] : []))
+    const membersOf = (wanted: string) =>
+      report.faults.flatMap(({ kind, member }) => (kind === wanted ? [member] : [])).sort()
+    const drained = membersOf('drain')
     t.strictSame(drained, ['n1', 'n2', 'n3'])
+    t.strictSame([...new Set(membersOf('promote'))], drained)
     const changes = report.silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
     t.ok(changes.length >= drained.length)
     t.strictSame([...new Set(changes.map(({ hardlock }) => hardlock))], ['proved'])
@@ -87,6 +94,7 @@ await t.test('three members with TLS and hardlocks', async (t) => {
       await until('the other drill runs', () => running.stderr().includes('You can pull its cable'))
       const next = reportOf(await run(...LOAD, '--seconds', '1', ...JSON_FORM))
       t.strictSame(next.cleaned, [left.namespace], 'the running drill keeps its namespace')
+      t.match((await run('history')).stdout, `the namespace ${left.namespace} of an earlier drill`)
 
       // On Windows, a signal from another process cannot be caught.
       if (process.platform === 'win32') return

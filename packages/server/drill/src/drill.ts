@@ -72,6 +72,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   const leftover = role === 'admin' ? await removeOwn(options, namespace) : denied
   const cleaned =
     leftover === undefined && !options.signal.aborted ? await removeEarlier(options, namespace) : []
+  for (const name of cleaned) await note(admin, { kind: 'drill.ended', name, reason: 'cleaned' })
   return {
     ...measured,
     isInHistory,

@@ -59,7 +59,8 @@ export async function counterOf(
 /** Removes the namespace of this drill. It waits for a lost session of the drill to expire. */
 export async function removeOwn(access: Access, namespace: string): Promise<Leftover | undefined> {
   const cause = await removeWhenIdle(access, namespace, async () => false)
-  return cause === undefined ? undefined : { kind: 'namespace', name: namespace, cause }
+  // Another drill may have removed the namespace a moment ago.
+  return cause === undefined || cause === 'empty' ? undefined : { kind: 'namespace', name: namespace, cause }
 }
 
 /**
@@ -110,7 +111,7 @@ async function removeWhenIdle(
   let cause: string | undefined
   const isSettled = async (): Promise<boolean> => {
     try {
-      cause = (await isOfDrill(access.admin, namespace)) ? await remove(access, namespace) : 'foreignContent'
+      cause = (await reasonToKeep(access.admin, namespace)) ?? (await remove(access, namespace))
       return true
     } catch (error) {
       if (!(error instanceof TrancaError)) throw error
@@ -124,7 +125,10 @@ async function removeWhenIdle(
 }
 
 /** @throws RefusedError `removalRefused` while the namespace has a session */
-async function isOfDrill(admin: Admin, namespace: string): Promise<boolean> {
+async function reasonToKeep(
+  admin: Admin,
+  namespace: string,
+): Promise<'foreignContent' | 'empty' | undefined> {
   const own: readonly string[] = Object.values(sequencesOf(namespace))
   const { names, sequences, semaphores, databases, next } = await admin.request({
     op: 'sequence.removal',
@@ -132,7 +136,8 @@ async function isOfDrill(admin: Admin, namespace: string): Promise<boolean> {
     ...TENANT,
   })
   const hasOthers = semaphores + databases > 0 || sequences > own.length || next !== undefined
-  return !hasOthers && sequences > 0 && names.every((name) => own.includes(name))
+  if (hasOthers || names.some((name) => !own.includes(name))) return 'foreignContent'
+  return sequences === 0 ? 'empty' : undefined
 }
 
 async function remove({ connection }: Access, namespace: string): Promise<undefined> {

@@ -27,6 +27,7 @@ export class Trials {
   readonly leftBehind: Leftover[] = []
   /** The reason why the trials have ended early. */
   reason: Reason | undefined
+  /** True while the wait for health takes longer than it does after a planned change of the leader. */
   isWaitingForHealth = false
   readonly #context: TrialsContext
   /** The number of voters that worked at the start. Each trial waits until as many work again. */
@@ -42,7 +43,15 @@ export class Trials {
     const { watch } = this.#context
     const first = { id: watch.status.node, name: watch.status.name }
     const members = votersOf(watch.status).filter(mayTakeOver)
-    for (const member of members) if (!(await this.#promote(member)) || !(await this.#drain(member))) return
+    const follows = ({ id }: Member) => id !== watch.status.node
+    const remaining = new Set(members)
+    while (remaining.size > 0) {
+      const member = [...remaining].find(follows) ?? [...remaining][0]!
+      remaining.delete(member)
+      // A member that leads already can be promoted only after another one has taken over.
+      if (!follows(member) && !(await this.#promote(members.find(follows)!))) return
+      if (!(await this.#promote(member)) || !(await this.#drain(member))) return
+    }
     if (members.some(({ id }) => id === first.id)) await this.#promote(first)
   }
 
@@ -122,16 +131,17 @@ export class Trials {
   /** Waits until the load is served, all voters are back, and the cluster would survive the loss of its leader. */
   async #whenHealthy(): Promise<boolean> {
     const { load, signal, watch } = this.#context
-    let sinceMs = load.now()
+    const startMs = load.now()
+    let sinceMs = startMs
     const isCalm = () => watch.caughtUp.length >= this.#workingCount && load.silentMs < limits.silenceMinMs
     const isHealthy = async () => {
-      this.isWaitingForHealth = !isCalm() || watch.obstacle !== undefined
-      if (this.isWaitingForHealth) sinceMs = load.now()
+      this.isWaitingForHealth = load.now() - startMs > 3 * limits.calmMs
+      if (!isCalm() || watch.obstacle !== undefined) sinceMs = load.now()
       if (load.now() - sinceMs < limits.calmMs) return false
-      this.isWaitingForHealth = (await watch.obstacleOfAll()) !== undefined || !isCalm()
-      return !this.isWaitingForHealth
+      return (await watch.obstacleOfAll()) === undefined && isCalm()
     }
     const isReady = await waitFor(isHealthy, limits.healthWaitMs, signal)
+    this.isWaitingForHealth = false
     if (!isReady && !signal.aborted) this.reason = { code: 'notHealthy' }
     return isReady && !signal.aborted
   }

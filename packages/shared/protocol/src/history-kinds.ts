@@ -211,7 +211,10 @@ const contents = {
   'authority.begun': {},
   'authority.finished': {},
   'drill.began': { name: 'the namespace of the drill', value: 'its mode, as in its report' },
-  'drill.ended': { name: 'the namespace of the drill', reason: '`passed`, `failed` or `undecided`' },
+  'drill.ended': {
+    name: 'the namespace of the drill',
+    reason: '`passed`, `failed`, `undecided` or `cleaned`',
+  },
   'history.target': { name: 'where the history goes; empty: nowhere', value: 'the format' },
   'history.undelivered': { name: 'the target', reason: 'the error' },
   'history.hole': {
