@@ -15,11 +15,11 @@ const entryOverhead = 64
  * `#sums[i]` is the running checksum of the log up to and including `#entries[i]`.
  */
 export class EntryTail {
-  #entries: Entry[] = []
+  #entries: (Entry | undefined)[] = []
   #sums: number[] = []
   /**
-   * The number of compacted entries that are still at the start of the array. They are removed in bulk later, so that
-   * the cost of a compaction depends only on the number of entries that it drops.
+   * The number of empty slots that compacted entries have left at the start of the array. They are removed in bulk
+   * later, so that the cost of a compaction depends only on the number of entries that it drops.
    */
   #head = 0
   #base: LogPoint
@@ -76,7 +76,7 @@ export class EntryTail {
   /** Returns the entries from index `from` to `to - 1`. The caller must make sure that all of them are in memory. */
   slice(from: number, to: number): Entry[] {
     const offset = this.#head - this.#base.index - 1
-    return this.#entries.slice(from + offset, to + offset)
+    return this.#entries.slice(from + offset, to + offset) as Entry[]
   }
 
   /**
@@ -126,7 +126,7 @@ export class EntryTail {
       const size = sizeOf(entry)
       if (this.#bytes - size < keep.bytes && this.count <= keep.entries) break
       sum = this.#sums[this.#head]!
-      this.#head++
+      this.#entries[this.#head++] = undefined
       this.#bytes -= size
       at = entry.index
       term = entry.term

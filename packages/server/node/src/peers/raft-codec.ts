@@ -1,5 +1,6 @@
 import type { Append, Entry, EntryType, Message } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
+import { allocateEntryData } from '../replica/entry-memory.ts'
 
 /**
  * The types of Raft messages between members. A message has a custom binary format: a fixed header, and then the data
@@ -215,12 +216,9 @@ function decodeEntries(bytes: Buffer, start: number, previous: number): Append['
     if (type === undefined || dataStart > bytes.length) throw new RangeError(`bad entry at offset ${offset}`)
     const dataEnd = dataStart + bytes.readUInt32BE(offset + 7)
     if (dataEnd > bytes.length) throw new RangeError(`entry data at offset ${offset} passes the end`)
-    entries.push({
-      index: previous + entries.length + 1,
-      term: termIn(bytes, offset + 1),
-      type,
-      data: bytes.subarray(dataStart, dataEnd),
-    })
+    const data = allocateEntryData(dataEnd - dataStart)
+    bytes.copy(data, 0, dataStart, dataEnd)
+    entries.push({ index: previous + entries.length + 1, term: termIn(bytes, offset + 1), type, data })
     offset = dataEnd
   }
   return entries

@@ -1,5 +1,6 @@
 import { format1Mark } from '@tranca/storage'
 import { NodeError } from '../errors.ts'
+import { allocateEntryData } from './entry-memory.ts'
 
 /**
  * The version of the binary format of a Raft log entry. An entry carries a batch of commands, each with the bytes that
@@ -48,7 +49,7 @@ export function encodeBatch(
 ): Buffer {
   let size = HEAD_SIZE
   for (let at = range.from; at < range.to; at++) size += itemSize(items[at]!)
-  const out = Buffer.allocUnsafe(size)
+  const out = allocateEntryData(size)
   out[0] = VERSION
   out.writeDoubleBE(time.timeMs, 1)
   out.writeDoubleBE(time.wallMs, 9)
