@@ -1,5 +1,5 @@
 import { containerFiles } from '@tranca/tool/container'
-import { TUNE_AFTER_MS, tuneGarbageCollector } from '@tranca/tool/internal/garbage-collector'
+import { tuneGarbageCollector } from '@tranca/tool/internal/garbage-collector'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
@@ -86,8 +86,8 @@ export function addNode(kit: Kit, program: Command): void {
           environment,
         })
         tellReady(context.io.env)
-        setTimeout(tuneGarbageCollector, TUNE_AFTER_MS).unref()
         gateway = config.listen.http === undefined ? undefined : new GatewayThread(config)
+        void Promise.allSettled([gateway?.started]).then(tuneGarbageCollector)
         if (gateway)
           gateway.onRefused = ({ arrival, reason }) => running.refusedClients.refused(arrival, reason)
         const reload = () => running.reload(() => loadConfig(options.config))
