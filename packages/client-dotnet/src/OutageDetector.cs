@@ -17,6 +17,8 @@ namespace Tranca
         private const int ProbeMs = 500;
         /// <summary>The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience.</summary>
         private const int ProbeWaitMinMs = 3000;
+        /// <summary>A gap between two checks that is longer than this may be a pause of the process.</summary>
+        private const int GapMaxMs = 2 * ProbeMs;
         private const long Never = long.MaxValue;
         private static readonly Stopwatch Clock = Stopwatch.StartNew();
 
@@ -27,6 +29,8 @@ namespace Tranca
         /// <summary>The time from which the absence of that answer is an outage.</summary>
         private long downAtMs;
         private long nextProbeAtMs;
+        /// <summary>The time of the latest check for the answer to a probe.</summary>
+        private long checkedAtMs = Never;
 
         /// <summary>The outage of the previous session's detector <paramref name="before"/> continues until this session opens.</summary>
         internal OutageDetector(TimeSpan patience, Task opened, OutageDetector before)
@@ -40,8 +44,17 @@ namespace Tranca
         {
             get
             {
-                // A refusal is an answer too.
-                lock (guard) return awaited.IsCompleted && !(awaited.Exception?.InnerException is SessionLostException) ? Never : downAtMs;
+                lock (guard)
+                {
+                    // A refusal is an answer too.
+                    if (awaited.IsCompleted && !(awaited.Exception?.InnerException is SessionLostException)) return Never;
+                    if (checkedAtMs >= downAtMs) return downAtMs;
+                    // A pause of the process extends the wait for a probe, because the answer may still be unread in the socket.
+                    var gapMs = Clock.ElapsedMilliseconds - checkedAtMs;
+                    checkedAtMs += gapMs;
+                    if (gapMs > GapMaxMs) downAtMs += gapMs;
+                    return downAtMs;
+                }
             }
         }
 
@@ -81,7 +94,8 @@ namespace Tranca
             lock (guard)
             {
                 if (DownAtMs != Never || Clock.ElapsedMilliseconds < nextProbeAtMs || caller.IsAlone) return;
-                nextProbeAtMs = Clock.ElapsedMilliseconds + ProbeMs;
+                checkedAtMs = Clock.ElapsedMilliseconds;
+                nextProbeAtMs = checkedAtMs + ProbeMs;
                 downAtMs = Clock.ElapsedMilliseconds + Math.Max(patienceMs, ProbeWaitMinMs);
                 awaited = Task.Run(() => caller.SendAsync(new Request(HttpMethod.Get, "/v1/ops/lock.get?name=probe")));
             }

@@ -107,7 +107,8 @@ namespace Tranca
         {
             if (request.IsConfirmation) return await ConfirmAsync(request).ConfigureAwait(false);
             var client = await WithClusterAsync(cancellation, request.PatienceMs).ConfigureAwait(false);
-            var mayLeave = request.Method == HttpMethod.Get || request.IsDetached;
+            // An outage must not end lock.lease, because the error could hide a lease of hours.
+            var mayLeave = request.Method == HttpMethod.Get || (request.IsDetached && request.Path != "/v1/ops/lock.lease");
             var answer = mayLeave ? client.Caller.SendUnlessDownAsync(request, cancellation) : client.Caller.SendAsync(request, cancellation);
             return await answer.ConfigureAwait(false);
         }

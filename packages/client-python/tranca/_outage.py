@@ -14,6 +14,8 @@ from .errors import SessionLost
 PROBE_S = 0.5
 # The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience.
 PROBE_WAIT_MIN_S = 3.0
+# A gap between two checks that is longer than this may be a pause of the process.
+GAP_MAX_S = 2 * PROBE_S
 
 
 class OutageDetector:
@@ -27,6 +29,8 @@ class OutageDetector:
         # The awaited answer, and the time from which its absence is an outage.
         self._awaited = (opened, math.inf if before is None else before._down_at)
         self._next_probe_at = 0.0
+        # The time of the latest check for the awaited answer.
+        self._checked_at = 0.0
 
     @property
     def is_down(self) -> bool:
@@ -43,12 +47,18 @@ class OutageDetector:
         """`probe` sends a read that only a leader with a majority answers."""
         now = time.monotonic()
         if self._down_at == math.inf and now >= self._next_probe_at:
-            self._next_probe_at = now + PROBE_S
+            self._next_probe_at, self._checked_at = now + PROBE_S, now
             self._awaited = (probe(), now + max(self._patience_s, PROBE_WAIT_MIN_S))
 
     @property
     def _down_at(self) -> float:
+        checked_at, now = self._checked_at, time.monotonic()
         answer, down_at = self._awaited
+        # A pause of the process extends the wait for a probe, because the answer may still be unread in the socket.
+        if answer is not self._opened and not answer.is_done and checked_at < down_at and now - checked_at > GAP_MAX_S:
+            down_at += now - checked_at
+            self._awaited = (answer, down_at)
+        self._checked_at = now
         # A refusal is an answer too.
         return math.inf if answer.is_done and not isinstance(answer.error, SessionLost) else down_at
 

@@ -139,7 +139,11 @@ class LockLease:
         answer = self._send(carrier, session, Pending(operation, fields))
         beat = None
         while True:
-            yield from carrier.wait_for(answer, HEARTBEAT_S)
+            if operation == "lock.lease":
+                # An outage must not end this wait, because the error could hide a lease of hours.
+                yield answer, HEARTBEAT_S
+            else:
+                yield from carrier.wait_for(answer, HEARTBEAT_S)
             if answer.is_done:
                 return answer.outcome()
             if operation == "lock.acquire" and (beat is None or beat.is_done):

@@ -1,12 +1,13 @@
 import type { Clock, Timer } from './clock.ts'
 import { SessionLostError, TrancaError } from './errors.ts'
-import type { OperationName } from './operations.ts'
 import { givesBack } from './undo.ts'
 
 /** The interval at which a session with waiting calls checks that the cluster still answers. */
 const PROBE_MS = 500
 /** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
 const PROBE_WAIT_MIN_MS = 3_000
+/** A gap between two checks that is longer than this may be a pause of the process. */
+const GAP_MAX_MS = 2 * PROBE_MS
 
 interface Parts {
   readonly clock: Clock
@@ -27,12 +28,17 @@ export class OutageDetector {
   readonly #waiting = new Set<() => void>()
   /** The time from which the cluster counts as down. Undefined while no answer is awaited. */
   #downAtMs: number | undefined
+  /** The time of the latest check for the answer to a probe. Undefined before the first probe. */
+  #checkedAtMs: number | undefined
   #timer: Timer | undefined
 
   /** @param before the detector of the previous session, whose outage continues until this session opens */
   constructor(parts: Parts, before: OutageDetector | undefined) {
     this.#parts = parts
-    this.#downAtMs = before === undefined ? undefined : before.#downAtMs
+    if (before !== undefined) {
+      before.#skipPause()
+      this.#downAtMs = before.#downAtMs
+    }
     this.#endOnAnswer(parts.opened)
   }
 
@@ -41,6 +47,7 @@ export class OutageDetector {
   }
 
   get isDown(): boolean {
+    this.#skipPause()
     return this.#downAtMs !== undefined && this.#parts.clock.now() >= this.#downAtMs
   }
 
@@ -68,9 +75,18 @@ export class OutageDetector {
     this.#timer = this.#waiting.size === 0 ? undefined : clock.setTimer(this.#check, PROBE_MS)
     if (this.isDown) for (const fail of this.#waiting) fail()
     else if (this.#downAtMs === undefined && this.#waiting.size > 0) {
-      this.#downAtMs = clock.now() + Math.max(patienceMs, PROBE_WAIT_MIN_MS)
+      this.#checkedAtMs = clock.now()
+      this.#downAtMs = this.#checkedAtMs + Math.max(patienceMs, PROBE_WAIT_MIN_MS)
       this.#endOnAnswer(probe())
     }
+  }
+
+  /** Extends the wait for a probe by a pause of the process, after which the answer may still be unread in the socket. */
+  #skipPause(): void {
+    if (this.#downAtMs === undefined || this.#checkedAtMs === undefined) return
+    const gapMs = this.#parts.clock.now() - this.#checkedAtMs
+    if (gapMs > GAP_MAX_MS && this.#checkedAtMs < this.#downAtMs) this.#downAtMs += gapMs
+    this.#checkedAtMs += gapMs
   }
 
   /** Ends the outage when the cluster answers. A refusal is an answer too. */
@@ -84,10 +100,10 @@ export class OutageDetector {
 
 /**
  * Returns false for an operation that gives back something of the session. The session may outlive the outage, so such
- * a request must still be delivered.
+ * a request must still be delivered. Also returns false for `lock.lease`, because an error could hide a lease of hours.
  */
-export function mayFailFast(operation: OperationName): boolean {
-  return operation === 'seat.release' || !givesBack.has(operation)
+export function mayFailFast(operation: string): boolean {
+  return operation === 'seat.release' || !(givesBack.has(operation) || operation === 'lock.lease')
 }
 
 /** Returns the error for a call that found no leader within the connector's patience. */

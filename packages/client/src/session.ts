@@ -252,7 +252,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
       return Promise.reject(new QueueFullError(request.op, outstandingMax))
     }
     const outage =
-      this.outage && this.status !== 'opening' && mayFailFast(request.op) ? this.outage : undefined
+      this.outage && this.status !== 'opening' && mayFailFast(answeredAs(request)) ? this.outage : undefined
     if (outage?.isDown) return Promise.reject(this.#unreachable(answeredAs(request), outage))
     let pending: Pending | undefined
     const answer = new Promise((resolve, reject) => {

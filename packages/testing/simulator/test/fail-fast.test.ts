@@ -36,3 +36,40 @@ await t.test('only an outage ends a wait, and the session goes on after it', asy
   t.equal(await scene.awaits('the third click', click()), 'ok 0')
   t.equal((await scene.awaits('the session', tranca.session())).id, id)
 })
+
+await t.test('a lease fails fast, and the error hides no lease', async (t) => {
+  const scene = new Outage(1, t.testdir())
+  await scene.ready()
+  const host = scene.world.addHost('erp')
+  const tranca = new Connector({ ...scene.optionsOf(host), ttlMs: 30_000, failFast: true, patienceMs: 5_000 })
+  const pass = (ms: number) => scene.awaits('a pause', scene.pause(host, ms))
+  const take = (name: string, waitMs = 0) =>
+    tranca
+      .lockLease(name)
+      .tryAcquire(3_600_000, { waitMs })
+      .catch((error) => error.code)
+
+  const held = await scene.awaits('the lock', tranca.owner('ana').lock('busy'))
+  const behindAna = take('busy', 60_000)
+  await pass(10_000)
+  scene.stop(8_000)
+  t.equal(await scene.awaits('the waiting lease', behindAna), 'unreachable')
+  const sinceMs = scene.world.schedule.nowMs
+  t.equal(await scene.awaits('a later lease', take('free')), 'unreachable')
+  t.ok(scene.world.schedule.nowMs - sinceMs < 1_000, 'it fails at once')
+  await pass(10_000)
+  await scene.awaits('the release', held.release())
+  await pass(5_000)
+  t.strictSame(await scene.awaits('other holders', Promise.all([take('busy'), take('free')])), [true, true])
+
+  // The outage begins while the request that sets the duration is on its way.
+  const session = await scene.awaits('the session', tranca.session())
+  const call = session.call.bind(session)
+  let steps = 0
+  session.call = ((request: { op: string }, ...rest: [never]) => {
+    if (request.op === 'session.call' && ++steps === 2) scene.stop(8_000)
+    return call(request as never, ...rest)
+  }) as never
+  t.equal(await scene.awaits('the interrupted lease', take('late')), true)
+  t.equal(steps, 2, 'the steps were lock.acquire and lock.lease')
+})

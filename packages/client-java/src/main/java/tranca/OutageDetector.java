@@ -15,6 +15,8 @@ final class OutageDetector {
   static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(500);
   /** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
   private static final long PROBE_WAIT_MIN_NS = TimeUnit.SECONDS.toNanos(3);
+  /** A gap between two checks that is longer than this may be a pause of the process. */
+  private static final long GAP_MAX_NS = 2 * PROBE_NS;
 
   private final long patienceNs;
   private final CompletableFuture<?> opened;
@@ -23,13 +25,22 @@ final class OutageDetector {
 
   private static final class Awaited {
     final long sinceNs;
-    final long limitNs;
+    volatile long limitNs;
     final CompletableFuture<?> answer;
+    /** The time from `sinceNs` to the latest check for the answer. */
+    private long checkedNs;
 
     Awaited(CompletableFuture<?> answer, long sinceNs, long limitNs) {
       this.answer = answer;
       this.sinceNs = sinceNs;
       this.limitNs = limitNs;
+    }
+
+    /** Extends the limit by a pause of the process, after which the answer may still be unread in the socket. */
+    synchronized void skipPause() {
+      long gapNs = System.nanoTime() - sinceNs - checkedNs;
+      if (gapNs > GAP_MAX_NS && checkedNs < limitNs) limitNs += gapNs;
+      checkedNs += gapNs;
     }
 
     /** A refusal is an answer too. */
@@ -42,7 +53,7 @@ final class OutageDetector {
   OutageDetector(long patienceNs, CompletableFuture<?> opened, OutageDetector before) {
     this.patienceNs = patienceNs;
     this.opened = opened;
-    Awaited unanswered = before == null ? null : before.latest.get();
+    Awaited unanswered = before == null ? null : before.checkLatest();
     if (unanswered != null && !unanswered.isAnswered()) latest.set(new Awaited(opened, unanswered.sinceNs, unanswered.limitNs));
   }
 
@@ -53,6 +64,8 @@ final class OutageDetector {
 
   /** Returns true if the caller of a request that is on its way may leave without the answer. */
   static boolean mayLeave(Pending pending) {
+    // An error at this step could hide a lease of hours.
+    if (pending.answeredAs.name.equals("lock.lease")) return false;
     return mayFailFast(pending) && (pending.isDetached || pending.operation.name.startsWith("seat.") || !Undo.isFinal(pending));
   }
 
@@ -76,8 +89,15 @@ final class OutageDetector {
     if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, Math.max(patienceNs, PROBE_WAIT_MIN_NS)))) session.submit(probe);
   }
 
-  private long leftNs() {
+  /** Returns the latest wait. If it is the wait for a probe, a pause of the process does not count. */
+  private Awaited checkLatest() {
     Awaited awaited = latest.get();
+    if (awaited != null && awaited.answer != opened) awaited.skipPause();
+    return awaited;
+  }
+
+  private long leftNs() {
+    Awaited awaited = checkLatest();
     boolean isOver = awaited == null || awaited.isAnswered();
     return isOver ? Long.MAX_VALUE : awaited.limitNs - (System.nanoTime() - awaited.sinceNs);
   }
