@@ -194,6 +194,7 @@ OPERATIONS = {
             "principal",
             "serial",
             "lost",
+            "holdsSeats",
         ),
     ),
     "session.list": Operation(
@@ -222,6 +223,7 @@ OPERATIONS = {
                         "software",
                         "principal",
                         "serial",
+                        "holdsSeats",
                     ),
                 ),
             ),
@@ -1694,6 +1696,7 @@ OPERATIONS = {
                         "counted",
                         "address",
                         "renewedMs",
+                        "isSeat",
                     ),
                 ),
             ),

@@ -54,7 +54,7 @@ export function addSession(kit: Kit, program: Command): void {
             each.permits,
             each.reservations,
             each.waiting,
-            each.address,
+            each.holdsSeats ? out.word('holdsSeats') : each.address,
             each.software,
             formatMoment(each.openedMs),
           ]),

@@ -728,6 +728,7 @@ export const en = {
   'word.diskHangs': 'its disk hangs',
   'word.lags': 'lags behind',
   'word.member': 'member',
+  'word.holdsSeats': 'holds seats',
   'word.spare': 'spare',
   'word.struck': 'struck',
   'word.unlisted': 'not listed',

@@ -743,6 +743,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.diskHangs': 'o disco travou',
   'word.lags': 'está atrasado',
   'word.member': 'membro',
+  'word.holdsSeats': 'mantém assentos',
   'word.spare': 'reserva',
   'word.struck': 'baixado',
   'word.unlisted': 'não consta',

@@ -17,8 +17,8 @@ function shop(product: Partial<Product> = {}, key: Record<string, unknown> = {})
     world.install(keyBody([{ id: 1, quantity: 2, consumerKey: ['user'], ...product }], { sales: [1] }, key)),
   )
   const sessions = () =>
-    world.read({ op: 'session.list', limit: 10 }).sessions as { session: number; client: string }[]
-  const keepers = () => sessions().filter(({ client }) => client === 'seats')
+    world.read({ op: 'session.list', limit: 10 }).sessions as { session: number; holdsSeats?: boolean }[]
+  const keepers = () => sessions().filter(({ holdsSeats }) => holdsSeats)
   return { world, a: world.open('a'), b: world.open('b'), keepers }
 }
 
@@ -33,8 +33,9 @@ await t.test(
     b.resume()
     t.strictSame(granted(acquire(b, ' ANA')), { ...first, isNew: false })
     t.match(world.read({ op: 'license.grants', limit: 10 }).grants, [
-      { client: 'seats', owner: '1/ana', user: 'ana' },
+      { client: 'seats', owner: '1/ana', user: 'ana', isSeat: true },
     ])
+    t.equal(keepers().length, 1)
     t.strictSame(
       [...world.ledger.liveSessions()].map(({ session }) => session),
       [b.session],

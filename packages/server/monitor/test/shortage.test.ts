@@ -16,6 +16,7 @@ import { explainAgain } from '../src/server/explain-again.ts'
 import type { Connection } from '../src/server/lists/connections.ts'
 import type { TimelineRow } from '../src/server/lists/history.ts'
 import type { Refusal } from '../src/server/lists/refusals.ts'
+import type { SessionRow } from '../src/server/lists/sessions.ts'
 import type { Holding } from '../src/server/names.ts'
 import { Watch } from '../src/server/now.ts'
 import type { OwnSite } from '../src/server/own-site.ts'
@@ -382,6 +383,13 @@ await t.test(
     const { grant } = await acquire()
     await acquire()
     t.strictSame(await listed(), [[grant, 'Full user']])
+    const [seat] = (await get<{ rows: Connection[] }>('connections?user=zelia')).rows
+    const { rows } = await get<{ rows: SessionRow[] }>('sessions')
+    t.strictSame(
+      [seat!.isSeat, rows.filter(({ holdsSeats }) => holdsSeats).map(({ session }) => session)],
+      [true, [seat!.session]],
+      'the pages can tell the seat and its session from a connection',
+    )
     const free = async (body: object) => {
       const session = await tranca.session()
       const route = monitorOptions().routes.find(({ path }) => path === '/v1/monitor/command')!

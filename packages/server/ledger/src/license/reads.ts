@@ -131,6 +131,7 @@ function grantView({ core, grants }: Licenses, grant: Grant): GrantView {
       : { idleLeftMs: Math.max(idle.deadlineMs, grants.busyUntilMs(grant)) - core.timeMs }),
     ...(taken === undefined ? {} : { taken: taken.size }),
     ...(grant.activeMs !== undefined && { renewedMs: grant.activeMs }),
+    ...(session.isKeeper && { isSeat: true }),
   }
 }
 

@@ -132,16 +132,18 @@ export function ConnectionsPage({ query }: PageProps) {
       look: 'line',
       cell: (row) => (
         <div class="row-actions">
-          <button
-            class="button small quiet"
-            type="button"
-            disabled={!mayRelease}
-            title={mayRelease ? undefined : texts.notAllowed}
-            aria-label={`${words.message} ${row.userName ?? (row.user || row.owner)}`}
-            onClick={() => setMessageTarget(row)}
-          >
-            {words.message}
-          </button>
+          {!row.isSeat && (
+            <button
+              class="button small quiet"
+              type="button"
+              disabled={!mayRelease}
+              title={mayRelease ? undefined : texts.notAllowed}
+              aria-label={`${words.message} ${row.userName ?? (row.user || row.owner)}`}
+              onClick={() => setMessageTarget(row)}
+            >
+              {words.message}
+            </button>
+          )}
           <button
             class="button small"
             type="button"

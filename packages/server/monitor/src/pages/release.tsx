@@ -55,7 +55,7 @@ export function ReleaseDialog({
             </>
           ),
         }
-      : { tone: 'warn', text: words.alone },
+      : { tone: 'warn', text: connection.isSeat ? words.seatEnds : words.alone },
     { tone: 'info', text: queued > 0 ? words.someoneWaits(queued) : words.nobodyWaits },
   ]
   if (me.namespaces) will.push({ tone: 'warn', text: words.mayStayInUse })
@@ -81,7 +81,7 @@ export function ReleaseDialog({
       sub={words.releaseSub(`${name} (${words.unit(product, unit)})`, format.moment(sinceMs, nowMs()))}
       will={will}
       back={words.keep}
-      action={words.action(together.length)}
+      action={connection.isSeat && together.length === 1 ? words.release : words.action(together.length)}
       danger
       onAction={release}
       onClose={onClose}

@@ -52,7 +52,9 @@ export function SessionsPage({ query }: PageProps) {
       sorted: true,
       filter: 'text',
       look: 'half',
-      cell: ({ address, software = '' }) => <Two first={address ?? words.notConnected} second={software} />,
+      cell: ({ address, holdsSeats, software = '' }) => (
+        <Two first={address ?? (holdsSeats ? words.holdsSeats : words.notConnected)} second={software} />
+      ),
     },
     {
       name: 'namespace',
@@ -77,20 +79,21 @@ export function SessionsPage({ query }: PageProps) {
       name: 'end',
       title: '',
       look: 'line',
-      cell: (row) => (
-        <div class="row-actions">
-          <button
-            class="button small"
-            type="button"
-            disabled={me.role !== 'admin'}
-            title={me.role === 'admin' ? undefined : texts.notAllowed}
-            aria-label={`${words.end} ${row.client}, ${words.numbered(row.session)}`}
-            onClick={() => setEnding(row)}
-          >
-            {words.end}
-          </button>
-        </div>
-      ),
+      cell: (row) =>
+        !row.holdsSeats && (
+          <div class="row-actions">
+            <button
+              class="button small"
+              type="button"
+              disabled={me.role !== 'admin'}
+              title={me.role === 'admin' ? undefined : texts.notAllowed}
+              aria-label={`${words.end} ${row.client}, ${words.numbered(row.session)}`}
+              onClick={() => setEnding(row)}
+            >
+              {words.end}
+            </button>
+          </div>
+        ),
     },
   ]
   return (

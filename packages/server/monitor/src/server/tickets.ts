@@ -72,6 +72,7 @@ export class Tickets {
     const { used, total } = supplyOf(now, naturesOf(licenses.value.products))
     const shown = policy.value.holders
     const near = new Set(sessions.value.flatMap((one) => (one.namespace === namespace ? one.session : [])))
+    const ofSeats = new Set(sessions.value.flatMap((one) => (one.holdsSeats ? one.session : [])))
     const holders = now.holders
       .filter(({ session }) => near.has(session))
       .toSorted((a, b) => a.sinceMs - b.sinceMs)
@@ -89,7 +90,10 @@ export class Tickets {
       total,
       ahead: now.place === undefined ? undefined : now.place - 1,
       holders: named.map(({ user, owner, sinceMs }) => ({ name: firstName(user || owner), sinceMs })),
-      mayAsk: now.would !== 'grant' && holders.length > 0 && !this.#wasAsked(denial.ticket!),
+      mayAsk:
+        now.would !== 'grant' &&
+        holders.some(({ session }) => !ofSeats.has(session)) &&
+        !this.#wasAsked(denial.ticket!),
       more: shown === 'nothing' ? 0 : Math.max(0, used - named.length),
       helpDesk: policy.value.helpDesk,
       telephone: policy.value.telephone,
@@ -121,6 +125,8 @@ export class Tickets {
           one.installation === denial.installation &&
           // Nobody else can use what has taken no unit.
           one.status === 'inUse' &&
+          // A seat has no connection that could deliver the question.
+          !one.isSeat &&
           whoOf(one) !== whoOf(denial) &&
           !this.#wasAsked(one.grant),
       )

@@ -9,6 +9,7 @@ export const accessPtBr = {
     numbered: (session: number) => `sessão ${session}`,
     address: 'Endereço',
     notConnected: 'sem conexão agora',
+    holdsSeats: 'assentos, mantidos pelo cluster',
     software: 'Biblioteca',
     namespace: 'Namespace',
     grants: 'Licenças',

@@ -302,6 +302,7 @@ export const en: Texts = {
     together: (count) => `${count} connections end together:`,
     togetherWhy: ' they share the unit.',
     alone: 'The connection ends. Work that was not saved in the ERP may be lost.',
+    seatEnds: 'The seat ends. After the cool-down, the next request of this user takes a new one.',
     someoneWaits: (count) =>
       `${count} ${plural(count, 'request waits', 'requests wait')} for this license: the first one gets it.`,
     mayStayInUse: 'But if a user of the same name works in another namespace, the unit stays in use.',

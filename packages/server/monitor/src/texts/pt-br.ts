@@ -314,6 +314,7 @@ export const ptBr = {
     together: (count: number) => `${count} conexões terminam juntas:`,
     togetherWhy: ' dividem a mesma unidade.',
     alone: 'A conexão termina. O que não foi gravado no ERP pode se perder.',
+    seatEnds: 'O assento termina. Passada a carência, a próxima requisição deste usuário toma um novo.',
     someoneWaits: (count: number) =>
       `${count} ${plural(count, 'pedido espera', 'pedidos esperam')} por esta licença: o primeiro a recebe.`,
     mayStayInUse: 'Mas, se um usuário de mesmo nome trabalha em outro namespace, a unidade continua em uso.',

@@ -281,6 +281,7 @@ export const grantView = struct({
     count,
     'Wall clock of the last activity: `license.renew`, and from feature level 6 also the use of a lease and the work of the owner. Absent: none, or a feature level below 4.',
   ),
+  isSeat: optional(boolean, 'True: the grant is a seat, which belongs to no connection.'),
 })
 
 export const denialView = struct({

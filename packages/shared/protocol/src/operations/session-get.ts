@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, oneOf, text } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
-import { owner, sessionFields, sessionId } from './shapes.ts'
+import { holdsSeats, owner, sessionFields, sessionId } from './shapes.ts'
 
 const holding = struct({
   kind: oneOf('lock', 'code', 'semaphore', 'license', 'reservation'),
@@ -33,6 +33,7 @@ export const sessionGet = operation({
       list(count, { max: limits.heldAskedMax }),
       'Indexes in `held`, from 0, of what the session does not hold. A member of an older version leaves it out.',
     ),
+    holdsSeats,
   },
   example: { session: 17 },
   exampleResult: {

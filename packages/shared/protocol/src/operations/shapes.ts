@@ -280,3 +280,9 @@ export const sessionFields = {
   principal: optional(word, 'The name in its certificate, or that of its token. From feature level 5.'),
   serial: optional(word, 'Serial number of that certificate; absent for a token.'),
 }
+
+/** A later field of a session. It is not in `sessionFields`, because `lost` of `session.get` must keep its position. */
+export const holdsSeats = optional(
+  boolean,
+  'True: the cluster has opened this session to hold seats. It has no client.',
+)
