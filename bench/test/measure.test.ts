@@ -159,9 +159,9 @@ await t.test('the page is whole, needs no network, and shows what was measured',
   const names = elementsOf(page)
   t.equal(names.filter((name) => name === 'svg').length, 4)
   t.notMatch(page, /https?:|<script|<link|src=|@import|url\(/)
-  t.match(page, '<td>4.25</td>')
+  t.match(page, '>4.25</td>')
   t.match(page, 'three &lt;members&gt; &amp; more')
-  t.match(page, /<td>1,000<\/td>/)
+  t.match(page, '<td data-label="a second">1,000</td>')
   t.notMatch(page, /NaN|undefined/)
   const started = { entries: 9, logBytes: 1, startSeconds: 1, joinSeconds: undefined }
   const starts = [8, 64].map((size) => ({ id: `start-log/${size}`, size, ...started }))

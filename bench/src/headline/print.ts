@@ -1,7 +1,5 @@
+import { colors, document, escaped, fixed, text } from '@tranca/drill/internal'
 import { millis, table, whole } from '@tranca/drills/text'
-import { document } from '../page/document.ts'
-import { escaped } from '../page/escaped.ts'
-import { colors, fixed, text } from '../page/plot.ts'
 import type { Figure } from './figure.ts'
 import type { HeadlineResult } from './headline.ts'
 

@@ -1,8 +1,6 @@
+import { type Band, document, escaped, table, timePlot } from '@tranca/drill/internal'
 import { adversityLines, columns, phaseCells } from '../adversity/print.ts'
 import { type AdversityResult, aims, type Moment } from '../adversity/result.ts'
-import { document, table } from './document.ts'
-import { escaped } from './escaped.ts'
-import { type Band, timePlot } from './time-plot.ts'
 
 /** The phases as a table, and what clients saw over the whole run as curves. */
 export function adversityPage(result: AdversityResult): string {
@@ -21,23 +19,25 @@ export function adversityPage(result: AdversityResult): string {
 
 function latencyPlot(result: AdversityResult): string {
   const lines = [lineOf('p99', result, ({ p99Ms }) => p99Ms), lineOf('p50', result, ({ p50Ms }) => p50Ms)]
-  return timePlot({ title: 'time of a task, ms', lines, bands: bandsOf(result) })
+  return timePlot({ title: 'time of a task, ms', lines, ...phasesOf(result) })
 }
 
 function throughputPlot(result: AdversityResult): string {
   const lines = [lineOf('done', result, ({ perSecond }) => perSecond)]
-  return timePlot({ title: 'tasks done in a second', lines, bands: bandsOf(result) })
+  return timePlot({ title: 'tasks done in a second', lines, ...phasesOf(result) })
 }
 
 function lineOf(name: string, { moments }: AdversityResult, value: (moment: Moment) => number) {
   return { name, points: moments.map((moment) => ({ x: moment.atMs / 1_000, y: value(moment) })) }
 }
 
-function bandsOf({ phases }: AdversityResult): Band[] {
+function phasesOf({ phases }: AdversityResult): { bands: Band[]; end: number } {
   const startMs = phases[0]?.fromMs ?? 0
-  return phases.map(({ name, fromMs, toMs }) => ({
+  const bands = phases.map(({ name, fromMs, toMs }, number) => ({
     name,
     from: (fromMs - startMs) / 1_000,
     to: (toMs - startMs) / 1_000,
+    color: number % 2 === 0 ? '#f4f6f8' : '#fff',
   }))
+  return { bands, end: bands.at(-1)?.to ?? 0 }
 }

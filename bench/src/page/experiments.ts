@@ -1,7 +1,7 @@
+import { type Line, linePlot } from '@tranca/drill/internal'
 import type { GrowthRow } from '../measure/growth/growth.ts'
 import type { StartRow } from '../measure/recovery/restart.ts'
 import type { BenchResult } from '../measure/result.ts'
-import { type Line, linePlot } from './plot.ts'
 
 const MIB = 1024 * 1024
 

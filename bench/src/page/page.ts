@@ -1,12 +1,10 @@
+import { document, escaped, type Line, linePlot, table } from '@tranca/drill/internal'
 import { millis, whole } from '@tranca/drills/text'
 import { resultLines } from '../measure/print.ts'
 import type { BenchResult, RowResult } from '../measure/result.ts'
 import { clientsText } from '../measure/rows.ts'
 import type { PeerResult } from '../peers/result.ts'
-import { document, table } from './document.ts'
-import { escaped } from './escaped.ts'
 import { experimentSections } from './experiments.ts'
-import { type Line, linePlot } from './plot.ts'
 
 /** All results on one page, without scripts and without other files. */
 export function htmlPage(result: BenchResult): string {

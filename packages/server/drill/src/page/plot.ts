@@ -15,7 +15,7 @@ const BOTTOM = 40
 const LABEL_WIDTH = 42
 /** Colors that are also different in gray. */
 export const colors = ['#1b6ca8', '#c2410c', '#2f7d32', '#6b3fa0', '#8a6d00', '#444444']
-const dashes = ['', '6 3', '2 3', '8 3 2 3', '4 4', '1 2']
+export const dashes = ['', '6 3', '2 3', '8 3 2 3', '4 4', '1 2']
 
 /** Lines over two logarithmic axes, as SVG; nothing without a point. */
 export function linePlot(options: {

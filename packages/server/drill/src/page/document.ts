@@ -1,3 +1,4 @@
+import type { Language } from '@tranca/tool/internal'
 import { escaped } from './escaped.ts'
 
 const style = `
@@ -13,11 +14,16 @@ pre { overflow-x: auto; font-size: 12px } svg, tr { break-inside: avoid }
 `
 
 /** A page without scripts and without other files. */
-export function document(title: string, startedAt: string, parts: readonly string[]): string {
+export function document(
+  title: string,
+  startedAt: string,
+  parts: readonly string[],
+  { language = 'en', moreStyle = '' }: { readonly language?: Language; readonly moreStyle?: string } = {},
+): string {
   return [
     '<!doctype html>',
-    '<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
-    `<title>${escaped(title)} ${escaped(startedAt)}</title><style>${style}</style></head><body>`,
+    `<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">`,
+    `<title>${escaped(title)} ${escaped(startedAt)}</title><style>${style}${moreStyle}</style></head><body>`,
     `<h1>${escaped(title)}</h1>`,
     ...parts,
     '</body></html>',
@@ -25,8 +31,11 @@ export function document(title: string, startedAt: string, parts: readonly strin
   ].join('\n')
 }
 
+/** Each cell carries its column's title as `data-label`, so that a style can turn the rows into lists on a phone. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[], tag: 'th' | 'td'): string =>
-    `<tr>${cells.map((cell) => `<${tag}>${escaped(cell)}</${tag}>`).join('')}</tr>`
-  return `<table>\n${[line(head, 'th'), ...rows.map((cells) => line(cells, 'td'))].join('\n')}\n</table>`
+  const titles = head.map((title) => `<th>${escaped(title)}</th>`)
+  const lines = rows.map((cells) =>
+    cells.map((cell, at) => `<td data-label="${escaped(head[at] ?? '')}">${escaped(cell)}</td>`),
+  )
+  return `<table>\n${[titles, ...lines].map((cells) => `<tr>${cells.join('')}</tr>`).join('\n')}\n</table>`
 }

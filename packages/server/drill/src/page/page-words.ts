@@ -1,0 +1,225 @@
+import type { Language } from '@tranca/tool/internal'
+import { catalog, type Saying } from '@tranca/tool/sentences'
+
+/** The words of the report's page, beside the sentences that it shares with the terminal. */
+const labels = catalog(
+  {
+    title: 'Tranca: failover drill',
+    subtitle: 'Cluster {cluster}, {started}',
+    allKept: 'Nothing was lost or given twice, and the cluster answered all the time.',
+    allKeptAfter:
+      'Nothing was lost or given twice, and the cluster was never silent for more than {longest}.',
+    withoutFault: 'No fault was tried.',
+    lost: 'Answers lost',
+    twice: 'Given twice',
+    longest: 'Longest silence',
+    noneSeen: 'none',
+    rate: 'Answers a second',
+    median: 'Median delay',
+    p99: '99th percentile',
+    figuresNote:
+      'An answer is lost if the cluster gave it and later did not have it. A number, lock or license is given twice if two clients got it. Half of the answers came within the median delay, and 99% within the 99th percentile.',
+
+    plotTitle: 'Delay of the answers, in ms',
+    slowest: 'slowest',
+    mean: 'mean',
+    seconds: 'seconds since the start',
+    minutes: 'minutes since the start',
+    scaleNote: 'Each line of the scale is ten times the one below.',
+    marksNote: 'A triangle marks a fault.',
+    bandsNote: 'A numbered band marks a silence.',
+
+    silences: 'Silences',
+    silencesNote:
+      'A silence is a time in which clients waited and got no answer. This drill accepts up to {limit}. The leader is the member that answers the clients, and its hardlock is the device that the license may require.',
+    noSilence: 'There was no silence.',
+    number: 'Silence',
+    time: 'Time since the start',
+    length: 'Length',
+    tooLong: '{length}, too long',
+    oldLeader: 'Old leader',
+    newLeader: 'New leader',
+    hardlock: 'Its hardlock',
+    'hardlock.proved': 'proved',
+    'hardlock.notProved': 'not proved',
+    'hardlock.none': 'not required',
+    'hardlock.unknown': 'unknown',
+    unknown: 'unknown',
+    onlyFirst: 'The table has the first {shown} of {count} cases.',
+
+    faults: 'Faults',
+    fault: 'Fault',
+    member: 'Member',
+    'fault.promote': 'the member was promoted',
+    'fault.drain': 'the member was drained',
+    'fault.command': "the user's command ran",
+    'fault.observed': 'the member stopped leading or answering',
+    faultFailed: 'could not be caused: {error}',
+
+    findings: 'Wrong answers',
+    finding: 'Error',
+    thing: 'Kind',
+    name: 'Name',
+    value: 'Value',
+    'finding.lost': 'lost',
+    'finding.twice': 'given twice',
+    'thing.number': 'number',
+    'thing.lock': 'lock',
+    'thing.token': 'fencing token',
+    'thing.license': 'license',
+
+    capacity: 'Capacity',
+    capacityFound:
+      'The drill reached {rate} answers a second. The limit may be its own machine, the network or the cluster.',
+    noCapacity: 'The drill did not reach the limit of the cluster.',
+    wanted: 'Requests a second',
+
+    run: 'About this drill',
+    cluster: 'Cluster',
+    members: 'Members',
+    addresses: 'Reached through',
+    started: 'Start',
+    duration: 'Duration',
+    mode: 'Method',
+    'mode.wait': 'The drill waited for a person to cause a fault.',
+    'mode.planned': 'The drill promoted and drained the members in turn.',
+    'mode.command': "The drill ran the user's command for each fault.",
+    'mode.load': 'The drill made load, without a fault.',
+    'mode.capacity': 'The drill raised the rate step by step, without a fault.',
+    work: 'Load',
+    locksAndNumbers: 'locks and numbers',
+    withLicenses: 'locks, numbers, and licenses of the product {product}',
+    namespace: 'Namespace',
+    answers: 'Answers',
+    unanswered: 'Unanswered requests',
+    history: "In the cluster's history",
+    yes: 'yes',
+    no: 'no',
+    leftBehind: 'Left behind',
+    nothing: 'nothing',
+    'left.namespace': 'the namespace {name} ({cause})',
+    'left.drained': 'the member {name} is still drained ({cause})',
+  },
+  {
+    title: 'Tranca: simulado de failover',
+    subtitle: 'Cluster {cluster}, {started}',
+    allKept: 'Nada se perdeu nem foi entregue em dobro, e o cluster respondeu o tempo todo.',
+    allKeptAfter:
+      'Nada se perdeu nem foi entregue em dobro, e o cluster nunca ficou mais de {longest} sem responder.',
+    withoutFault: 'Nenhuma falha foi testada.',
+    lost: 'Respostas perdidas',
+    twice: 'Entregues em dobro',
+    longest: 'Maior silêncio',
+    noneSeen: 'nenhum',
+    rate: 'Respostas por segundo',
+    median: 'Espera mediana',
+    p99: 'Percentil 99',
+    figuresNote:
+      'Uma resposta conta como perdida se o cluster a deu e depois a esqueceu. Há entrega em dobro se dois clientes recebem o mesmo número, a mesma trava ou a mesma licença. Metade das respostas chegou dentro da espera mediana, e 99% dentro do percentil 99.',
+
+    plotTitle: 'Espera pelas respostas, em ms',
+    slowest: 'a mais lenta',
+    mean: 'média',
+    seconds: 'segundos desde o início',
+    minutes: 'minutos desde o início',
+    scaleNote: 'Cada linha da escala vale dez vezes a de baixo.',
+    marksNote: 'Um triângulo marca uma falha.',
+    bandsNote: 'Uma faixa numerada marca um silêncio.',
+
+    silences: 'Silêncios',
+    silencesNote:
+      'Um silêncio é um período em que os clientes esperaram sem receber resposta. Este simulado aceita até {limit}. O líder é o membro que atende os clientes, e o hardlock dele é o dispositivo que a licença pode exigir.',
+    noSilence: 'Não houve silêncio.',
+    number: 'Silêncio',
+    time: 'Tempo desde o início',
+    length: 'Duração',
+    tooLong: '{length}, longo demais',
+    oldLeader: 'Líder anterior',
+    newLeader: 'Novo líder',
+    hardlock: 'Hardlock dele',
+    'hardlock.proved': 'comprovado',
+    'hardlock.notProved': 'não comprovado',
+    'hardlock.none': 'não exigido',
+    'hardlock.unknown': 'desconhecido',
+    unknown: 'desconhecido',
+    onlyFirst: 'A tabela mostra os primeiros {shown} casos, de {count}.',
+
+    faults: 'Falhas',
+    fault: 'Falha',
+    member: 'Membro',
+    'fault.promote': 'o membro foi promovido',
+    'fault.drain': 'o membro foi drenado',
+    'fault.command': 'o comando do usuário foi executado',
+    'fault.observed': 'o membro deixou de liderar ou de responder',
+    faultFailed: 'não foi possível provocar: {error}',
+
+    findings: 'Respostas erradas',
+    finding: 'Erro',
+    thing: 'Tipo',
+    name: 'Nome',
+    value: 'Valor',
+    'finding.lost': 'perda',
+    'finding.twice': 'entrega em dobro',
+    'thing.number': 'número',
+    'thing.lock': 'trava',
+    'thing.token': 'token de fencing',
+    'thing.license': 'licença',
+
+    capacity: 'Capacidade',
+    capacityFound:
+      'O simulado chegou a {rate} respostas por segundo. O limite pode ser a máquina dele, a rede ou o cluster.',
+    noCapacity: 'O simulado não chegou ao limite do cluster.',
+    wanted: 'Pedidos por segundo',
+
+    run: 'Sobre este simulado',
+    cluster: 'Cluster',
+    members: 'Membros',
+    addresses: 'Acessado por',
+    started: 'Início',
+    duration: 'Duração',
+    mode: 'Método',
+    'mode.wait': 'O simulado esperou que uma pessoa provocasse a falha.',
+    'mode.planned': 'O simulado promoveu e drenou os membros, um de cada vez.',
+    'mode.command': 'O simulado executou o comando do usuário para cada falha.',
+    'mode.load': 'O simulado gerou carga, sem falhas.',
+    'mode.capacity': 'O simulado aumentou a taxa em etapas, sem falhas.',
+    work: 'Carga',
+    locksAndNumbers: 'travas e números',
+    withLicenses: 'travas, números e licenças do produto {product}',
+    namespace: 'Namespace',
+    answers: 'Respostas',
+    unanswered: 'Pedidos sem resposta',
+    history: 'No histórico do cluster',
+    yes: 'sim',
+    no: 'não',
+    leftBehind: 'Ficou sem limpar',
+    nothing: 'nada',
+    'left.namespace': 'o namespace {name} ({cause})',
+    'left.drained': 'o membro {name} continua drenado ({cause})',
+  },
+)
+
+/** The texts of the page and the forms of its figures, in one language. */
+export interface PageWords {
+  readonly language: Language
+  readonly say: Saying<typeof labels.texts, string>
+  number(value: number): string
+  /** A delay or a silence, in milliseconds; a dash if it is unknown. */
+  length(ms: number | null): string
+  seconds(ms: number): string
+  /** A time of ISO 8601, in this machine's time zone, which it names. */
+  moment(time: string): string
+}
+
+export function pageWords(language: Language): PageWords {
+  const number = (value: number) => value.toLocaleString(language, { maximumFractionDigits: 1 })
+  return {
+    language,
+    say: (code, ...values) => labels.say(code, ...values).in(language, (english) => english),
+    number,
+    length: (ms) => (ms === null ? '-' : `${number(ms)}\u00a0ms`),
+    seconds: (ms) => `${number(ms / 1_000)}\u00a0s`,
+    moment: (time) =>
+      new Date(time).toLocaleString(language, { dateStyle: 'long', timeStyle: 'long', hourCycle: 'h23' }),
+  }
+}
