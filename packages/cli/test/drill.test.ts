@@ -149,10 +149,21 @@ await t.test('one member', async (t) => {
     const refused = await run('drill', '--run', 'exit 0')
     t.equal(refused.code, exitCodes.undecided)
     t.match(refused.stderr, 'no other member has a vote')
-    const waited = await run('drill', '--seconds', '1', ...PATIENT)
+    const page = join(t.testdir(), 'drill.html')
+    const waited = await run('drill', '--seconds', '1', '--html', page, ...PATIENT)
     t.equal(waited.code, exitCodes.undecided)
     t.match(waited.stderr, 'Cause no fault now.')
     t.match(waited.stdout, 'No fault happened')
+    t.match(readFileSync(page, 'utf8'), '<strong>The drill could not decide.</strong> No fault happened')
+  })
+
+  await t.test('a page that cannot be written is refused before the load', async (t) => {
+    const folder = t.testdir()
+    for (const file of [folder, join(folder, 'missing', 'drill.html'), '']) {
+      const { code, stdout, stderr } = await run('drill', '--html', file)
+      t.strictSame([code, stdout], [exitCodes.usage, ''])
+      t.match(stderr, /^tranca: --html: "/)
+    }
   })
 
   await t.test('wrong options are refused', async (t) => {

@@ -19,10 +19,11 @@ export function addDrill(kit: Kit, program: Command): void {
         ['--trials <number>', 'option.drillTrials', '1'],
         ['--run-timeout <duration>', 'option.drillRunTimeout', '2m'],
         ['--max-silence <duration>', 'option.drillMaxSilence', '5s'],
+        ['--html <file>', 'option.drillHtml'],
       ],
       shared: 'nodes',
       examples: [
-        'tranca drill',
+        'tranca drill --html drill.html',
         'tranca drill --seconds 120 --max-silence 2s -o json',
         'tranca drill --faults planned --product 4000',
         "tranca drill --trials 3 --run 'ssh $TRANCA_LEADER_HOST sudo reboot'",

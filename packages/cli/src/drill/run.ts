@@ -7,6 +7,7 @@ import { explain } from '../explain.ts'
 import { findingText } from '../findings.ts'
 import { faultCommand } from './fault-command.ts'
 import { LiveLine } from './live-line.ts'
+import { checkPageFile, writePage } from './page-file.ts'
 import { printReport } from './print.ts'
 import { type DrillFlags, type DrillSettings, settingsOf } from './settings.ts'
 
@@ -18,10 +19,12 @@ const exitCodeOf: Readonly<Record<Verdict, number>> = {
 
 export async function drill(context: Context, flags: DrillFlags): Promise<void> {
   const settings = settingsOf(context, flags)
+  if (flags.html !== undefined) checkPageFile(flags.html)
   const report = await reportOf(context, settings).catch((error: unknown) => {
     throw notBegun(context, error)
   })
   context.out.data(report, () => printReport(context, report))
+  if (flags.html !== undefined) writePage(context, flags.html, report)
   if (report.verdict !== 'passed') throw new Exit(exitCodeOf[report.verdict])
 }
 

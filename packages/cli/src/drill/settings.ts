@@ -16,6 +16,7 @@ export interface DrillFlags {
   readonly trials?: string
   readonly runTimeout?: string
   readonly maxSilence?: string
+  readonly html?: string
 }
 
 export interface DrillSettings {
