@@ -1,9 +1,11 @@
 // What a small tenant notices of its neighbors.
+
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, RefusedError, type Session } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
+import { Histogram } from '@tranca/drill/internal'
 import type { OwnTarget } from '../measure/cluster.ts'
 import { drawFromEach, openTenant, SPEC, tranca } from './provider.ts'
 
@@ -31,7 +33,7 @@ export async function measurePhase(
   const term = async (): Promise<number> => (await admin.request({ op: 'status' })).status.term
   const invoices = small.owner('clerk').sequence('nf', { spec: SPEC })
   const [termBefore, beganMs] = [await term(), performance.now()]
-  const times: number[] = []
+  const times = new Histogram()
   let refusals = 0
   let isOver = false
   const post = async (): Promise<void> => {
@@ -39,7 +41,7 @@ export async function measurePhase(
       const sinceMs = performance.now()
       try {
         await (await invoices.reserve()).confirm()
-        times.push(performance.now() - sinceMs)
+        times.record(performance.now() - sinceMs)
       } catch (error) {
         if (!(error instanceof RefusedError)) throw error
         refusals += 1
@@ -50,12 +52,12 @@ export async function measurePhase(
     isOver = true
   }
   await Promise.all([post(), work().finally(end)])
-  times.sort((a, b) => a - b)
+  const { p99Ms, maxMs } = times.quantiles()
   return {
     name,
     seconds: (performance.now() - beganMs) / 1_000,
-    p99Ms: times[Math.floor(0.99 * times.length)] ?? Number.NaN,
-    worstMs: times.at(-1) ?? Number.NaN,
+    p99Ms,
+    worstMs: maxMs,
     refusals,
     elections: (await term()) - termBefore,
   }

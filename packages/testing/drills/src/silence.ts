@@ -1,3 +1,4 @@
+import { SilenceMeter } from '@tranca/drill/internal/silence-meter'
 import { quantile } from '@tranca/observe'
 import { type Kind, kinds } from './kinds.ts'
 import type { AnswerTimes } from './load/messages.ts'
@@ -35,15 +36,16 @@ export function silencesOf(times: AnswerTimes, window: Window): Silences {
 function longestGap(answers: readonly number[], { fromMs, toMs }: Window): number {
   const first = answers.findIndex((atMs) => atMs > fromMs)
   const since = first < 0 ? answers.length : first
-  // The first period begins with the last answer before the window.
-  let lastMs = answers[since - 1] ?? fromMs
+  const meter = new SilenceMeter()
+  // The first period begins with the last answer before the window, and each answer is followed by a new request.
+  meter.called(answers[since - 1] ?? fromMs)
   let longest = 0
   for (const atMs of answers.slice(since)) {
-    longest = Math.max(longest, atMs - lastMs)
-    lastMs = atMs
+    longest = Math.max(longest, meter.ended(atMs, true).lengthMs)
     if (atMs >= toMs) return longest
+    meter.called(atMs)
   }
-  return Math.max(longest, toMs - lastMs)
+  return Math.max(longest, meter.silentMs(toMs))
 }
 
 /** Milliseconds over all trials. */

@@ -1,3 +1,4 @@
+import { Histogram } from '@tranca/drill/internal/histogram'
 import type { Call } from './history.ts'
 import { kindOf } from './operation.ts'
 
@@ -22,29 +23,22 @@ export function quantile(sorted: ArrayLike<number>, share: number): number {
  * The time from call to answer, for each kind and for all kinds that do not wait for other users. Refusals count too.
  */
 export function latencies(calls: readonly Call[]): Latency[] {
-  const byKind = new Map<string, { times: number[]; refused: number }>()
+  const byKind = new Map<string, { times: Histogram; refused: number }>()
   for (const call of calls) {
     if (call.outcome.status !== 'ok' && call.outcome.status !== 'refused') continue
     const kind = kindOf(call.request)
     let entry = byKind.get(kind)
     if (entry === undefined) {
-      entry = { times: [], refused: 0 }
+      entry = { times: new Histogram(), refused: 0 }
       byKind.set(kind, entry)
     }
-    entry.times.push(call.returnMs - call.callMs)
+    entry.times.record(call.returnMs - call.callMs)
     if (call.outcome.status === 'refused') entry.refused++
   }
   return [...byKind]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([kind, { times, refused }]) => {
-      const sorted = Float64Array.from(times).sort()
-      return {
-        kind,
-        count: sorted.length,
-        refused,
-        p50Ms: quantile(sorted, 0.5),
-        p99Ms: quantile(sorted, 0.99),
-        maxMs: quantile(sorted, 1),
-      }
+      const { count, p50Ms, p99Ms, maxMs } = times.quantiles()
+      return { kind, count, refused, p50Ms, p99Ms, maxMs }
     })
 }
