@@ -172,6 +172,23 @@ export class Machines {
     for (const group of this.#groupsOf(name)) removeGroups(group)
   }
 
+  /** The name of the bridge's port at the other end of the machine's cable. */
+  async portOf(name: string): Promise<string> {
+    const index = Number(await this.succeed(name, 'cat /sys/class/net/host0/iflink'))
+    const listed = output('ip', ['-json', 'link', 'show', 'master', this.#bridge])
+    const ports = JSON.parse(listed) as { ifindex: number; ifname: string }[]
+    const port = ports.find(({ ifindex }) => ifindex === index)
+    if (port === undefined) throw new Error(`${name} has no cable to the bridge ${this.#bridge}`)
+    return port.ifname
+  }
+
+  /** The machine keeps running, but has no link. Returns the function that plugs the cable in again. */
+  async pullCable(name: string): Promise<() => void> {
+    const port = await this.portOf(name)
+    output('ip', ['link', 'set', port, 'down'])
+    return () => void output('ip', ['link', 'set', port, 'up'])
+  }
+
   /** The machine is gone, with its disk and its TPM. */
   async destroy(name: string): Promise<void> {
     await this.powerOff(name)

@@ -1,6 +1,7 @@
 import { releases } from '@tranca/drills/earlier-build'
 import type { Administrator } from './administrator.ts'
 import { type AlarmOptions, playAlarms } from './alarms.ts'
+import { runFailoverDrill } from './failover-drill.ts'
 import { cutAllPower, cutLeaderPower, drain, kill, promote, pullHardlocks } from './faults.ts'
 import { loseAll, loseOne, loseTwo } from './losses.ts'
 import { repeatPlaybook, replaceByPlaybook, restoreByPlaybook, upgradeByPlaybook } from './playbook.ts'
@@ -34,6 +35,12 @@ const restored = [
 const STOPS_A_MEMBER = /-stopped$|^(leader|all)-off$/
 
 export const acts: Readonly<Record<string, Act>> = {
+  // This act is the first, because `tranca doctor` warns when the leader is lost for the third time in an hour.
+  cable: {
+    about: "tranca drill runs on the ERPs' machine, and the leader's cable is pulled",
+    explains: ['drill.began by', 'leader.changed', 'drill.ended by'],
+    run: runFailoverDrill,
+  },
   promote: { about: 'a planned change of the leader', explains: promoted, run: promote },
   drain: {
     about: 'the leader is drained',

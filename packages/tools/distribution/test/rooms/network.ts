@@ -53,9 +53,7 @@ export class Network {
 
   /** Moves the cable of a machine that has just started from the common network to a switch. */
   async plug(machine: string, to: NetworkPlace | typeof WITNESS_SWITCH): Promise<void> {
-    const index = Number(await this.#machines.succeed(machine, 'cat /sys/class/net/host0/iflink'))
-    const links = JSON.parse(output('ip', ['-json', 'link'])) as { ifindex: number; ifname: string }[]
-    const { ifname } = links.find(({ ifindex }) => ifindex === index)!
+    const ifname = await this.#machines.portOf(machine)
     output('ip', ['link', 'set', ifname, 'netns', this.#machines.pidOf(ROUTER)])
     await this.#run(`ip link set ${ifname} master ${to} up`)
   }
