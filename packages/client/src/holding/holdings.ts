@@ -334,10 +334,12 @@ export class Holdings {
     const slot = slotOf(kind, key)
     const some = ofOwner?.get(slot)
     this.#stopTimer(holding)
-    if (ofOwner === undefined || !some?.delete(holding) || some.size > 0) return
-    ofOwner.delete(slot)
+    if (ofOwner === undefined || !some?.delete(holding)) return
+    if (some.size === 0) ofOwner.delete(slot)
     if (ofOwner.size === 0) this.#owners.delete(owner)
-    if (kind === 'lock') this.lockQueue.freed(owner, key as string)
+    // A bundle's lock can outlive the non-reentrant lock inside which it was taken. Re-entrant calls wait only for the latter.
+    if (kind === 'lock' && (some.size === 0 || holding.granted.isAlone))
+      this.lockQueue.freed(owner, key as string)
   }
 
   #expireAt(holding: Holding, expiresMs: number): void {

@@ -175,3 +175,20 @@ await t.test(
     }
   },
 )
+
+await t.test(
+  'a re-entrant call goes on when only a bundle outlives the block that it waited for',
+  async (t) => {
+    const { tranca, after, codes } = await start(t)
+    const ana = tranca.owner('ana')
+    const keepsBundle = async () => {
+      await ana.bundle([{ op: 'lock.acquire', locks: [{ name: 'A' }] }])
+      await after(1_000, nothing)
+    }
+    const ends = await codes(
+      ana.withLock('A', keepsBundle, alone),
+      after(500, () => ana.lock('A', { waitMs: 5_000 })),
+    )
+    t.strictSame(ends, ['ok', 'ok'])
+  },
+)
