@@ -82,7 +82,7 @@ export interface Facts {
   readonly nowMs: number
 }
 
-/** An entry of the cluster's history about the leader, a member or a restore. */
+/** An entry of the cluster's history about the leader, a member, a restore or a drill. */
 export type PastEvent = Pick<
   ResultOf<'history.list'>['lines'][number],
   'id' | 'atMs' | 'kind' | 'name' | 'value' | 'reason'

@@ -41,7 +41,7 @@ export const sources: Readonly<Record<SourceName, Source>> = {
       withoutIncidents: true,
     })
     const events = lines
-      .filter(({ kind }) => /^(leader|member|cluster)\./.test(kind))
+      .filter(({ kind }) => /^(leader|member|cluster|drill)\./.test(kind))
       .map(({ id, atMs, kind, name, value, reason }) => ({ id, atMs, kind, name, value, reason }))
     return { past: { events, isWhole: next === undefined } }
   },

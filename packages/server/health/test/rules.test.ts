@@ -347,6 +347,10 @@ t.test('outages and repeated elections are reported afterwards, and planned work
     reason,
   ]
   const start = (ago: number, version = '1'): Line => [ago, 'member.started', version]
+  const began = (ago: number, mode = 'command'): Line => [ago, 'drill.began', mode]
+  const ended = (ago: number, reason = 'passed'): Line => [ago, 'drill.ended', '', reason]
+  const three = [led(9, 400), led(8, 400), led(7, 400)]
+  const repeated = ['warn electionsRepeated']
   const founded = [led(900, '', 'started'), start(900)]
   const cases: [string, Line[], string[]][] = [
     ['a new cluster', [], []],
@@ -361,6 +365,16 @@ t.test('outages and repeated elections are reported afterwards, and planned work
     ['a rehearsal on clones', [[5, 'cluster.copyUsed']], ['warn copyUsed']],
     ['a member crashes', [start(9), start(8), start(7)], ['warn startsRepeated']],
     ['maintenance', [[10, 'member.drained'], start(9), start(8), start(7)], []],
+    ['a long drill', [began(90), ...three, ended(6)], []],
+    ['a drill restarts a member', [began(10), start(9), start(8), start(7), ended(6)], []],
+    ['a drill that still runs', [began(10), ...three], []],
+    ['a drill whose first line was not read', [...three, ended(6)], []],
+    ['three before a drill', [...three, began(6), ended(5)], repeated],
+    ['three after a drill', [began(11), ended(10), ...three], repeated],
+    ['three after a killed drill', [began(30), ...three], repeated],
+    ['a killed drill is cleaned up later', [began(30), ...three, ended(6, 'cleaned')], repeated],
+    ['a drill without faults', [began(10, 'load'), ...three, ended(6)], repeated],
+    ['a long outage in a drill', [began(10), led(9, 40_000), ended(6)], ['warn outageOver']],
   ]
   const after = (lines: readonly Line[], laterMs = 0) => {
     const events = [...founded, ...lines].map(([ago, kind, value = '', reason = ''], id) => {

@@ -1,5 +1,6 @@
 import type { Facts, PastEvent } from '../facts.ts'
 import { type Finding, warn } from '../finding.ts'
+import { isDuringDrill } from './drills.ts'
 
 // These health rules use the cluster's history to report faults that began and ended between two checks. The findings
 // are only warnings, because the cluster is serving again.
@@ -43,9 +44,12 @@ export function checkPast({ best, nowMs, past, patients }: Facts): Finding[] {
   const coldStart = changes.find(
     (change) => change.reason === 'started' && change !== first && !isAlone && !isPlanned(change, events),
   )
-  const elections = burstOf(changes.filter(({ reason }) => reason === 'silent' || reason === 'noMajority'))
+  const unintended = recent.filter((event) => !isDuringDrill(event, events))
+  const elections = burstOf(unintended.filter(isLostLeader))
   const starts = best.members.flatMap(({ name }) => {
-    const burst = burstOf(recent.filter((event) => event.name === name && isUnplannedStart(event, events)))
+    const burst = burstOf(
+      unintended.filter((event) => event.name === name && isUnplannedStart(event, events)),
+    )
     return burst ? [warn('startsRepeated', { ...burst, name })] : []
   })
   const [outage] = outages
@@ -82,6 +86,10 @@ function burstOf(events: readonly PastEvent[]): { atMs: number; count: number } 
       count: events.slice(at).filter((earlier) => atMs - earlier.atMs < REPEATED_WITHIN_MS).length,
     }))
     .find(({ count }) => count >= REPEATED)
+}
+
+function isLostLeader({ kind, reason }: PastEvent): boolean {
+  return kind === 'leader.changed' && (reason === 'silent' || reason === 'noMajority')
 }
 
 function isPlanned({ atMs }: PastEvent, events: readonly PastEvent[]): boolean {
