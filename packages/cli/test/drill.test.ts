@@ -138,6 +138,67 @@ await t.test('three members with TLS and hardlocks', async (t) => {
   })
 })
 
+await t.test('three members that come back after each fault', async (t) => {
+  const state = t.testdir()
+  const cluster = await startTestCluster(join(state, 'cluster'))
+  t.teardown(() => cluster.close())
+  const { addresses } = cluster
+  const reader = openAdmin(addresses, { deadlineMs: 300_000 })
+  t.teardown(() => reader.close())
+
+  await t.test('each trial waits for the lost member, and the trials leave no warning', async (t) => {
+    // The command only names the leader. The test kills it, because the test must also start it again.
+    const announce = `"${process.execPath}" -p "'fault ' + process.env.TRANCA_TRIAL + ' ' + process.env.TRANCA_LEADER"`
+    const running = start(['drill', '--run', announce, '--trials', '3', ...PATIENT], { state, addresses })
+    t.teardown(() => running.kill('SIGKILL'))
+    const leaderOf = (trial: number) => new RegExp(`fault ${trial} (n\\d)`).exec(running.stderr())?.[1]
+    for (const trial of [1, 2, 3]) {
+      await until(`trial ${trial} begins`, () => leaderOf(trial) !== undefined)
+      await cluster.kill(leaderOf(trial)!)
+      if (trial === 1) {
+        const sinceKill = running.stderr().length
+        await until('the drill waits', () => running.stderr().includes('The next trial waits', sinceKill))
+        t.equal(leaderOf(2), undefined)
+      }
+      // A member that returns before the election could win it, and the history would not count a lost leader.
+      await reader.request({ op: 'status' })
+      await cluster.restart(leaderOf(trial)!)
+    }
+    const { code, stdout } = await running.ended
+    t.strictSame([code, stdout.match(/the drill ran the command/g)?.length], [exitCodes.ok, 3], stdout)
+    const { lines } = await reader.request({ op: 'history.list' })
+    t.ok(lines.filter(({ kind, reason }) => kind === 'leader.changed' && reason === 'silent').length >= 3)
+    const doctor = await tranca(['doctor', ...JSON_FORM], { state, addresses })
+    t.match(doctor.stdout, '"findings"')
+    t.notMatch(doctor.stdout, /electionsRepeated|startsRepeated/)
+  })
+
+  const skip = process.platform === 'win32' && 'Windows cannot freeze a process'
+  await t.test('no fault is invited while the old leader is frozen', { skip }, async (t) => {
+    const running = start(['drill', ...PATIENT, '--seconds', '600'], { state, addresses })
+    t.teardown(() => running.kill('SIGKILL'))
+    const invited = (from = 0) => /(n\d) leads\. You can pull/.exec(running.stderr().slice(from))?.[1]
+    await until('the drill invites a fault', () => invited() !== undefined)
+    const { pid } = cluster.member((await reader.request({ op: 'status' })).status.name)
+    process.kill(pid!, 'SIGSTOP')
+    const frozenAt = running.stderr().length
+    const warnedAt = () => running.stderr().indexOf('Cause no fault now.', frozenAt)
+    try {
+      await until('the drill warns', () => warnedAt() >= 0)
+      await until('the drill knows that the member is away', () =>
+        running.stderr().includes('Do not stop', frozenAt),
+      )
+      t.equal(invited(warnedAt()), undefined)
+    } finally {
+      process.kill(pid!, 'SIGCONT')
+    }
+    await until('the drill invites the next fault', () => invited(warnedAt()) !== undefined)
+    const { sessions } = await reader.request({ op: 'session.list' })
+    const own = sessions.filter(({ client }) => client.endsWith(' drill'))
+    t.strictSame([...new Set(own.map(({ installation }) => installation))], ['development'])
+  })
+})
+
 await t.test('one member', async (t) => {
   const state = t.testdir()
   const cluster = await startTestCluster(join(state, 'cluster'), 1)
@@ -155,6 +216,11 @@ await t.test('one member', async (t) => {
     t.match(waited.stderr, 'Cause no fault now.')
     t.match(waited.stdout, 'No fault happened')
     t.match(readFileSync(page, 'utf8'), '<strong>The drill could not decide.</strong> No fault happened')
+  })
+
+  await t.test('the longest acceptable silence is 5 seconds by default', async (t) => {
+    const ran = await run('drill', '--faults', 'none', '--seconds', '1', ...JSON_FORM)
+    t.equal(reportOf(ran).maxSilenceMs, 5_000)
   })
 
   await t.test('a page that cannot be written is refused before the load', async (t) => {

@@ -7,6 +7,8 @@ import { findingText } from '../findings.ts'
 import { wrapped } from '../numbering/wrapped.ts'
 
 const ERASE_LINE = '\r\u001b[K'
+/** The time at the start in which the members have normally not yet proved that they are there. It needs no warning. */
+const FIRST_PROOF_MS = 2_000
 
 /** Shows the progress on standard error: advice when it changes, and at a terminal one line that is rewritten. */
 export class LiveLine {
@@ -52,11 +54,13 @@ export class LiveLine {
     this.#isShown = false
   }
 
-  #adviceOf({ isWaitingForHealth, leader, obstacle, silentMs }: Progress): string {
+  #adviceOf({ atMs, isWaitingForHealth, leader, missing, obstacle, silentMs }: Progress): string {
     const { texts } = this.#context
-    if (silentMs > 0) return this.#advice
     if (this.#mode !== 'wait') return isWaitingForHealth ? texts.get('drill.awaitsHealth') : ''
-    if (obstacle === undefined) return texts.get('drill.causeFault', { leader })
-    return texts.get('drill.causeNoFault', { why: findingText(obstacle, texts) })
+    const warning = (why: string) => texts.get('drill.causeNoFault', { why })
+    if (obstacle !== undefined) return warning(findingText(obstacle, texts))
+    if (missing.length === 0 && silentMs === 0) return texts.get('drill.causeFault', { leader })
+    if (this.#advice === '' && atMs < FIRST_PROOF_MS) return ''
+    return warning(texts.get('drill.awaitsMembers'))
   }
 }

@@ -27,6 +27,7 @@ export const drillEn = {
   'drill.refused.noSuccessor':
     'It needs two members that may take over. A witness and a drained member do not count.',
   'drill.refused.wouldNotSurvive': 'The cluster would not survive a trial. {why}',
+  'drill.refused.votersAway': 'A trial needs all members that vote. Not working now: {names}.',
   'drill.refused.productUnknown': 'The license key has no product {product} for production.',
   'drill.refused.productNotConcurrent':
     'Product {product} is not a concurrent product, so the drill could not give its license back.',
@@ -34,6 +35,7 @@ export const drillEn = {
   'drill.began': 'The drill makes load in the namespace {namespace}.',
   'drill.causeFault': '{leader} leads. You can pull its cable or stop its machine now.',
   'drill.causeNoFault': 'Cause no fault now. {why}',
+  'drill.awaitsMembers': 'The drill waits until every member answers and has caught up.',
   'drill.awaitsHealth': 'The next trial waits until the cluster is healthy.',
   'drill.stopping': 'The drill stops and cleans up. If you end it now, the next run cleans up.',
   'drill.live': '{at}  {state}  answers {answers}  silences {silences}  lost {lost}  twice {twice}',
@@ -109,6 +111,7 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.refused.noSuccessor':
     'Ele precisa de dois membros que possam assumir a liderança. Uma testemunha e um membro drenado não contam.',
   'drill.refused.wouldNotSurvive': 'O cluster não sobreviveria a uma rodada. {why}',
+  'drill.refused.votersAway': 'Uma rodada precisa de todos os membros com voto. Fora do ar agora: {names}.',
   'drill.refused.productUnknown': 'A chave de licença não tem o produto {product} para produção.',
   'drill.refused.productNotConcurrent':
     'O produto {product} não é concorrente, então o simulado não poderia devolver a licença.',
@@ -116,6 +119,7 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.began': 'O simulado gera carga no namespace {namespace}.',
   'drill.causeFault': '{leader} é o líder. Você já pode puxar o cabo ou desligar a máquina dele.',
   'drill.causeNoFault': 'Não provoque uma falha agora. {why}',
+  'drill.awaitsMembers': 'O simulado espera até que todos os membros respondam e estejam em dia.',
   'drill.awaitsHealth': 'A próxima rodada espera até o cluster ficar saudável.',
   'drill.stopping':
     'O simulado vai parar e fazer a limpeza. Se você o encerrar agora, a próxima execução faz a limpeza.',

@@ -2,20 +2,22 @@ import { type Admin, type NodeStatus, TrancaError } from '@tranca/client'
 import { checkBeforeStop, type Finding, factsOf } from '@tranca/health'
 import { votersOf } from '@tranca/health/internal'
 import { limits } from './limits.ts'
+import type { Load } from './load.ts'
 import type { Silence } from './report.ts'
+import { RollCall } from './roll-call.ts'
 import { pause } from './waiting.ts'
 
 /** Follows the leader's status during a drill. It needs only the leader, so it works through the virtual address. */
 export class ClusterWatch {
   /** The latest status of a leader. */
   status: NodeStatus
-  /** The names of the voters that have caught up with the leader since its previous status. */
-  caughtUp: readonly string[] = []
   readonly #admin: Admin
+  readonly #rollCall: RollCall
 
   constructor(admin: Admin, status: NodeStatus) {
     this.#admin = admin
     this.status = status
+    this.#rollCall = new RollCall(status)
   }
 
   /** Asks for the status until the signal fires, and calls `onStatus` with the names of the voters that have left. */
@@ -32,19 +34,20 @@ export class ClusterWatch {
 
   /** Returns false if no leader has answered. */
   async look(signal?: AbortSignal): Promise<boolean> {
-    const { commit } = this.status
+    const askedMs = performance.now()
     const status = await this.#admin
       .request({ op: 'status' }, { deadlineMs: limits.statusMs, ...(signal && { signal }) })
       .then(({ status }) => status, unlessTrancaError)
-    if (status?.role !== 'leader') {
-      this.caughtUp = []
-      return false
-    }
-    const hasEntries = (name: string) =>
-      name === status.name || status.members.some((one) => one.name === name && (one.match ?? 0) >= commit)
+    if (status?.role !== 'leader') return false
     this.status = status
-    this.caughtUp = workingIn(status).filter(hasEntries)
+    this.#rollCall.add(status, askedMs)
     return true
+  }
+
+  /** The names of the voters that have not proved since the load's latest silence that they are ready for a fault. */
+  missing({ sinceSilenceMs }: Pick<Load, 'sinceSilenceMs'>): string[] {
+    const nowMs = performance.now()
+    return this.#rollCall.missing(nowMs, nowMs - sinceSilenceMs)
   }
 
   nameOf(id: number | undefined): string | null {

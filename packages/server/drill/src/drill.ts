@@ -42,6 +42,8 @@ export interface Progress {
   readonly twice: number
   /** The reason why the cluster would not survive the loss of its leader now. */
   readonly obstacle: Finding | undefined
+  /** The voters that have not proved lately that they are ready for a fault. */
+  readonly missing: readonly string[]
   readonly isWaitingForHealth: boolean
 }
 
@@ -59,7 +61,9 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   const watch = new ClusterWatch(admin, status)
   await checkPreconditions(admin, watch, { mode, product, role })
   const namespace = newNamespace()
-  const session = { ...options.connection, namespace, ttlMs: limits.sessionTtlMs }
+  // The cluster raises an alarm if sessions of production fall silent. Only a license of production needs such sessions.
+  const installation = product === undefined ? 'development' : 'production'
+  const session = { ...options.connection, namespace, installation, ttlMs: limits.sessionTtlMs } as const
   const sessions = await openSessions(session)
   const isInHistory =
     role === 'admin' && (await note(admin, { kind: 'drill.began', name: namespace, value: mode }))
@@ -223,6 +227,7 @@ function progressOf({ namespace, load, trials, watch }: Run): Progress {
     lost: checks.lost,
     twice: checks.twice,
     obstacle: watch.obstacle,
+    missing: watch.missing(load),
     isWaitingForHealth: trials.isWaitingForHealth,
   }
 }

@@ -27,6 +27,8 @@ export const limits = {
   pollMs: 200,
   /** The time limit for the status of one member. */
   statusMs: 1_000,
+  /** How long an answer of a voter to the leader counts as a proof that the voter is there. */
+  evidenceMs: 1_500,
   /** How long the cluster must stay healthy before a trial begins, and how long the load goes on after the last. */
   calmMs: 1_000,
   /** How long the drill waits for health between two trials. A machine may have to boot. */

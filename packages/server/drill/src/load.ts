@@ -58,6 +58,7 @@ export class Load {
   /** The requests that are due. Each request that is sent takes one away. */
   #credit = 0
   #turn = 0
+  #silenceEndMs = Number.NEGATIVE_INFINITY
   #defect: unknown
 
   /** @param sessions open sessions in the drill's namespace, which the load closes */
@@ -84,6 +85,12 @@ export class Load {
   /** The longest time for which a session has been waiting for an answer. */
   get silentMs(): number {
     return Math.max(...this.#lanes.map(({ meter }) => meter.silentMs(this.now())))
+  }
+
+  /** The time since the end of the latest silence. It is 0 during a silence, and infinite before the first. */
+  get sinceSilenceMs(): number {
+    if (this.silentMs >= limits.silenceMinMs) return 0
+    return this.now() - this.#silenceEndMs
   }
 
   /** Starts no more tasks, and waits for the open ones. Returns false if the cluster has not answered them in time. */
@@ -225,7 +232,9 @@ export class Load {
 
   #answered(lane: Lane, nowMs: number): void {
     const leader = lane.session.leader?.node ?? lane.leader
-    this.log.add(lane.meter.ended(nowMs, true).fromMs, nowMs, lane.leader, leader)
+    const { fromMs, lengthMs } = lane.meter.ended(nowMs, true)
+    if (lengthMs >= limits.silenceMinMs || leader !== lane.leader) this.#silenceEndMs = nowMs
+    this.log.add(fromMs, nowMs, lane.leader, leader)
     lane.leader = leader
   }
 

@@ -8,6 +8,7 @@ import type { Mode } from './report.ts'
 export type Hindrance =
   | { readonly code: 'role'; readonly has: Role; readonly needs: Role }
   | { readonly code: 'namespace' | 'noSuccessor' }
+  | { readonly code: 'votersAway'; readonly names: string }
   | { readonly code: 'wouldNotSurvive'; readonly finding: Finding }
   | { readonly code: 'productUnknown' | 'productNotConcurrent' | 'productFull'; readonly product: number }
 
@@ -34,6 +35,8 @@ export async function checkPreconditions(
   if (mode === 'planned' || mode === 'command') {
     const finding = await watch.obstacleOfAll()
     if (finding !== undefined) throw new DrillRefusedError({ code: 'wouldNotSurvive', finding })
+    const away = votersOf(watch.status).flatMap(({ isWorking, name }) => (isWorking ? [] : name))
+    if (away.length > 0) throw new DrillRefusedError({ code: 'votersAway', names: away.join(', ') })
   }
   if (mode === 'planned' && !hasTwoLeaders(watch.status)) throw new DrillRefusedError({ code: 'noSuccessor' })
   if (product !== undefined) await checkProduct(admin, product)

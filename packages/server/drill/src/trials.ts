@@ -30,7 +30,7 @@ export class Trials {
   /** True while the wait for health takes longer than it does after a planned change of the leader. */
   isWaitingForHealth = false
   readonly #context: TrialsContext
-  /** The number of voters that worked at the start. Each trial waits until as many work again. */
+  /** The number of voters that worked at the start. */
   readonly #workingCount: number
 
   constructor(context: TrialsContext) {
@@ -133,10 +133,10 @@ export class Trials {
     const { load, signal, watch } = this.#context
     const startMs = load.now()
     let sinceMs = startMs
-    const isCalm = () => watch.caughtUp.length >= this.#workingCount && load.silentMs < limits.silenceMinMs
+    const isCalm = () => watch.missing(load).length === 0 && watch.obstacle === undefined
     const isHealthy = async () => {
       this.isWaitingForHealth = load.now() - startMs > 3 * limits.calmMs
-      if (!isCalm() || watch.obstacle !== undefined) sinceMs = load.now()
+      if (!isCalm()) sinceMs = load.now()
       if (load.now() - sinceMs < limits.calmMs) return false
       return (await watch.obstacleOfAll()) === undefined && isCalm()
     }

@@ -1,0 +1,53 @@
+import type { NodeStatus } from '@tranca/client'
+import { votersOf } from '@tranca/health/internal'
+import { limits } from './limits.ts'
+
+/** The end of the leader's log at one moment. A member that stores a later entry has answered after that moment. */
+interface Mark {
+  readonly atMs: number
+  readonly lastIndex: number
+}
+
+/**
+ * Finds out which voters have answered the current leader lately. An open connection does not prove that, because it
+ * outlives a pulled cable by seconds. The proof is a new log entry that the voter has stored.
+ */
+export class RollCall {
+  #status: NodeStatus
+  #marks: Mark[] = []
+  /** The ids of the voters that were allowed to lead at the start. After a restart, they must prove their hardlocks again. */
+  readonly #candidates: ReadonlySet<number>
+
+  constructor(status: NodeStatus) {
+    this.#status = status
+    this.#candidates = new Set(votersOf(status).flatMap(({ id, mayLead }) => (mayLead ? id : [])))
+  }
+
+  /** @param askedMs the time at which the drill asked for this status of a leader */
+  add(status: NodeStatus, askedMs: number): void {
+    if (status.term !== this.#status.term) this.#marks = []
+    this.#status = status
+    const lastIndex = Math.max(...status.members.map(({ match = 0, lag = 0 }) => match + lag))
+    const fresh = this.#marks.filter(({ atMs }) => askedMs - atMs < limits.evidenceMs)
+    this.#marks = [...fresh, { atMs: askedMs, lastIndex }]
+  }
+
+  /**
+   * The names of the voters that lack a fresh proof that they are ready for a fault.
+   *
+   * @param silenceEndMs the end of the latest silence. An earlier proof does not count.
+   */
+  missing(nowMs: number, silenceEndMs: number): string[] {
+    const { members, node } = this.#status
+    const mark = this.#marks.find(({ atMs }) => atMs > Math.max(silenceEndMs, nowMs - limits.evidenceMs))
+    const hasAnswered = (id: number) =>
+      mark !== undefined &&
+      (id === node || members.some((one) => one.id === id && (one.match ?? 0) > mark.lastIndex))
+    return votersOf(this.#status)
+      .filter(
+        ({ id, isWorking, mayLead }) =>
+          !(hasAnswered(id) && isWorking && (mayLead || !this.#candidates.has(id))),
+      )
+      .map(({ name }) => name)
+  }
+}
