@@ -689,6 +689,16 @@ class SQLite(Cases):
         others = "SELECT counter FROM tranca_numbers WHERE aborted > 0 OR SUBSTR(counter, 1, 1) = '#' ORDER BY counter"
         self.assertEqual(self.column(others), ["#catalog", "#database"])
 
+    def test_a_transaction_begins_in_the_mode_of_its_connection(self) -> None:
+        with closing(sqlite3.connect(self.path, timeout=0, isolation_level=None)) as other:
+            with self.numbers.transaction() as tx:
+                query(tx.connection, "SELECT COUNT(*) FROM invoice")
+                other.executescript("BEGIN IMMEDIATE; ROLLBACK")
+            with self.client.numbers(lambda: sqlite3.connect(self.path, isolation_level="IMMEDIATE")).transaction() as tx:
+                query(tx.connection, "SELECT COUNT(*) FROM invoice")
+                self.assertRaisesRegex(sqlite3.OperationalError, "database is locked", other.execute, "BEGIN IMMEDIATE")
+                self.assertEqual(tx.draw(self.nf).text, "000001")
+
     def test_neither_opening_nor_a_rollback_locks_django_out(self) -> None:
         alias = self.open_django()
         atomic = partial(transaction.atomic, alias)
