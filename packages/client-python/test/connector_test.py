@@ -149,6 +149,16 @@ class Seats(Case):
         self.assertRaisesRegex(tranca.Refused, "unknownFeature", connector.seat("none", user="ana").acquire, HOUR_MS)
         self.assertRaisesRegex(tranca.Refused, "invalid", connector.seat(user="ana").acquire, HOUR_MS)
 
+    def test_a_product_given_as_a_text_gets_a_hint(self) -> None:
+        seat = self.blocking().seat(str(PRODUCT), user="ana")
+        self.assertRaisesRegex(tranca.Refused, f"unknownFeature.*for the product {PRODUCT}, pass an int$", seat.acquire, HOUR_MS)
+
+    def test_the_message_of_a_full_pool_is_short_and_the_detail_is_whole(self) -> None:
+        holders = [{"user": f"user{at}"} for at in range(100)]
+        error = tranca.Refused("seat.acquire", "exhausted", {"holders": holders, "tried": [1, 2], "ticket": "K7"})
+        self.assertEqual(str(error), "seat.acquire was refused: exhausted {'holders': [{'user': 'user0'}, ...], 'tried': [1, 2], 'ticket': 'K7'}")
+        self.assertEqual(len(error.detail["holders"]), 100)
+
     def test_a_limit_on_sessions_is_reported_and_not_waited_for(self) -> None:
         receive, limit = Session._on_message, {"field": "sessions", "max": 10_000}
 
@@ -178,6 +188,11 @@ class Locks(Case):
         threads = ThreadPoolExecutor(10)
         self.addCleanup(threads.shutdown)
         return threads
+
+    def test_a_name_that_is_no_text_is_named(self) -> None:
+        connector = self.blocking()
+        for call in (connector.lock, connector.lock_lease, connector.owner("ana").lock):
+            self.assertRaisesRegex(TypeError, "^names: 4711, expected a text or a list of texts$", call, 4711)
 
     def test_threads_exclude_each_other_also_with_one_object(self) -> None:
         threads, connector, invoices = self.threads(), self.blocking(), []

@@ -1,5 +1,8 @@
 """What can go wrong. Every error has a `code` that stays the same."""
 
+# A message shows only the first item of a list whose text is longer than this.
+LIST_TEXT_MAX = 300
+
 
 class TrancaError(Exception):
     """The base of all: `code` is the protocol's word."""
@@ -17,13 +20,27 @@ def _restore(kind: type[TrancaError], args: tuple) -> TrancaError:
     return kind.__new__(kind, *args)
 
 
+def _describe(detail: object) -> str:
+    if not isinstance(detail, dict):
+        return str(detail)
+    return "{" + ", ".join(f"{name!r}: {_shorten(value)}" for name, value in detail.items()) + "}"
+
+
+def _shorten(value: object) -> str:
+    text = repr(value)
+    return f"[{value[0]!r}, ...]" if isinstance(value, list) and len(value) > 1 and len(text) > LIST_TEXT_MAX else text
+
+
 class Refused(TrancaError):
     """An expected refusal of the cluster, such as `held` or `exhausted`; `detail` says more. Nothing was changed."""
 
     def __init__(self, operation, cause, detail, hint: str = ""):
-        message = f"{operation} was refused: {cause} {detail}" if detail else f"{operation}: {cause}"
+        message = f"{operation} was refused: {cause} {_describe(detail)}" if detail else f"{operation}: {cause}"
         if cause == "unknownSequence" and operation in ("sequence.reserve", "sequence.next"):
             message += ": check the name, or pass a spec to create it"
+        feature = detail.get("feature") if cause == "unknownFeature" and isinstance(detail, dict) else None
+        if isinstance(feature, str) and feature.isdecimal():
+            message += f": a text names a feature; for the product {feature}, pass an int"
         super().__init__(cause, message + hint)
         self.cause = cause
         self.detail = detail

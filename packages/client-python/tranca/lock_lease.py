@@ -19,6 +19,7 @@ from ._real_time import time
 from ._session import Session
 from ._steps import Runner, Steps, call
 from .errors import Refused
+from .owner import list_of_names
 
 HOLDER = "lease"
 KEY_SIZE = 16
@@ -36,7 +37,7 @@ class LockLease:
     def __init__(
         self, live: Callable[[], Steps[Session]], runner: Runner, namespace: str, names: str | Iterable[str], key: str | None
     ) -> None:
-        given = [names] if isinstance(names, str) else list(names)
+        given = list_of_names(names)
         if not given or not all(isinstance(name, str) for name in given):
             raise ValueError(f"names: {given!r}, expected at least one text")
         if key is not None and not (isinstance(key, str) and key):

@@ -230,9 +230,18 @@ class Owner(Block):
         return self._ask("sequence.next", name=name, scope=scope, count=count, spec=spec, seedIfAbsent=seed)
 
 
+def list_of_names(names: Union[str, Iterable[str]]) -> list[str]:
+    """Returns one lock name, or several, as a list."""
+    try:
+        each = iter([names] if isinstance(names, str) else names)
+    except TypeError:
+        raise TypeError(f"names: {names!r}, expected a text or a list of texts") from None
+    return list(each)
+
+
 def full_names(names: Union[str, Iterable[str]], company: Optional[str], branch: Optional[str]) -> list[str]:
     """Returns the lock names as the cluster has them. A lock of one company or branch is `NAME@COMPANY/BRANCH`."""
-    names = [names] if isinstance(names, str) else list(names)
+    names = list_of_names(names)
     if company is None and branch is None:
         return names
     return [f"{name}@{(company or '').strip(' ')}/{(branch or '').strip(' ')}" for name in names]

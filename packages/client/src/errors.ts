@@ -147,6 +147,8 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
     return `: access.rights limits this credential to the namespaces ${detail.allowed.join(', ')}`
   if (cause === 'busy' && (detail.field === 'sessions' || detail.field === 'leases'))
     return `: this certificate or token may have ${detail.max} ${detail.field}`
+  if (cause === 'unknownFeature' && /^\d+$/.test(String(detail.feature)))
+    return `: a text names a feature; for the product ${detail.feature}, pass a number`
   if (cause === 'codesExceeded') return `: the limit codesMax is ${detail.max}`
   if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'

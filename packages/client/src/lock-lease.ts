@@ -7,6 +7,7 @@ import { InvalidRequestError, RefusedError } from './errors.ts'
 import { isTrancaError } from './known-errors.ts'
 import { type AnyRequest, checkEncodable, detachedCall, type RequestOf, type ResultOf } from './operations.ts'
 import type { Random } from './random.ts'
+import { listOfNames } from './scoped-name.ts'
 
 // The owner name under which every lock lease (a lock held for a fixed time) is acquired.
 //
@@ -73,7 +74,7 @@ export class LockLease {
     this.#caller = caller
     this.#clock = clock
     this.#random = random
-    this.names = [...new Set(typeof names === 'string' ? [names] : names)]
+    this.names = [...new Set(listOfNames('lock.lease', names))]
     this.key = key
     const identity = [caller.namespace, key, ...[...this.names].sort()].join('\0')
     this.#sessionKey = createHash('sha256').update(identity).digest().subarray(0, limits.sessionKeySize)

@@ -11,7 +11,7 @@ import type { LockForm } from './holding/lock-queue.ts'
 import { isScoped, namesAround, runWithin, tokensAround } from './holding/task-locks.ts'
 import { checkoutOf, Grant, Lease, type LicenseOptions, type Wanted } from './license.ts'
 import { Lock, type LockOptions } from './lock.ts'
-import { scopedName } from './scoped-name.ts'
+import { listOfNames, scopedName } from './scoped-name.ts'
 import { Semaphore } from './semaphore.ts'
 import { type Reservation, Sequence, type SequenceTerms } from './sequence.ts'
 import { takeLock } from './take-lock.ts'
@@ -46,7 +46,7 @@ export class Owner {
   }
 
   #lock(names: string | readonly string[], options: LockOptions, form: LockForm): Promise<Lock> {
-    const all = (typeof names === 'string' ? [names] : [...names]).map((name) => scopedName(name, options))
+    const all = listOfNames('lock.acquire', names).map((name) => scopedName(name, options))
     if (all.length === 0)
       return Promise.resolve(new Lock(this.#caller, { owner: this.name, names: [], token: 0, counts: [] }))
     const list = all.length === 1 ? all : [...new Set(all)]

@@ -1,3 +1,5 @@
+import { InvalidRequestError } from './errors.ts'
+
 /**
  * The company, or the company and branch, to which a lock applies. The same lock name in different scopes means
  * different locks, as with sequences.
@@ -21,4 +23,14 @@ export function scopedName(name: string, { company, branch }: NameScope): string
 
 function withoutBlankEnds(part = ''): string {
   return part.replace(/^ +| +$/g, '')
+}
+
+/** Returns one lock name, or several, as an array. @throws InvalidRequestError if `names` is not iterable */
+export function listOfNames(operation: string, names: string | readonly string[]): string[] {
+  if (typeof names === 'string') return [names]
+  if (typeof names?.[Symbol.iterator] === 'function') return [...names]
+  const detail = { field: 'names', value: String(names), expected: 'a text or an array of texts' }
+  throw new InvalidRequestError(operation, `names: ${detail.value} given, expected ${detail.expected}`, {
+    detail,
+  })
 }

@@ -6,7 +6,7 @@ import { AbortedError, InvalidRequestError, RefusedError } from './errors.ts'
 import { isScoped, runWithin } from './holding/task-locks.ts'
 import type { Lock, LockOptions } from './lock.ts'
 import { Owner } from './owner.ts'
-import { scopedName } from './scoped-name.ts'
+import { listOfNames, scopedName } from './scoped-name.ts'
 import { whileHeld } from './while-held.ts'
 
 export interface WithLockOptions extends Omit<LockOptions, 'reentrant'> {
@@ -58,9 +58,7 @@ export class TaskLocker {
     options: WithLockOptions,
   ): Promise<T> {
     checkOptions(options)
-    const names = [...new Set(typeof given === 'string' ? [given] : given)].map((name) =>
-      scopedName(name, options),
-    )
+    const names = [...new Set(listOfNames('lock.acquire', given))].map((name) => scopedName(name, options))
     const enclosing = (enclosingBlocks.getStore() ?? []).filter(({ isOpen }) => isOpen)
     const own = enclosing.filter(({ locker }) => locker === this)
     const isShared = options.mode === 'shared'
