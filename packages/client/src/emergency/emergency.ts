@@ -243,6 +243,8 @@ export class Emergency {
   keep(grant: EmergencyAwareGrant): EmergencyAwareGrant {
     this.grants.add(grant)
     grant.signal.addEventListener('abort', () => this.grants.delete(grant), { once: true })
+    // The cluster's answer can arrive after `close` has ended the other grants.
+    if (this.#closed.signal.aborted) grant.end(this.#closed.signal.reason)
     return grant
   }
 

@@ -123,3 +123,10 @@ await t.test('the work of a SteadyOwner gets the token of the cluster, and none 
   const emergency = { ...scene.emergencyOf(host), fallback }
   t.throws(() => new Connector({ ...scene.optionsOf(host), emergency }), /^emergency\.fallback/)
 })
+
+await t.test('the license of a bundle that arrives while the connector closes is not held', async (t) => {
+  const { tranca, done, users } = await start(t)
+  const asked = tranca.owner('ana').bundle([{ op: 'license.checkout', product: product.full, user: 'ana' }])
+  const [{ held }] = await done(Promise.all([asked, tranca.close()]))
+  t.strictSame([held[0].isHeld, await users()], [false, []])
+})
