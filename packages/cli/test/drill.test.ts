@@ -11,6 +11,8 @@ import { exitCodes } from '../src/exit-codes.ts'
 import { type DevSaid, type Ran, start, startDev, startTestCluster, tranca, until } from './kit.ts'
 
 t.setTimeout(800_000)
+// Each part has its own cluster, and mostly waits.
+t.jobs = 3
 
 type Pair = { readonly cert: string; readonly key: string }
 interface Said extends DevSaid {
@@ -30,7 +32,7 @@ function reportOf({ stdout, stderr }: Ran): DrillReport {
 const outcomeOf = ({ verdict, reasons, lost, twice }: DrillReport) => ({ verdict, reasons, lost, twice })
 const PASSED = { verdict: 'passed', reasons: [], lost: 0, twice: 0 }
 
-await t.test('three members with TLS and hardlocks', async (t) => {
+void t.test('three members with TLS and hardlocks', async (t) => {
   const state = t.testdir()
   const args = ['--tls', '--hardlock', 'soft']
   const { dev, said } = await startDev<Said>(join(state, 'dev'), { args }, { state })
@@ -67,7 +69,10 @@ await t.test('three members with TLS and hardlocks', async (t) => {
     const after = await status()
     t.strictSame([after.name, after.members.filter(({ drained }) => drained)], [before.name, []])
     t.strictSame([await namespaces(), (await reader.request({ op: 'license.grants' })).grants], [[], []])
-    t.match((await run('history')).stdout, `the drill in the namespace ${report.namespace} passed`)
+    const { stdout: history } = await run('history')
+    t.match(history, `the drill in the namespace ${report.namespace} passed`)
+    t.equal(history.match(/the drill's cleanup/g)?.length, 3)
+    t.notMatch(history, /tenant|\*/)
   })
 
   await t.test(
@@ -91,7 +96,7 @@ await t.test('three members with TLS and hardlocks', async (t) => {
 
       const running = start(['drill', ...PATIENT, '--seconds', '600'], { state })
       t.teardown(() => running.kill('SIGKILL'))
-      await until('the other drill runs', () => running.stderr().includes('You can pull its cable'))
+      await until('the other drill runs', () => running.stderr().includes('You can kill its process'))
       const next = reportOf(await run(...LOAD, '--seconds', '1', ...JSON_FORM))
       t.strictSame(next.cleaned, [left.namespace], 'the running drill keeps its namespace')
       t.match((await run('history')).stdout, `the namespace ${left.namespace} of an earlier drill`)
@@ -138,7 +143,7 @@ await t.test('three members with TLS and hardlocks', async (t) => {
   })
 })
 
-await t.test('three members that come back after each fault', async (t) => {
+void t.test('three members that come back after each fault', async (t) => {
   const state = t.testdir()
   const cluster = await startTestCluster(join(state, 'cluster'))
   t.teardown(() => cluster.close())
@@ -166,6 +171,7 @@ await t.test('three members that come back after each fault', async (t) => {
     }
     const { code, stdout } = await running.ended
     t.strictSame([code, stdout.match(/the drill ran the command/g)?.length], [exitCodes.ok, 3], stdout)
+    t.match(running.stderr(), /The leader n\d runs on this machine/)
     const { lines } = await reader.request({ op: 'history.list' })
     t.ok(lines.filter(({ kind, reason }) => kind === 'leader.changed' && reason === 'silent').length >= 3)
     const doctor = await tranca(['doctor', ...JSON_FORM], { state, addresses })
@@ -177,7 +183,8 @@ await t.test('three members that come back after each fault', async (t) => {
   await t.test('no fault is invited while the old leader is frozen', { skip }, async (t) => {
     const running = start(['drill', ...PATIENT, '--seconds', '600'], { state, addresses })
     t.teardown(() => running.kill('SIGKILL'))
-    const invited = (from = 0) => /(n\d) leads\. You can pull/.exec(running.stderr().slice(from))?.[1]
+    const invited = (from = 0) =>
+      /(n\d) leads, and runs on this machine\. You can/.exec(running.stderr().slice(from))?.[1]
     await until('the drill invites a fault', () => invited() !== undefined)
     const { pid } = cluster.member((await reader.request({ op: 'status' })).status.name)
     process.kill(pid!, 'SIGSTOP')
@@ -199,7 +206,7 @@ await t.test('three members that come back after each fault', async (t) => {
   })
 })
 
-await t.test('one member', async (t) => {
+void t.test('one member', async (t) => {
   const state = t.testdir()
   const cluster = await startTestCluster(join(state, 'cluster'), 1)
   t.teardown(() => cluster.close())
@@ -214,7 +221,8 @@ await t.test('one member', async (t) => {
     const waited = await run('drill', '--seconds', '1', '--html', page, ...PATIENT)
     t.equal(waited.code, exitCodes.undecided)
     t.match(waited.stderr, 'Cause no fault now.')
-    t.match(waited.stdout, 'No fault happened')
+    t.match(waited.stderr, '\n  tranca member invite NAME=HOST\n')
+    t.match(waited.stdout, 'No fault happened. The drill asked for none')
     t.match(readFileSync(page, 'utf8'), '<strong>The drill could not decide.</strong> No fault happened')
   })
 

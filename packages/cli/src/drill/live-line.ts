@@ -1,5 +1,5 @@
 import type { Mode } from '@tranca/drill/internal'
-import type { Progress } from '@tranca/drill/internal/run'
+import type { FaultCommand, Progress } from '@tranca/drill/internal/run'
 import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
@@ -7,6 +7,8 @@ import { findingText } from '../findings.ts'
 import { wrapped } from '../numbering/wrapped.ts'
 
 const ERASE_LINE = '\r\u001b[K'
+/** The blank before the command with which an obstacle may end. On a line of its own, the command is not wrapped. */
+const BEFORE_COMMAND = / (?=tranca [a-z])/
 /** The time at the start in which the members have normally not yet proved that they are there. It needs no warning. */
 const FIRST_PROOF_MS = 2_000
 
@@ -16,6 +18,7 @@ export class LiveLine {
   readonly #mode: Mode
   #hasBegun = false
   #isShown = false
+  #isHidden = false
   #advice = ''
 
   constructor(context: Context, mode: Mode) {
@@ -30,7 +33,7 @@ export class LiveLine {
     const advice = this.#adviceOf(progress)
     if (advice !== this.#advice && advice !== '') this.say(advice)
     this.#advice = advice
-    if (!io.stderr.isTTY) return
+    if (!io.stderr.isTTY || this.#isHidden) return
     const { atMs, answers, leader, lost, silences, silentMs, twice } = progress
     const state =
       silentMs > 0
@@ -49,17 +52,30 @@ export class LiveLine {
     if (out.form !== 'json' || io.stderr.isTTY) io.stderr.write(wrapped(text))
   }
 
+  /** Hides the line while the user's command runs, because that command writes to the same terminal. */
+  hiddenDuring(command: FaultCommand): FaultCommand {
+    return (trial, signal) => {
+      this.erase()
+      this.#isHidden = true
+      return command(trial, signal).finally(() => {
+        this.#isHidden = false
+      })
+    }
+  }
+
   erase(): void {
     if (this.#isShown) this.#context.io.stderr.write(ERASE_LINE)
     this.#isShown = false
   }
 
-  #adviceOf({ atMs, isWaitingForHealth, leader, missing, obstacle, silentMs }: Progress): string {
+  #adviceOf({ atMs, isLeaderHere, isReadyForFault, isWaitingForHealth, leader, obstacle }: Progress): string {
     const { texts } = this.#context
-    if (this.#mode !== 'wait') return isWaitingForHealth ? texts.get('drill.awaitsHealth') : ''
+    if (isWaitingForHealth) return texts.get('drill.awaitsHealth')
+    if (this.#mode === 'command' && isLeaderHere) return texts.get('drill.commandHere', { leader })
+    if (this.#mode !== 'wait') return ''
+    if (isReadyForFault) return texts.get(isLeaderHere ? 'drill.leaderHere' : 'drill.causeFault', { leader })
     const warning = (why: string) => texts.get('drill.causeNoFault', { why })
-    if (obstacle !== undefined) return warning(findingText(obstacle, texts))
-    if (missing.length === 0 && silentMs === 0) return texts.get('drill.causeFault', { leader })
+    if (obstacle !== undefined) return warning(findingText(obstacle, texts).replace(BEFORE_COMMAND, '\n  '))
     if (this.#advice === '' && atMs < FIRST_PROOF_MS) return ''
     return warning(texts.get('drill.awaitsMembers'))
   }

@@ -1,4 +1,4 @@
-import { type DrillReport, reasonText, verdictText } from '@tranca/drill/internal'
+import { causeText, type DrillReport, lostText, verdictNotes, verdictText } from '@tranca/drill/internal'
 import { formatTable, printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { wrapped } from '../numbering/wrapped.ts'
@@ -49,7 +49,7 @@ export function printReport({ out, texts }: Context, report: DrillReport): void 
       paragraph(error === undefined ? `drill.fault.${kind}` : 'drill.fault.failed', {
         at: seconds(atMs),
         member: name(member),
-        error,
+        error: error && causeText(error, language),
       }),
     )
     .join('')
@@ -80,17 +80,15 @@ export function printReport({ out, texts }: Context, report: DrillReport): void 
     ...report.leftBehind.map(({ cause, kind, name }) =>
       paragraph(cause === 'denied' && kind === 'namespace' ? 'drill.left.noRight' : `drill.left.${kind}`, {
         name,
-        cause,
+        cause: causeText(cause, language),
       }),
     ),
   ].join('')
-  const verdict = [
-    verdictText(report, language),
-    ...report.reasons.map((one) => reasonText(one, report, language)),
-  ]
+  const verdict = [verdictText(report, language), ...verdictNotes(report, language)]
     .map((text) => wrapped(text))
     .join('')
-  const end = verdict + paragraph('drill.end', { lost: number(report.lost), twice: number(report.twice) })
+  const end =
+    verdict + paragraph('drill.end', { lost: lostText(report, language), twice: number(report.twice) })
   out.raw(
     [figures, stepsPart, faultsPart, silencesPart, findingsPart, traces, end].filter(Boolean).join('\n'),
   )

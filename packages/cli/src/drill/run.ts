@@ -1,10 +1,14 @@
+import { parseAddress } from '@tranca/client'
 import type { DrillReport, Verdict } from '@tranca/drill/internal'
-import { DrillRefusedError, NAMESPACE_PREFIX, runDrill } from '@tranca/drill/internal/run'
+import { DrillRefusedError, runDrill } from '@tranca/drill/internal/run'
+import { DRILL_NAMESPACE_PREFIX } from '@tranca/messages/internal'
 import type { Context } from '../context.ts'
+import { formatDuration } from '../durations.ts'
 import { CliError, Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
 import { findingText } from '../findings.ts'
+import { isThisMachine } from '../machine/host-names.ts'
 import { faultCommand } from './fault-command.ts'
 import { LiveLine } from './live-line.ts'
 import { checkPageFile, writePage } from './page-file.ts'
@@ -46,10 +50,13 @@ async function reportOf(context: Context, { command, ...settings }: DrillSetting
         connection: { ...network, addresses, client: `${context.client} drill`, deadlineMs },
         command: command && {
           trials: command.trials,
-          run: faultCommand(command.line, command.timeoutMs, io),
+          run: live.hiddenDuring(faultCommand(command.line, command.timeoutMs, io)),
         },
+        isOwnAddress: (address) => isThisMachine(parseAddress(address).host),
         signal: interrupt.signal,
         onProgress: (progress) => live.show(progress),
+        onRemovalWaits: (namespace, withinMs) =>
+          live.say(texts.get('drill.awaitsRemoval', { namespace, duration: formatDuration(withinMs) })),
       }),
     )
   } finally {
@@ -66,7 +73,7 @@ function notBegun({ texts }: Context, error: unknown): unknown {
     const why =
       hindrance.code === 'wouldNotSurvive'
         ? texts.get('drill.refused.wouldNotSurvive', { why: findingText(hindrance.finding, texts) })
-        : texts.get(`drill.refused.${code}`, { ...(values as object), pattern: `${NAMESPACE_PREFIX}*` })
+        : texts.get(`drill.refused.${code}`, { ...(values as object), pattern: `${DRILL_NAMESPACE_PREFIX}*` })
     return new CliError('DRILL_NOT_BEGUN', error.message, { hindrance: code, why })
   }
   const { code, exitCode, text: why } = explain(error, texts)

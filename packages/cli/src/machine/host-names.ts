@@ -15,6 +15,12 @@ export function isName(host: string): boolean {
   return isIP(host) === 0 && !/(^|\.)localhost$/i.test(host)
 }
 
+/** Returns true if the host leads to a loopback address, or to another address of this machine. */
+export async function isThisMachine(host: string): Promise<boolean> {
+  const interfaces = networkInterfaces()
+  return (await addressesOf(host)).some((address) => isLocal(address) || isOwn(interfaces, address))
+}
+
 /** The member that this machine is, by its addresses and by what the names mean here. */
 export async function findOwn(
   context: Context,

@@ -34,6 +34,12 @@ export const drillEn = {
   'drill.refused.productFull': 'Product {product} has no free license.',
   'drill.began': 'The drill makes load in the namespace {namespace}.',
   'drill.causeFault': '{leader} leads. You can pull its cable or stop its machine now.',
+  'drill.leaderHere':
+    '{leader} leads, and runs on this machine. You can kill its process now. Do not pull its cable, because that would cut off the drill too. To try the cable, run the drill on another machine, or promote another member.',
+  'drill.commandHere':
+    'The leader {leader} runs on this machine. The drill can measure the end of its process, but not the loss of this machine or its network. For that, run the drill on another machine.',
+  'drill.awaitsRemoval':
+    'The drill waits up to {duration} to remove the namespace {namespace}, because a lost session in it has not yet expired.',
   'drill.causeNoFault': 'Cause no fault now. {why}',
   'drill.awaitsMembers': 'The drill waits until every member answers and has caught up.',
   'drill.awaitsHealth': 'The next trial waits until the cluster is healthy.',
@@ -118,6 +124,12 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.refused.productFull': 'O produto {product} não tem licença livre.',
   'drill.began': 'O simulado gera carga no namespace {namespace}.',
   'drill.causeFault': '{leader} é o líder. Você já pode puxar o cabo ou desligar a máquina dele.',
+  'drill.leaderHere':
+    '{leader} é o líder e está nesta máquina. Você já pode matar o processo dele. Não puxe o cabo, porque isso isolaria também o simulado. Para testar o cabo, execute o simulado em outra máquina ou promova outro membro.',
+  'drill.commandHere':
+    'O líder {leader} está nesta máquina. O simulado consegue medir o fim do processo dele, mas não a perda desta máquina ou da rede dela. Para isso, execute o simulado em outra máquina.',
+  'drill.awaitsRemoval':
+    'O simulado espera até {duration} para remover o namespace {namespace}, porque uma sessão perdida nele ainda não expirou.',
   'drill.causeNoFault': 'Não provoque uma falha agora. {why}',
   'drill.awaitsMembers': 'O simulado espera até que todos os membros respondam e estejam em dia.',
   'drill.awaitsHealth': 'A próxima rodada espera até o cluster ficar saudável.',

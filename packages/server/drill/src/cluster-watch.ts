@@ -44,10 +44,10 @@ export class ClusterWatch {
     return true
   }
 
-  /** The names of the voters that have not proved since the load's latest silence that they are ready for a fault. */
-  missing({ sinceSilenceMs }: Pick<Load, 'sinceSilenceMs'>): string[] {
+  /** Returns true if there is no obstacle, and every voter has proved since the load's latest silence that it is there. */
+  isReadyForFault({ sinceSilenceMs }: Pick<Load, 'sinceSilenceMs'>): boolean {
     const nowMs = performance.now()
-    return this.#rollCall.missing(nowMs, nowMs - sinceSilenceMs)
+    return this.obstacle === undefined && this.#rollCall.missing(nowMs, nowMs - sinceSilenceMs).length === 0
   }
 
   nameOf(id: number | undefined): string | null {
@@ -76,6 +76,10 @@ export class ClusterWatch {
 
 export function workingIn(status: NodeStatus): string[] {
   return votersOf(status).flatMap(({ isWorking, name }) => (isWorking ? name : []))
+}
+
+export function awayIn(status: NodeStatus): string[] {
+  return votersOf(status).flatMap(({ isWorking, name }) => (isWorking ? [] : name))
 }
 
 function firstBad(findings: readonly Finding[]): Finding | undefined {

@@ -1,7 +1,7 @@
 import { type Admin, connect, RefusedError, type RequestOf, type Session, TrancaError } from '@tranca/client'
 import type { Finding } from '@tranca/health'
 import { capacityOf, raiseRate } from './capacity.ts'
-import { ClusterWatch } from './cluster-watch.ts'
+import { awayIn, ClusterWatch } from './cluster-watch.ts'
 import { figuresOf } from './delays.ts'
 import { checkCounters } from './final-check.ts'
 import { limits } from './limits.ts'
@@ -24,6 +24,8 @@ export interface DrillOptions extends Access {
   readonly product: number | undefined
   /** The user's command and the number of its trials, in the mode `command`. */
   readonly command?: { readonly run: FaultCommand; readonly trials: number } | undefined
+  /** Returns true if a member with this client address runs on the drill's own machine. */
+  readonly isOwnAddress: (address: string) => Promise<boolean>
   /** Ends the load early. The drill still checks, cleans up and reports. */
   readonly signal: AbortSignal
   readonly onProgress: (progress: Progress) => void
@@ -35,6 +37,8 @@ export interface Progress {
   readonly atMs: number
   readonly answers: number
   readonly leader: string
+  /** True if the leader runs on the drill's own machine, so that its cable is also the drill's. */
+  readonly isLeaderHere: boolean
   /** The length of the silence that lasts now, or 0. */
   readonly silentMs: number
   readonly silences: number
@@ -42,8 +46,8 @@ export interface Progress {
   readonly twice: number
   /** The reason why the cluster would not survive the loss of its leader now. */
   readonly obstacle: Finding | undefined
-  /** The voters that have not proved lately that they are ready for a fault. */
-  readonly missing: readonly string[]
+  /** True if the cluster would survive the loss of its leader, and every voter has proved lately that it is there. */
+  readonly isReadyForFault: boolean
   readonly isWaitingForHealth: boolean
 }
 
@@ -60,6 +64,8 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   const role = (await admin.principal())?.role ?? 'admin'
   const watch = new ClusterWatch(admin, status)
   await checkPreconditions(admin, watch, { mode, product, role })
+  const ownMembers = new Set<number>()
+  for (const { id, client } of status.members) if (await options.isOwnAddress(client)) ownMembers.add(id)
   const namespace = newNamespace()
   // The cluster raises an alarm if sessions of production fall silent. Only a license of production needs such sessions.
   const installation = product === undefined ? 'development' : 'production'
@@ -70,7 +76,9 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   const silenceMinMs = Math.min(limits.silenceMinMs, options.maxSilenceMs)
   const load = new Load(sessions, { session, product, silenceMinMs })
   const trials = new Trials({ admin, watch, load, signal: options.signal, timeoutMs: session.deadlineMs })
-  const measured = await measure(options, { namespace, load, trials, watch }).finally(() => load.close())
+  const measured = await measure(options, { namespace, load, trials, watch, ownMembers }).finally(() =>
+    load.close(),
+  )
   if (isInHistory) await note(admin, { kind: 'drill.ended', name: namespace, reason: measured.verdict })
   const denied: Leftover = { kind: 'namespace', name: namespace, cause: 'denied' }
   const leftover = role === 'admin' ? await removeOwn(options, namespace) : denied
@@ -103,6 +111,8 @@ interface Run {
   readonly load: Load
   readonly trials: Trials
   readonly watch: ClusterWatch
+  /** The ids of the members that run on the drill's own machine. */
+  readonly ownMembers: ReadonlySet<number>
 }
 
 async function measure(options: DrillOptions, run: Run): Promise<Measured> {
@@ -122,7 +132,12 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
     for (const member of gone.slice(0, limits.eventsMax - absences.length))
       absences.push({ atMs: Math.round(load.now()), kind: 'observed', member })
   })
-  const ticker = setInterval(() => options.onProgress(progressOf(run)), limits.pollMs)
+  let wasReady = false
+  const ticker = setInterval(() => {
+    const progress = progressOf(run)
+    wasReady ||= progress.isReadyForFault
+    options.onProgress(progress)
+  }, limits.pollMs)
   let steps: readonly Step[]
   let durationMs: number
   let hasRecovered: boolean
@@ -158,9 +173,9 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
   const hasFault = faults.length > 0 || watch.status.term !== term
   const { lost, twice, findings } = load.checks
   const doubts: Reason[] = [
-    ...(hasRecovered || isInterrupted ? [] : [{ code: 'noRecovery' } as const]),
+    ...(hasRecovered || isInterrupted ? [] : whyStillSilent(run)),
     ...(isInterrupted ? [{ code: 'interrupted' } as const] : []),
-    ...(mode === 'wait' && !hasFault ? [{ code: 'noFault' } as const] : []),
+    ...(mode === 'wait' && !hasFault ? whyNoFault(run, wasReady) : []),
     ...(trials.reason === undefined ? [] : [trials.reason]),
     ...[...load.refusals].map((detail) => ({ code: 'refused', detail }) as const),
     ...(unchecked === undefined ? [] : [{ code: 'notChecked', detail: unchecked } as const]),
@@ -190,6 +205,17 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
   }
 }
 
+function whyStillSilent({ ownMembers, watch: { status } }: Run): Reason[] {
+  const own: Reason[] = ownMembers.has(status.node) ? [{ code: 'ownMachine', detail: status.name }] : []
+  return [{ code: 'noRecovery' }, ...own]
+}
+
+function whyNoFault({ watch }: Run, wasReady: boolean): Reason[] {
+  if (wasReady) return [{ code: 'noFault' }]
+  const away = awayIn(watch.status).join(', ')
+  return [{ code: 'notReady' }, ...(away === '' ? [] : [{ code: 'away', detail: away } as const])]
+}
+
 /** Runs the part of the drill that depends on its mode. Returns the steps of a search for the capacity. */
 async function causeFaults(options: DrillOptions, { load, trials }: Run): Promise<Step[]> {
   const { command, durationMs, mode, signal } = options
@@ -215,19 +241,20 @@ function observed(silences: readonly Silence[], absences: readonly Fault[]): Fau
   ].sort((a, b) => a.atMs - b.atMs)
 }
 
-function progressOf({ namespace, load, trials, watch }: Run): Progress {
+function progressOf({ namespace, load, trials, watch, ownMembers }: Run): Progress {
   const { silentMs, checks } = load
   return {
     namespace,
     atMs: load.now(),
     answers: load.delays.all.count,
     leader: watch.status.name,
+    isLeaderHere: ownMembers.has(watch.status.node),
     silentMs: silentMs < limits.silenceMinMs ? 0 : silentMs,
     silences: load.log.count,
     lost: checks.lost,
     twice: checks.twice,
     obstacle: watch.obstacle,
-    missing: watch.missing(load),
+    isReadyForFault: watch.isReadyForFault(load),
     isWaitingForHealth: trials.isWaitingForHealth,
   }
 }

@@ -4,6 +4,8 @@ export const limits = {
   sessions: 2,
   /** The time to live of a session. The namespace of a killed drill cannot be removed before it has passed. */
   sessionTtlMs: 15_000,
+  /** How long the removal of a namespace waits for its lost sessions to expire. */
+  removalWaitMs: 22_000,
   /** Tasks of one session that may run at once. The load skips further tasks while the cluster is behind. */
   tasksMax: 256,
   /** Lock names for which the tasks compete. */

@@ -8,6 +8,7 @@ import {
   TrancaError,
   withSession,
 } from '@tranca/client'
+import { DRILL_NAMESPACE_PREFIX, isDrillNamespace } from '@tranca/messages/internal'
 import { limits } from './limits.ts'
 import type { Leftover } from './report.ts'
 import { SCOPE, sequenceSpecs } from './tasks.ts'
@@ -16,18 +17,18 @@ import { waitFor } from './waiting.ts'
 // Each drill has a namespace with a random name. Its sequences repeat that name, which proves that a drill has made
 // them. A namespace with any other content is never changed, whatever its name is.
 
-export const NAMESPACE_PREFIX = 'tranca-drill-'
-const NAME = new RegExp(`^${NAMESPACE_PREFIX}[0-9a-f]{12}$`)
 const TENANT = { name: '*', isTenant: true } as const
 
 /** The connections with which a drill reads and removes namespaces. */
 export interface Access {
   readonly admin: Admin
   readonly connection: Omit<SessionOptions, 'namespace'> & { readonly deadlineMs: number }
+  /** Is called once for each namespace whose removal has to wait until a lost session expires. */
+  readonly onRemovalWaits: (namespace: string, withinMs: number) => void
 }
 
 export function newNamespace(): string {
-  return NAMESPACE_PREFIX + randomBytes(6).toString('hex')
+  return DRILL_NAMESPACE_PREFIX + randomBytes(6).toString('hex')
 }
 
 export function sequencesOf(namespace: string): { readonly fast: string; readonly gapless: string } {
@@ -97,7 +98,7 @@ async function* drillNamespaces(admin: Admin): AsyncGenerator<string> {
       op: 'namespace.list',
       ...(after !== undefined && { after }),
     })
-    yield* page.namespaces.filter((namespace) => NAME.test(namespace))
+    yield* page.namespaces.filter(isDrillNamespace)
     after = page.next
   } while (after !== undefined)
 }
@@ -120,7 +121,9 @@ async function removeWhenIdle(
       return !isBusy || (await isInUse())
     }
   }
-  await waitFor(isSettled, limits.sessionTtlMs * 1.5)
+  if (await waitFor(isSettled, limits.calmMs)) return cause
+  access.onRemovalWaits(namespace, limits.removalWaitMs)
+  await waitFor(isSettled, limits.removalWaitMs)
   return cause
 }
 

@@ -1,7 +1,7 @@
 import { type Admin, type NodeStatus, type Role, roles } from '@tranca/client'
 import type { Finding } from '@tranca/health'
 import { mayTakeOver, votersOf } from '@tranca/health/internal'
-import type { ClusterWatch } from './cluster-watch.ts'
+import { awayIn, type ClusterWatch } from './cluster-watch.ts'
 import type { Mode } from './report.ts'
 
 /** The reason why a drill cannot begin. */
@@ -35,7 +35,7 @@ export async function checkPreconditions(
   if (mode === 'planned' || mode === 'command') {
     const finding = await watch.obstacleOfAll()
     if (finding !== undefined) throw new DrillRefusedError({ code: 'wouldNotSurvive', finding })
-    const away = votersOf(watch.status).flatMap(({ isWorking, name }) => (isWorking ? [] : name))
+    const away = awayIn(watch.status)
     if (away.length > 0) throw new DrillRefusedError({ code: 'votersAway', names: away.join(', ') })
   }
   if (mode === 'planned' && !hasTwoLeaders(watch.status)) throw new DrillRefusedError({ code: 'noSuccessor' })

@@ -59,12 +59,15 @@ export interface Reason {
   readonly code:
     | (typeof failures)[number]
     | 'noFault'
+    | 'notReady'
+    | 'away'
+    | 'ownMachine'
     | 'faultFailed'
     | 'notHealthy'
     | 'interrupted'
     | 'refused'
     | 'notChecked'
-  /** The code of an error, or the way in which the user's command ended. */
+  /** The code of an error, the way in which the user's command ended, or the names of members. */
   readonly detail?: string
 }
 

@@ -13,11 +13,32 @@ const { say } = catalog(
     silenceTooLong: 'A silence lasted {longest} ms, and at most {limit} ms are acceptable.',
     noRecovery: 'The cluster was still silent at the end, so its counters could not be checked.',
     noFault: 'No fault happened, although the drill expected one.',
+    notReady:
+      'No fault happened. The drill asked for none, because the cluster was not ready to lose its leader.',
+    away: 'Members that were away: {detail}.',
+    ownMachine:
+      "The leader {detail} ran on the drill's own machine. If its cable was pulled, the drill was cut off too, and this result says nothing about the other members.",
+    noFailover:
+      'No failover happened: the leader stayed the same. To try a failover, cause the fault at the leader.',
     faultFailed: 'A fault could not be caused: {detail}.',
     notHealthy: 'The cluster did not become healthy enough for the next trial.',
     interrupted: 'The drill was interrupted before its end.',
     refused: 'The cluster refused requests of the drill: {detail}.',
     notChecked: 'The counters could not be checked at the end: {detail}.',
+    unchecked: 'not checked',
+
+    denied: 'the credential lacks the right',
+    deadline: 'the cluster did not answer in time',
+    noLeader: 'the cluster had no leader',
+    unreachable: 'no member answered',
+    outcomeUnknown: 'the answer of the cluster did not arrive',
+    timeout: 'the time limit passed',
+    transferFailed: 'the leader did not change in time',
+    removalRefused: 'it was still in use',
+    foreignContent: 'it has data that no drill has made',
+    sequenceRemoved: 'somebody else had removed them',
+    exit: 'the command ended with the exit code {status}',
+    otherCause: 'error {code}',
   },
   {
     passed: 'O cluster foi aprovado no simulado.',
@@ -28,13 +49,48 @@ const { say } = catalog(
     silenceTooLong: 'Um silêncio durou {longest} ms, e o máximo aceitável é {limit} ms.',
     noRecovery: 'O cluster ainda estava em silêncio no fim, então não foi possível conferir os contadores.',
     noFault: 'Nenhuma falha aconteceu, embora o simulado esperasse uma.',
+    notReady:
+      'Nenhuma falha aconteceu. O simulado não pediu nenhuma, porque o cluster não estava pronto para perder o líder.',
+    away: 'Membros que estavam fora do ar: {detail}.',
+    ownMachine:
+      'O líder {detail} estava na mesma máquina que o simulado. Se o cabo dela foi puxado, o simulado também ficou isolado, e este resultado não diz nada sobre os outros membros.',
+    noFailover:
+      'Não houve failover: o líder continuou o mesmo. Para testar um failover, provoque a falha no líder.',
     faultFailed: 'Não foi possível provocar uma falha: {detail}.',
     notHealthy: 'O cluster não ficou saudável o bastante para a próxima rodada.',
     interrupted: 'O simulado foi interrompido antes do fim.',
     refused: 'O cluster recusou pedidos do simulado: {detail}.',
     notChecked: 'Não foi possível conferir os contadores no fim: {detail}.',
+    unchecked: 'sem conferir',
+
+    denied: 'a credencial não tem permissão',
+    deadline: 'o cluster não respondeu a tempo',
+    noLeader: 'o cluster estava sem líder',
+    unreachable: 'nenhum membro respondeu',
+    outcomeUnknown: 'a resposta do cluster não chegou',
+    timeout: 'o prazo se esgotou',
+    transferFailed: 'o líder não mudou a tempo',
+    removalRefused: 'ele ainda estava em uso',
+    foreignContent: 'ele tem dados que não são de um simulado',
+    sequenceRemoved: 'alguém já os tinha removido',
+    exit: 'o comando terminou com o código de saída {status}',
+    otherCause: 'erro {code}',
   },
 )
+
+/** The codes of errors that have words above. */
+const causes = [
+  'denied',
+  'deadline',
+  'noLeader',
+  'unreachable',
+  'outcomeUnknown',
+  'timeout',
+  'transferFailed',
+  'removalRefused',
+  'foreignContent',
+  'sequenceRemoved',
+] as const
 
 const unchanged = (english: string): string => english
 
@@ -42,9 +98,32 @@ export function verdictText({ verdict }: DrillReport, language: Language): strin
   return say(verdict).in(language, unchanged)
 }
 
-export function reasonText({ code, detail = '' }: Reason, report: DrillReport, language: Language): string {
+/** The sentences after the verdict: the reasons against the drill, or the limit of what a passed drill has shown. */
+export function verdictNotes(report: DrillReport, language: Language): string[] {
+  const { faults, reasons, silences, verdict } = report
+  if (verdict !== 'passed') return reasons.map((reason) => reasonText(reason, report, language))
+  const hasFailover = silences.some(({ oldLeader, newLeader }) => oldLeader !== newLeader)
+  return faults.length === 0 || hasFailover ? [] : [say('noFailover').in(language, unchanged)]
+}
+
+/** The number of lost answers. Without the check of the counters at the end, a count of 0 proves nothing. */
+export function lostText({ lost, reasons }: DrillReport, language: Language): string {
+  const isUnchecked = reasons.some(({ code }) => code === 'noRecovery' || code === 'notChecked')
+  return lost === 0 && isUnchecked ? say('unchecked').in(language, unchanged) : lost.toLocaleString(language)
+}
+
+/** The code of an error, or the end of the user's command, in words. */
+export function causeText(code: string, language: Language): string {
+  const status = /^exit (\d+)$/.exec(code)?.[1]
+  if (status !== undefined) return say('exit', { status }).in(language, unchanged)
+  const known = causes.find((cause) => cause === code)
+  return (known === undefined ? say('otherCause', { code }) : say(known)).in(language, unchanged)
+}
+
+function reasonText({ code, detail = '' }: Reason, report: DrillReport, language: Language): string {
   if (code === 'faultFailed' || code === 'refused' || code === 'notChecked')
-    return say(code, { detail }).in(language, unchanged)
+    return say(code, { detail: causeText(detail, language) }).in(language, unchanged)
+  if (code === 'away' || code === 'ownMachine') return say(code, { detail }).in(language, unchanged)
   if (code !== 'silenceTooLong') return say(code).in(language, unchanged)
   const longest = Math.max(...report.silences.map(({ lengthMs }) => lengthMs)).toLocaleString(language)
   return say(code, { longest, limit: report.maxSilenceMs.toLocaleString(language) }).in(language, unchanged)

@@ -133,7 +133,7 @@ export class Trials {
     const { load, signal, watch } = this.#context
     const startMs = load.now()
     let sinceMs = startMs
-    const isCalm = () => watch.missing(load).length === 0 && watch.obstacle === undefined
+    const isCalm = () => watch.isReadyForFault(load)
     const isHealthy = async () => {
       this.isWaitingForHealth = load.now() - startMs > 3 * limits.calmMs
       if (!isCalm()) sinceMs = load.now()

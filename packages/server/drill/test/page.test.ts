@@ -29,6 +29,23 @@ await t.test('the page begins with the verdict and its reasons', async (t) => {
   t.match(verdictOf('capacity'), /No fault was tried\.$/, 'load alone does not pass for a failover')
 })
 
+await t.test('a fault of a follower does not pass for a failover', async (t) => {
+  const page = reportPage({ ...samples.passed, silences: [] }, 'en')
+  t.match(textOf(page, '<p class="verdict passed">'), /^The drill passed\. No failover happened/)
+})
+
+await t.test(
+  'counters that were not checked do not show as 0 lost answers, and causes are words',
+  async (t) => {
+    for (const reason of [{ code: 'noRecovery' }, { code: 'notChecked', detail: 'deadline' }] as const) {
+      const page = reportPage({ ...samples.failed, lost: 0, reasons: [reason] }, 'en')
+      t.match(textOf(page, '<dl class="figures">'), /^Answers lost not checked /)
+      t.match(page, '(the credential lacks the right)')
+      t.notMatch(page, /denied|deadline/)
+    }
+  },
+)
+
 await t.test(
   'each silence has its length, its leaders and the hardlock, and each fault a mark',
   async (t) => {

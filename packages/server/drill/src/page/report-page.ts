@@ -1,6 +1,6 @@
 import type { Language } from '@tranca/tool/internal'
 import type { DrillReport } from '../report.ts'
-import { reasonText, verdictText } from '../texts.ts'
+import { causeText, lostText, verdictNotes, verdictText } from '../texts.ts'
 import { document } from './document.ts'
 import { escaped } from './escaped.ts'
 import { type PageWords, pageWords } from './page-words.ts'
@@ -29,7 +29,7 @@ export function reportPage(report: DrillReport, language: Language): string {
 function verdictBox(report: DrillReport, words: PageWords): string {
   const { language, say, length } = words
   const longestMs = longestSilenceMs(report)
-  const sentences = report.reasons.map((reason) => reasonText(reason, report, language))
+  const sentences = verdictNotes(report, language)
   if (report.verdict === 'passed') {
     sentences.push(longestMs === 0 ? say('allKept') : say('allKeptAfter', { longest: length(longestMs) }))
     if (report.faults.length === 0) sentences.push(say('withoutFault'))
@@ -38,10 +38,10 @@ function verdictBox(report: DrillReport, words: PageWords): string {
   return `<p class="verdict ${report.verdict}">${verdict} ${escaped(sentences.join(' '))}</p>`
 }
 
-function keyFigures(report: DrillReport, { say, number, length }: PageWords): string {
+function keyFigures(report: DrillReport, { language, say, number, length }: PageWords): string {
   const longestMs = longestSilenceMs(report)
   const figures = [
-    entry(say('lost'), number(report.lost), report.lost > 0),
+    entry(say('lost'), lostText(report, language), report.lost > 0),
     entry(say('twice'), number(report.twice), report.twice > 0),
     entry(
       say('longest'),
@@ -55,9 +55,11 @@ function keyFigures(report: DrillReport, { say, number, length }: PageWords): st
   return `<dl class="figures">${figures.join('\n')}</dl>\n<p class="note">${escaped(say('figuresNote'))}</p>`
 }
 
-function factSection(report: DrillReport, { say, number, moment, seconds }: PageWords): string {
+function factSection(report: DrillReport, { language, say, number, moment, seconds }: PageWords): string {
   const { leftBehind, product } = report
-  const leftovers = leftBehind.map(({ kind, name, cause }) => say(`left.${kind}`, { name, cause }))
+  const leftovers = leftBehind.map(({ kind, name, cause }) =>
+    say(`left.${kind}`, { name, cause: causeText(cause, language) }),
+  )
   const facts = [
     entry(say('cluster'), report.cluster),
     entry(say('members'), report.members.join(', ')),

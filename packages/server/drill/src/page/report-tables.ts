@@ -1,4 +1,5 @@
 import type { DrillReport } from '../report.ts'
+import { causeText } from '../texts.ts'
 import { table } from './document.ts'
 import { escaped } from './escaped.ts'
 import type { PageWords } from './page-words.ts'
@@ -29,12 +30,12 @@ export function silenceSection({ silences, maxSilenceMs }: DrillReport, words: P
   return section(say('silences'), [table(head, rows), paragraph(note, 'note')])
 }
 
-export function faultSection({ faults }: DrillReport, { say, seconds }: PageWords): string {
+export function faultSection({ faults }: DrillReport, { language, say, seconds }: PageWords): string {
   if (faults.length === 0) return ''
   const rows = faults.map(({ atMs, kind, member, error }) => [
     seconds(atMs),
     member ?? say('unknown'),
-    error === undefined ? say(`fault.${kind}`) : say('faultFailed', { error }),
+    error === undefined ? say(`fault.${kind}`) : say('faultFailed', { error: causeText(error, language) }),
   ])
   return section(say('faults'), [table([say('time'), say('member'), say('fault')], rows)])
 }

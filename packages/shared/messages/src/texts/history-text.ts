@@ -1,3 +1,4 @@
+import { isDrillNamespace } from '../history/drill-namespace.ts'
 import { formatDuration, formatMoment } from './times.ts'
 import type { Wording } from './wording.ts'
 
@@ -28,7 +29,7 @@ function usersText(texts: Wording, { kind, value, reason }: HistoryLine): string
 }
 
 function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: number) => string): string {
-  const { kind, value, reason } = line
+  const { kind, value, reason, namespace = '' } = line
   const name = line.name === '' ? (texts.find(`unnamed.${familyOf(kind)}`) ?? '') : line.name
   const duration = /^\d+$/.test(value) ? formatDuration(Number(value)) : '?'
   const moment = /^\d{13}$/.test(value) ? momentText(Number(value)) : '?'
@@ -39,11 +40,14 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
     first: value.split('..')[0],
     duration,
     moment,
+    namespace,
   }
   const [, what, client, owner] = (kind === 'holding.taken' && /^(\w+) (.*?) \[(.+)\]$/s.exec(value)) || []
   if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
   // Where a kind has a text that ends with a dot, it is for lines without a value.
   const variants = [...(reason === '' ? [] : [`.${reason}`]), ...(value === '' ? ['.'] : []), '']
+  // A drill removes its namespace with the operations that remove a tenant.
+  if (name === '*' && isDrillNamespace(namespace)) variants.unshift('.drill')
   const keys = variants.map((variant) => `history.${kind}${variant}`)
   for (const key of keys) {
     const text = texts.find(key, fields)

@@ -164,6 +164,10 @@ export const historyEn = {
   'history.backup.read': 'a backup was read from {name}',
   'history.member.invited': '{name} was invited to join',
   'history.recoveryFile.written': 'a recovery file was written on {name}',
+  'history.sequence.closed.drill': "the drill's cleanup began in the namespace {namespace}",
+  'history.sequence.removed.drill':
+    "the drill's cleanup removed the {value} counters of the namespace {namespace}",
+  'history.sequence.reused.drill': "the drill's cleanup ended in the namespace {namespace}",
   'history.drill.began': 'a drill began in the namespace {name}',
   'history.drill.ended': 'the drill in the namespace {name} ended without a decision',
   'history.drill.ended.passed': 'the drill in the namespace {name} passed',
@@ -359,6 +363,10 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.backup.read': 'um backup foi lido de {name}',
   'history.member.invited': '{name} foi convidado a entrar no cluster',
   'history.recoveryFile.written': 'um arquivo de recuperação foi gravado em {name}',
+  'history.sequence.closed.drill': 'a limpeza do simulado começou no namespace {namespace}',
+  'history.sequence.removed.drill':
+    'a limpeza do simulado removeu os {value} contadores do namespace {namespace}',
+  'history.sequence.reused.drill': 'a limpeza do simulado terminou no namespace {namespace}',
   'history.drill.began': 'um simulado começou no namespace {name}',
   'history.drill.ended': 'o simulado no namespace {name} terminou sem conclusão',
   'history.drill.ended.passed': 'o simulado no namespace {name} terminou com aprovação',

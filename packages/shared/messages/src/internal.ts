@@ -1,0 +1,3 @@
+// Only for the other packages of this project.
+
+export { DRILL_NAMESPACE_PREFIX, isDrillNamespace } from './history/drill-namespace.ts'
