@@ -291,6 +291,8 @@ namespace Tranca
                 if (reentered.Any(name => form != LockForm.Reentrant || BarsReentry(holding.Owner, name, turn))) return false;
                 holding.IsReentrant = form == LockForm.Reentrant;
                 if (form == LockForm.Alone) KeepAlone(turn, holding.Token);
+                // Re-entrant calls that wait behind other calls may now pass them.
+                if (holding.IsReentrant) BeginTurns(holding.Owner);
                 return true;
             }
         }

@@ -338,6 +338,21 @@ class Locks(Case):
         self.until_queued(connector, "b", 1)
         self.assertEqual(threads.submit(bia.lock, "a").exception(PATIENCE_S).code, "deadlock")
 
+    async def test_a_reentrant_call_that_waits_in_the_client_goes_on_when_its_owner_gets_the_lock(self) -> None:
+        async with aio.Connector(ADDRESSES, self.namespace) as connector:
+            ana = connector.owner("ana")
+            other = await connector.owner("bia").lock("a")
+            calls = []
+            for options in ({}, {"reentrant": False}, {"wait_ms": 20_000}):
+                calls.append(asyncio.ensure_future(ana.lock("a", **options)))
+                await (await connector.owner("eva").lock("round trip")).release()
+            await other.release()
+            for held in await asyncio.gather(calls[0], calls[2]):
+                await held.release()
+            last = await calls[1]
+            self.assertTrue(last.is_held)
+            await last.release()
+
     def test_a_nested_call_passes_a_call_of_its_owner_that_only_waits(self) -> None:
         threads, connector = self.threads(), self.blocking()
 

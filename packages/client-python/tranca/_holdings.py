@@ -46,11 +46,11 @@ Question = list[tuple[Key, list[Holding]]]
 class Holdings:
     """It belongs to the session's thread. Any thread may call `of_owner`, `lose_all` and `expire`."""
 
-    def __init__(self, on_free: Callable[[Key], None]) -> None:
-        """`on_free` is called when the last holding of a key goes."""
+    def __init__(self, on_change: Callable[[Key], None]) -> None:
+        """`on_change` is called when a key gets its first holding, and when its last holding goes."""
         # It grows with everything that may have taken a grant away before its answer has come.
         self.changes = 0
-        self._on_free = on_free
+        self._on_change = on_change
         self._by_owner: dict[str, dict[Key, list[Holding]]] = {}
         self._all: set[Holding] = set()
         self._expiring: set[Holding] = set()
@@ -72,6 +72,7 @@ class Holdings:
             if is_first:
                 # After a resume, the answer of a later grant of a lock can come first. Only an older token proves a loss.
                 self._lose(key, [one for one in self.of(key) if key.kind != "lock" or one.token < result["token"]], "unknown")
+                self._on_change(key)
             holding.keys[key] = None
             self._by_owner.setdefault(key.owner, {}).setdefault(key, []).append(holding)
         self._all.add(holding)
@@ -145,7 +146,7 @@ class Holdings:
             del keys[key]
             if not keys:
                 del self._by_owner[key.owner]
-            self._on_free(key)
+            self._on_change(key)
 
 
 def lock_keys(fields: dict[str, Any]) -> list[Key]:

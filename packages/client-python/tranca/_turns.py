@@ -155,12 +155,15 @@ class Turns:
         return [holding for holding in held if holding.is_alone or pending.form != REENTRANT]
 
     def _take_changed(self) -> dict[Pending, None]:
-        """The requests at the front of the queues that have changed. Each is there once, however many names it has."""
+        """Returns the requests at the front of the queues that have changed, each once. If the owner holds a name re-entrantly, it
+        returns the whole queue, because re-entrant requests then pass the others."""
         found: dict[Pending, None] = {}
         while self._changed:
-            for pending in self._queues.get(self._changed.popitem()[0], ()):
+            key = self._changed.popitem()[0]
+            is_reentrant = any(not holding.is_alone for holding in self._holdings_of(key))
+            for pending in self._queues.get(key, ()):
                 found[pending] = None
-                if pending.form != REENTRANT:
+                if pending.form != REENTRANT and not is_reentrant:
                     break
         return found
 

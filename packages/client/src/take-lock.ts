@@ -77,7 +77,10 @@ function send<T>(
       isAlone,
       isPlain: isAlone && request.scoped !== true,
     })
-    if (shared === undefined) return lock
+    if (shared === undefined) {
+      if (!isAlone) for (const name of names) lockQueue.heldReentrantly(owner, name)
+      return lock
+    }
     const hadRival = place?.hadRival === true
     // Release the unwanted lock grant without waiting, and ignore errors. The retry of the lock request follows on the
     // same session, so it would report any such error.

@@ -197,6 +197,15 @@ export class LockQueue {
     }
   }
 
+  /** Wakes the re-entrant calls that wait behind other calls for a name which their owner now holds re-entrantly. */
+  heldReentrantly(owner: string, name: string): void {
+    if (this.#places.size === 0) return
+    for (const place of this.#queues.get(keyOf(owner, name)) ?? []) {
+      if (place.form === 'reentrant' && place.waiting !== undefined && this.obstacle(place) === undefined)
+        wake(place)
+    }
+  }
+
   /**
    * Rejects the owner's lock calls that wait in the local queue, when the owner is released. They get the same
    * `canceled` error as calls that wait in the cluster.

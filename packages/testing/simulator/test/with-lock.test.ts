@@ -192,3 +192,15 @@ await t.test(
     t.strictSame(ends, ['ok', 'ok'])
   },
 )
+
+await t.test('a re-entrant call that waits in the client goes on when its owner gets the lock', async (t) => {
+  const { tranca, after, codes } = await start(t)
+  const ana = tranca.owner('ana')
+  const ends = await codes(
+    tranca.owner('bia').withLock('A', () => after(1_000, nothing)),
+    after(100, () => ana.withLock('A', () => after(5_000, nothing))),
+    after(200, () => ana.withLock('A', nothing, alone)),
+    after(300, () => ana.withLock('A', nothing, { waitMs: 3_000 })),
+  )
+  t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
+})
