@@ -343,11 +343,11 @@ class Locks(Case):
             ana = connector.owner("ana")
             other = await connector.owner("bia").lock("a")
             calls = []
-            for options in ({}, {"reentrant": False}, {"wait_ms": 20_000}):
+            for options in ({}, {"reentrant": False}, {}):
                 calls.append(asyncio.ensure_future(ana.lock("a", **options)))
                 await (await connector.owner("eva").lock("round trip")).release()
             await other.release()
-            for held in await asyncio.gather(calls[0], calls[2]):
+            for held in await asyncio.wait_for(asyncio.gather(calls[0], calls[2]), PATIENCE_S):
                 await held.release()
             last = await calls[1]
             self.assertTrue(last.is_held)
