@@ -44,8 +44,9 @@ export interface KeeperOptions {
   /** Shorter than the lifetime. Only for a machine whose helper enforces it, and whose probes can see another owner. */
   readonly leaseMs?: number | undefined
   /**
-   * Returns the address at which this member notes the knocks of a leader's helper, by calls of `knocked`. Without this
-   * option, the member neither names a short lease nor relies on one.
+   * Returns the `host:port` at which a leader's helper can knock at this member. A knock is an empty TCP connection that
+   * extends the short lease; the caller reports each one with `knocked`. Without this option, the member neither names a
+   * short lease nor relies on one.
    */
   readonly knockAt?: ((leader: number) => string | undefined) | undefined
   readonly nowMs: number
@@ -107,7 +108,7 @@ export class AddressKeeper {
   readonly #term: KeeperOptions['term']
   /** The leaders that this member followed, when it last did, and when all that it granted them ends. */
   readonly #followed = new Map<number, Ends & { readonly atMs: number }>()
-  /** The latest moment at which the helper of another member may have knocked here. */
+  /** When the latest connection arrived that may be a knock, by which a leader's helper extends its short lease. */
   #knockedMs = Number.NEGATIVE_INFINITY
   /** Hardware addresses of the members, from their own messages. */
   readonly #hardware = new Map<number, string>()
@@ -127,7 +128,7 @@ export class AddressKeeper {
   #leasedMs = 0
   /** The end of the short lease that each follower has granted. */
   readonly #grantedShort = new Map<number, number>()
-  /** Where the helper must knock, as of the latest question that named a short lease. */
+  /** The other members' ports, to which the helper must connect to extend the short lease, as of the latest question that named one. */
   #knockAtOthers: readonly string[] = []
   /** True if the helper said at the last renewal that it enforces short leases. One of an earlier version does not. */
   #helperKeepsShortLease = false

@@ -15,7 +15,9 @@ export const limits = {
   leaseGraceMs: 25,
   /**
    * The short lease: the time after which a leader's machine that has lost contact drops the address. Members do not
-   * exchange this number, so all versions must have the same one. It is safe for these reasons:
+   * exchange this number, so all versions must have the same one. The leader's helper can begin it again with a knock,
+   * which is an empty TCP connection, at each other member. It is safe for these reasons, unless the helper is paused
+   * beyond its end:
    *
    * - The old machine counts from the moment before it sent a question that a majority confirmed, or before it began
    *   knocks that every other member noted.
@@ -26,12 +28,15 @@ export const limits = {
    *   `probes` times `probeWaitMs`. If anybody answers, it waits for the whole lease.
    */
   shortLeaseMs: 270,
-  /** The helper begins to knock this long before the short lease ends. A timely renewal comes first, so an idle one never knocks. */
+  /** The helper begins to knock this long before the short lease ends. A timely renewal comes earlier, and prevents the knocks. */
   knockBeforeMs: 120,
   /** Pause before the helper knocks again at a member. The kernel would repeat a lost packet only after a second. */
   knockAgainMs: 20,
-  /** A timer that is later than this shows that its process was paused. */
-  timerLateMs: 10,
+  /**
+   * How long a helper may knock if it was paused beyond the end of the short lease and `leaseGraceMs`. Without this time,
+   * each pause of a host that runs all members would cost the address.
+   */
+  knockAfterPauseMs: 110,
   /** Renewals of the lease tell the kernel only when its lifetime grows by so much. */
   kernelStepMs: 500,
   /**

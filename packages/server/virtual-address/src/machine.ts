@@ -3,7 +3,7 @@ import type { Outcome } from './keeper.ts'
 /** An end of the lease that comes earlier, unless the helper still reaches every other member. */
 export interface ShortLease {
   readonly untilMs: number
-  /** The address of each other member's port, as `host:port`. */
+  /** The `host:port` of each other member. The helper knocks there: it opens an empty TCP connection. */
   readonly knockAt: readonly string[]
 }
 

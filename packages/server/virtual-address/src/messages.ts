@@ -8,7 +8,7 @@ export interface Claim {
   readonly held: boolean
   /** A yes to this question counts for this time: then the sender's helper drops the address. Absent: for a lifetime. */
   readonly leaseMs?: number | undefined
-  /** The sender's helper drops the address already after `limits.shortLeaseMs`, unless it knocks at every member. */
+  /** The sender's helper drops the address already after `limits.shortLeaseMs`, unless it can still connect to every member. */
   readonly isShort?: boolean | undefined
   /** The hardware address of the sender's interface, if it is known. */
   readonly hardware?: string | undefined
@@ -28,7 +28,7 @@ export interface LeaseAnswer {
   readonly leases?: readonly (readonly [member: number, leftMs: number])[] | undefined
   /** The same for the short leases. Absent: they end with `leases`. */
   readonly shortLeases?: readonly (readonly [member: number, leftMs: number])[] | undefined
-  /** The address at which the sender notes the knocks of the receiver's helper. Absent: it notes none. */
+  /** The `host:port` to which the receiver's helper can connect (knock) to extend a short lease. Absent: the sender counts no knocks. */
   readonly knockAt?: string | undefined
   /** The memory of the sender covers only this time, in ms. */
   readonly remembersMs: number

@@ -14,16 +14,15 @@ export interface ShortLeasePorts {
 }
 
 /**
- * The helper's side of the short lease. If the node does not renew it in time, the helper knocks at every other member.
- * If all of them note the knock, only the node is late, and the short lease begins again. Otherwise it ends.
+ * The helper's side of the short lease. If the node does not renew it in time, the helper knocks at every other member:
+ * it opens a TCP connection, and waits until the member's process closes it. If all of them do, only the node is late,
+ * and the short lease begins again. Otherwise it ends.
  * `limits.shortLeaseMs` has the timing argument.
  */
 export class ShortLeaseGuard {
   readonly #ports: ShortLeasePorts
   #endMs = 0
   #knockAt: readonly string[] = []
-  /** The moment for which the next knocks are planned. Undefined while the helper knocks, and without a short lease. */
-  #plannedMs: number | undefined
   /** The timers and connections that are open. */
   #cancels: Cancel[] = []
 
@@ -38,7 +37,6 @@ export class ShortLeaseGuard {
 
   renew({ untilMs, knockAt }: ShortLease): void {
     this.#knockAt = knockAt
-    this.#excusePause()
     if (untilMs > this.#endMs) this.#plan(untilMs)
   }
 
@@ -50,24 +48,15 @@ export class ShortLeaseGuard {
   #plan(endMs: number): void {
     this.#cancel()
     this.#endMs = endMs
-    const nowMs = this.#ports.nowMs()
-    this.#plannedMs = Math.max(nowMs, endMs - limits.knockBeforeMs)
-    this.#cancels.push(this.#ports.after(this.#plannedMs - nowMs, () => this.#knock()))
-  }
-
-  /** Adds the time in which this process was paused and could not knock. Otherwise each pause would cost the address. */
-  #excusePause(): void {
-    if (this.#plannedMs === undefined) return
-    const pausedMs = this.#ports.nowMs() - this.#plannedMs - limits.timerLateMs
-    if (pausedMs <= 0) return
-    this.#endMs += pausedMs
-    this.#plannedMs += pausedMs
+    const waitMs = Math.max(0, endMs - limits.knockBeforeMs - this.#ports.nowMs())
+    this.#cancels.push(this.#ports.after(waitMs, () => this.#knock()))
   }
 
   #knock(): void {
-    this.#excusePause()
     this.#cancel()
     const beganMs = this.#ports.nowMs()
+    // A helper that was paused gets extra time only if it is already too late to drop the address in time.
+    if (beganMs > this.#endMs + limits.leaseGraceMs) this.#endMs = beganMs + limits.knockAfterPauseMs
     const missing = new Set(this.#knockAt)
     const again = (): void => {
       for (const address of missing) {
@@ -88,7 +77,6 @@ export class ShortLeaseGuard {
   }
 
   #cancel(): void {
-    this.#plannedMs = undefined
     for (const cancel of this.#cancels.splice(0)) cancel()
   }
 }

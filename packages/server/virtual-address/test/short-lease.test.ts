@@ -80,3 +80,17 @@ await t.test('a helper that was paused knocks before it drops the address', asyn
     t.equal(seen.endedMs, isConnected ? undefined : 400 + 110)
   }
 })
+
+await t.test('a pause adds no time while the helper can still drop the address in time', async (t) => {
+  for (const [continuesMs, renewedUntilMs, endedMs] of [
+    [260, 270, 270],
+    [290, 270, 290],
+    [340, 370, 370],
+  ] as const) {
+    const { seen, runUntil, renew } = helper(() => false)
+    seen.nowMs = continuesMs - 1
+    renew(renewedUntilMs)
+    runUntil(700)
+    t.equal(seen.endedMs, endedMs, `paused until ${continuesMs}`)
+  }
+})

@@ -140,7 +140,7 @@ export class Address implements Part, FollowsLeader {
     this.#address?.gone(member, sinceMs + limits.processStartMsMin)
   }
 
-  /** Handles a new connection at the port for members, which may be a knock of the leader's helper process. */
+  /** Handles a new connection at the port for members. It may be a knock, by which the leader's helper extends its short lease. */
   knocked(): void {
     this.#address?.knocked()
   }

@@ -103,7 +103,7 @@ export class LinuxMachine implements AddressMachine {
   }
 
   async #renew(untilMs: number, leasedMs: number, short: ShortLease | undefined): Promise<Outcome> {
-    // Knocks may have kept an address beyond the short lease of this order, but they never bring one back.
+    // The guard may have extended the short lease of an address that is here. A dropped one needs a short lease that still runs.
     const endMs = this.#isHere ? leasedMs : Math.min(leasedMs, short?.untilMs ?? leasedMs)
     // Whole seconds, rounded down, because the kernel may remove it up to a second late.
     const seconds = Math.floor((untilMs - monotonicMs()) / 1_000)
