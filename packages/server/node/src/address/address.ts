@@ -1,10 +1,5 @@
 import type { Sentence } from '@tranca/tool/sentences'
-import {
-  type AddressMachine,
-  type AddressMessage,
-  type AddressState,
-  VirtualAddress,
-} from '@tranca/virtual-address'
+import { type AddressMachine, type AddressState, VirtualAddress } from '@tranca/virtual-address'
 import { addressPlace, addressTimes, type VirtualAddressConfig } from '../config/virtual-address.ts'
 import { limits } from '../limits.ts'
 import type { FollowsLeader } from '../members/hand-overs.ts'
@@ -15,7 +10,7 @@ import type { Hello } from '../peers/greeting.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 import { say } from '../texts/reports.ts'
-import { decodeAddressMessage, encodeAddressMessage } from './messages.ts'
+import { checkKnockAt, decodeAddressMessage, encodeAddressMessage } from './messages.ts'
 import { unlessWitness } from './witness-machine.ts'
 
 /**
@@ -85,7 +80,7 @@ export class Address implements Part, FollowsLeader {
     [
       FrameKind.address,
       (from: number, bytes: Buffer) =>
-        this.#address?.receive(from, this.#checkKnockAt(from, decodeAddressMessage(bytes))),
+        this.#address?.receive(from, checkKnockAt(decodeAddressMessage(bytes), this.#peers.machineOf(from))),
     ],
   ])
 
@@ -143,18 +138,6 @@ export class Address implements Part, FollowsLeader {
   /** Handles a new connection at the port for members. It may be a knock, by which the leader's helper extends its short lease. */
   knocked(): void {
     this.#address?.knocked()
-  }
-
-  /**
-   * Removes `knockAt` from a member's answer unless this machine reaches that member directly and quickly. A proxy could
-   * close a connection that the member never saw, and the reply of a distant member would come too late.
-   */
-  #checkKnockAt(from: number, message: AddressMessage): AddressMessage {
-    if (message.kind !== 'answer' || message.knockAt === undefined) return message
-    const machine = this.#peers.machineOf(from)
-    const isUsable =
-      machine?.addresses.includes(message.knockAt) && machine.roundTripMs <= limits.addressKnockRoundTripMsMax
-    return isUsable ? message : { ...message, knockAt: undefined }
   }
 
   tick(): void {

@@ -2,6 +2,7 @@ import type { AddressMessage } from '@tranca/virtual-address'
 import { z } from 'zod'
 import { limits } from '../limits.ts'
 import { packr, unpack } from '../peers/greeting.ts'
+import type { PeerMachine } from '../peers/peer-link.ts'
 
 const count = z.int().min(0)
 const hardware = z.string().max(100).optional()
@@ -48,4 +49,20 @@ export function encodeAddressMessage(message: AddressMessage): Buffer {
  */
 export function decodeAddressMessage(bytes: Uint8Array): AddressMessage {
   return messageSchema.parse(unpack(bytes))
+}
+
+/**
+ * Removes `knockAt`, the port to which the helper connects to extend a short lease, from a member's answer unless this
+ * machine reaches that member directly, quickly and over one network path. The leader then names no short lease.
+ *
+ * A proxy could close a connection that the member never saw, and the reply of a distant member would come too late. A
+ * switch to a second network path can take longer than what is left of a short lease.
+ */
+export function checkKnockAt(message: AddressMessage, sender: PeerMachine | undefined): AddressMessage {
+  if (message.kind !== 'answer' || message.knockAt === undefined) return message
+  const isUsable =
+    sender?.addresses.length === 1 &&
+    sender.addresses[0] === message.knockAt &&
+    sender.roundTripMs <= limits.addressKnockRoundTripMsMax
+  return isUsable ? message : { ...message, knockAt: undefined }
 }
