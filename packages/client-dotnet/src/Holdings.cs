@@ -237,9 +237,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Begins the turn of a call whose task holds a lock, unless a grant of its owner blocks the call. A call that is sent early
-        /// keeps its order in the cluster, except toward a list of names that has not been sent. So it overtakes such a list only if
-        /// the owner's older calls stand still.
+        /// Begins the turn of a call whose task holds a lock, unless a grant of its owner blocks the call. The call overtakes an
+        /// older call for several names that has not been sent yet only if no older call of its owner has ended for
+        /// <see cref="StillChecksMax"/> checks.
         /// </summary>
         internal void CheckNested(Turn turn)
         {

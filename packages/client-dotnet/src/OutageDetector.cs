@@ -17,7 +17,7 @@ namespace Tranca
         private const int ProbeMs = 500;
         /// <summary>The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience.</summary>
         private const int ProbeWaitMinMs = 3000;
-        /// <summary>A gap between two checks that is longer than this may be a pause of the process.</summary>
+        /// <summary>The longest normal time between two checks for an answer. A longer gap counts as a pause of the process.</summary>
         private const int GapMaxMs = 2 * ProbeMs;
         private const long Never = long.MaxValue;
         private static readonly Stopwatch Clock = Stopwatch.StartNew();
@@ -26,7 +26,7 @@ namespace Tranca
         private readonly object guard = new object();
         /// <summary>The awaited answer: the opening of the session, or the latest probe.</summary>
         private Task awaited;
-        /// <summary>The time from which the absence of that answer is an outage.</summary>
+        /// <summary>The time from which the cluster counts as down if <see cref="awaited"/> has no answer.</summary>
         private long downAtMs;
         private long nextProbeAtMs;
         /// <summary>The time of the latest check for the answer to a probe.</summary>
@@ -46,7 +46,7 @@ namespace Tranca
             {
                 lock (guard)
                 {
-                    // A refusal is an answer too.
+                    // A refusal also ends the outage, because it shows that the cluster answers.
                     if (awaited.IsCompleted && !(awaited.Exception?.InnerException is SessionLostException)) return Never;
                     if (checkedAtMs >= downAtMs) return downAtMs;
                     // A pause of the process extends the wait for a probe, because the answer may still be unread in the socket.

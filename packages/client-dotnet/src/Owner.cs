@@ -82,8 +82,8 @@ namespace Tranca
 
         /// <summary>
         /// Runs the work while it holds the lock. The request tells the cluster which task holds the lock, so the wait of
-        /// another task of this owner is not taken for a deadlock. For a re-entrant lock, that needs feature level 9, and
-        /// holds until the wait has lasted for 10 seconds or has reached its time limit.
+        /// another task of this owner is not taken for a deadlock. For a re-entrant lock, that needs feature level 9. Such a
+        /// wait may still be refused with <c>deadlock</c> once it has lasted for 10 seconds or has reached its time limit.
         /// </summary>
         public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {
@@ -139,7 +139,7 @@ namespace Tranca
             var inside = TaskLocks.Names(names.Length);
             if (!isScoped && inside.Length == 0) return fields;
             fields["inside"] = new JArray(inside);
-            // The work under a re-entrant lock of this owner may be waiting for the calling task, as for the worker of a queue.
+            // The list `inside` may be incomplete: the calling task may be a worker for which a holder of this owner waits.
             if (!IsOfOneTask) fields["unsure"] = true;
             return fields;
         }
@@ -235,7 +235,7 @@ namespace Tranca
             var answer = Undo.Exists(operation)
                 ? grants.TakeAsync(request, granted => Undo.Of(operation, Name, asked, granted), cancellation, onAbandon)
                 : caller.SendAsync(request);
-            // Only the answer tells the effect of such a command, so its caller stays. Later calls still learn of an outage.
+            // The caller of a command that cannot be undone must wait for its answer. Still probe, so that later calls fail fast.
             if (!Undo.Exists(operation)) _ = Grants.Quietly(caller.Outage?.WatchAsync(caller, answer) ?? Task.CompletedTask);
             return await answer.ConfigureAwait(false);
         }

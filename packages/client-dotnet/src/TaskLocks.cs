@@ -27,7 +27,7 @@ namespace Tranca
             Add(Asked, call, WithinMax);
         }
 
-        /// <summary>Records a re-entrant lock, under the same condition as <see cref="Remember"/>.</summary>
+        /// <summary>Records a re-entrant lock of this task. An async method that calls this loses the record when it returns.</summary>
         internal static void RememberReentrant(Task<Held> call)
         {
             Add(Reentrant, call, NamesMax);

@@ -31,7 +31,8 @@ class Holding:
         self.token: int | None = None
         # A lock that re-entrant calls of its owner do not enter.
         self.is_alone = False
-        # For a re-entrant lock of a blocking call, until its `with` block begins: its thread, and the monotonic time of the grant.
+        # The thread that took this re-entrant lock with a blocking call, and the monotonic time of the grant. None once the lock's
+        # `with` block has begun, and for any other holding.
         self.unentered: tuple[object, float] | None = None
         # When a reservation was asked for, and its seconds.
         self.lifetime: tuple[Moment, float] | None = None
@@ -44,7 +45,7 @@ Question = list[tuple[Key, list[Holding]]]
 
 
 class Holdings:
-    """It belongs to the session's thread. Any thread may call `of_owner`, `lose_all` and `expire`."""
+    """The table of what a session holds. Only the session's thread uses it, but any thread may call `of_owner`, `lose_all` and `expire`."""
 
     def __init__(self, on_change: Callable[[Key], None]) -> None:
         """`on_change` is called when a key gets its first holding, and when its last holding goes."""

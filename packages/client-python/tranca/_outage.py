@@ -14,7 +14,7 @@ from .errors import SessionLost
 PROBE_S = 0.5
 # The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience.
 PROBE_WAIT_MIN_S = 3.0
-# A gap between two checks that is longer than this may be a pause of the process.
+# The longest normal time between two checks for an answer. A longer gap counts as a pause of the process.
 GAP_MAX_S = 2 * PROBE_S
 
 
@@ -59,7 +59,7 @@ class OutageDetector:
             down_at += now - checked_at
             self._awaited = (answer, down_at)
         self._checked_at = now
-        # A refusal is an answer too.
+        # A refusal also ends the outage, because it shows that the cluster answers.
         return math.inf if answer.is_done and not isinstance(answer.error, SessionLost) else down_at
 
 

@@ -20,7 +20,7 @@ WITHIN_MAX = 64
 INSIDE_MAX = 1_000
 # The limit on the characters of all names of a request that has `inside`. With more, the request might not fit into a frame.
 NAMES_LENGTH_MAX = 160_000
-# The time after which a thread's lock whose `with` block has not begun counts as a lock without a block.
+# The time within which a thread must enter the `with` block of a new lock. After it, the lock counts as taken without `with`.
 WITHOUT_BLOCK_S = 1.0
 
 

@@ -136,8 +136,8 @@ class Turns:
                 yield pending
 
     def _stays_behind_list(self, pending: Pending) -> bool:
-        """Counts one check of the call. A call that is sent early keeps its order in the cluster, except toward a list of names that
-        has not been sent. So it stays behind such a list until no older call of its owner has ended for `STILL_CHECKS_MAX` checks."""
+        """Counts one check of the call, and returns True if the call must stay behind an older call for several names that has not
+        been sent yet. It stays there until no older call of its owner has ended for `STILL_CHECKS_MAX` checks."""
         older = [one for one in takewhile(lambda one: one is not pending, self._deadlines) if one.fields["owner"] == pending.fields["owner"]]
         older_count, still_checks = self._progress.get(pending, (-1, 0))
         still_checks = still_checks + 1 if older_count == len(older) else 0

@@ -203,7 +203,7 @@ class _Link:
         if gateway is None:
             return (yield from ask((yield from sessions.live())._session))
         if sessions.is_connected:
-            # A license ends with a lost session, and a seat may be asked for twice. So the request can be repeated.
+            # The request is safe to repeat: a license has ended with the lost session, and a seat is never taken twice.
             with suppress(SessionLost):
                 yield from gateway.end_abandoned(sessions.current()._session)
                 return (yield from ask((yield from sessions.live())._session))

@@ -49,7 +49,7 @@ class HeldLock:
         self._grants: list[_Grant] = []
         # Done when the block has ended.
         self._left = Future()
-        # The result is the reason of a loss, or None if the block has ended without one.
+        # Done when a lock is lost or the block ends. Its result is the reason of the loss, or None if there was no loss.
         self._end = Future()
 
     @property

@@ -6,7 +6,7 @@ import { givesBack } from './undo.ts'
 const PROBE_MS = 500
 /** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
 const PROBE_WAIT_MIN_MS = 3_000
-/** A gap between two checks that is longer than this may be a pause of the process. */
+/** The longest normal time between two checks for an answer. A longer gap counts as a pause of the process. */
 const GAP_MAX_MS = 2 * PROBE_MS
 
 interface Parts {

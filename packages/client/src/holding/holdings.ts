@@ -337,7 +337,8 @@ export class Holdings {
     if (ofOwner === undefined || !some?.delete(holding)) return
     if (some.size === 0) ofOwner.delete(slot)
     if (ofOwner.size === 0) this.#owners.delete(owner)
-    // A bundle's lock can outlive the non-reentrant lock inside which it was taken. Re-entrant calls wait only for the latter.
+    // Wake the waiting calls when the name's last holding ends, and also when a non-reentrant holding ends. Re-entrant
+    // calls wait only for that holding, and the lock of a bundle that was taken inside it can last longer.
     if (kind === 'lock' && (some.size === 0 || holding.granted.isAlone))
       this.lockQueue.freed(owner, key as string)
   }

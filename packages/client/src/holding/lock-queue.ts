@@ -150,9 +150,9 @@ export class LockQueue {
   /**
    * Checks whether a waiting call whose task holds a lock may be sent, and wakes it if so. Call this once a second.
    *
-   * The calls ahead may wait in the cluster for that lock, and only the cluster can see that. A call that is sent early
-   * keeps its order there, except toward a list of names that has not been sent. So it overtakes such a list only if no
-   * older call of its owner has ended for `stillChecksMax` checks.
+   * The calls ahead may wait in the cluster for that lock, and only the cluster can see that. Sending a call early is
+   * fair, unless it overtakes an older call for several names that has not been sent yet. It does that only if no older
+   * call of its owner has ended for `stillChecksMax` checks.
    */
   checkNested(place: LockQueueEntry): void {
     const older: LockQueueEntry[] = []

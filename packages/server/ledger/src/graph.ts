@@ -574,7 +574,10 @@ export abstract class Waiter implements Row, Timed {
   readonly within: readonly number[]
   /** The names of the locks that the requesting task holds while this request waits, or undefined if they are unknown. */
   readonly inside: ReadonlySet<string> | undefined
-  /** True if the holder of a re-entrant lock that `inside` omits may be waiting for this request. See `wait/overdue.ts`. */
+  /**
+   * True if the list `inside` may be incomplete. The request may come from a worker thread for which the holder of a
+   * re-entrant lock waits. See `wait/overdue.ts`.
+   */
   readonly isUnsure: boolean
   readonly claims: Claim[] = []
   previousOfOwner: Waiter | undefined = undefined
@@ -617,7 +620,7 @@ export abstract class Waiter implements Row, Timed {
     this.request = fields.request ?? ''
   }
 
-  /** True if `inside` has all locks whose holders wait for this request. */
+  /** True if the client has listed in `inside` every lock that stays held while this request waits. */
   get knowsItsLocks(): boolean {
     return this.inside !== undefined && !this.isUnsure
   }

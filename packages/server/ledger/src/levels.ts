@@ -107,7 +107,7 @@ export const PASSING_LEVEL = 8
 /**
  * From this feature level on, a lock request lists the names that its task holds (`inside`). The deadlock search uses
  * the list for re-entrant locks, and a request whose task holds a lock may overtake requests that wait for that task
- * unseen. A request may also say that its list is incomplete (`unsure`).
+ * (see `wait/hidden-waits.ts`). A request may also say that its list may be incomplete (`unsure`).
  */
 export const INSIDE_LEVEL = 9
 

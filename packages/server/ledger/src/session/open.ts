@@ -25,7 +25,7 @@ export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) =>
   return 'ok' in found ? found : openedAnswer(found)
 }
 
-/** While a memory limit refuses new sessions, a namespace may still open one program's session for this many leases. */
+/** The number of lease sessions for which a namespace may open one session of a program despite a memory limit. */
 const LEASES_PER_EXEMPT_PROGRAM = 10
 
 type Opening = Omit<RequestOf<'session.open'>, 'op'>

@@ -1,8 +1,9 @@
 import type { Waiter } from '../graph.ts'
 import { OVERDUE_MS } from './overdue.ts'
 
-// Some cycles show only with time, so two kinds of lock request are checked again and again while they wait: one whose
-// task holds a lock (see `hidden-waits.ts`), and one that is `unsure` (see `overdue.ts`).
+// Some wait cycles can be found only after a delay, so two kinds of lock request are checked periodically while they
+// wait. A request whose task holds a lock is checked every second (see `hidden-waits.ts`). Any other request is checked
+// every `OVERDUE_MS` if it is `unsure`, which means that its list of held locks may be incomplete (see `overdue.ts`).
 
 const SECOND_MS = 1_000
 

@@ -13,7 +13,8 @@ import { type KeepRule, knownKeeps } from './overdue.ts'
  *
  * Normally, an owner is assumed to release nothing while any of its requests waits. But if a lock belongs to one task
  * (a concurrent flow of work) of the owner, only the requests of that task delay its release (`isKeptBy`). So tasks
- * that take one lock each are in no cycle. The same applies to a re-entrant lock whose tasks the client tracks. `overdue.ts` has a stricter rule for long waits.
+ * that take one lock each are in no cycle. The same applies to a re-entrant lock whose tasks the client tracks.
+ * `overdue.ts` has stricter rules for long waits.
  *
  * A holder of semaphore permits blocks a request only if the request cannot be met without these permits. So every
  * cycle that is found is real, but a cycle through permits that any of several holders could release ends only by

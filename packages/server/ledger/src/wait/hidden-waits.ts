@@ -7,8 +7,8 @@ import { hasLasted } from './overdue.ts'
 // inside its client. A request ahead in a queue may wait for such a task forever. This file finds these cycles. They are
 // a reason to overtake a queue, and never a reason to refuse a request.
 //
-// A program that takes its locks in one fixed order therefore always ends: in each cycle, the task with the last lock in
-// that order is blocked by no holder, and overtakes.
+// A program that takes its locks in one fixed order therefore always ends. Each of its cycles has a request that waits
+// only for its place in a queue, and not for a holder. That request overtakes the queue.
 
 /**
  * The time after which a queue that has not moved is taken to be stuck. It is well below `OVERDUE_MS`, so that the
@@ -51,8 +51,8 @@ export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core): boolea
 /**
  * Returns true if the holder of a lock may be unable to release it until the given request ends.
  *
- * @param isStill true if the lock has had this holder for long. The holder may then be waiting inside its client, for a
- *   lock of any other task of its session.
+ * @param isStill true if both the hold and the request under check are at least `STILL_MS` old. The holder may then be
+ *   waiting inside its client, for a lock of any other task of its session.
  */
 function mayKeep(waiter: Waiter, hold: ResourceHold, isStill: boolean): boolean {
   if (hold.isKeptBy(waiter)) return true

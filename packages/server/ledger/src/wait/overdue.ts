@@ -7,8 +7,9 @@ import { type Owner, ResourceHold, type Waiter } from '../graph.ts'
 // that the request's task holds every lock that the owner took before the request. Locks whose task the client tracks
 // exactly are excepted.
 //
-// A request that is `unsure` may come from a worker for which the holder of a re-entrant lock waits. After the same time,
-// or when a time limit ends, the search assumes that such a request keeps all re-entrant locks of its owner held.
+// A request that is `unsure` may come from a worker thread for which the holder of a re-entrant lock waits. Once such a
+// request has waited for the same time, the search assumes that it keeps held each re-entrant lock that its owner has
+// had for that long. When a request's time limit ends, the search assumes this regardless of age.
 
 export const OVERDUE_MS = 10_000
 
@@ -17,14 +18,22 @@ export type KeepRule = (hold: ResourceHold, waiter: Waiter) => boolean
 
 export const knownKeeps: KeepRule = (hold, waiter) => hold.isKeptBy(waiter)
 
-/** Returns the rule under which an `unsure` request keeps each re-entrant lock of its owner, if both pass `counts`. */
+/**
+ * Returns a rule for the deadlock search that also assumes that an `unsure` request keeps its owner's re-entrant locks
+ * held.
+ *
+ * @param counts limits the assumption to the requests and holds for which it returns true
+ */
 export function assumedKeeps(counts: (each: Waiter | ResourceHold) => boolean): KeepRule {
   return (hold, waiter) =>
     hold.isKeptBy(waiter) ||
     (waiter.isUnsure && waiter.owner === hold.owner && !hold.isOfTask && counts(waiter) && counts(hold))
 }
 
-/** Returns true if `ms` lie between two wall clock times. A clock that was set back does not prolong the wait. */
+/**
+ * Returns true if two wall clock times are at least `ms` apart, in either direction. So a clock that was set back far
+ * does not prolong a wait by that amount.
+ */
 export function hasLasted(ms: number, sinceMs: number, wallMs: number): boolean {
   return Math.abs(wallMs - sinceMs) >= ms
 }

@@ -157,8 +157,8 @@ export class Waiters {
   }
 
   /**
-   * Resolves the cycles through a request that exist only by an assumption about `unsure` requests. They never cause
-   * the refusal of a request whose client knows all locks of its task.
+   * Resolves the deadlock cycles through a request under the rule `keeps`, which assumes that `unsure` requests keep
+   * more locks held than they list. The victim is never a request whose client knows all locks of its task.
    *
    * @param isEnding true if the request's time limit is over. It is then the victim, so that no second request fails.
    */

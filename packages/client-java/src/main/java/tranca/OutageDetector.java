@@ -15,7 +15,7 @@ final class OutageDetector {
   static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(500);
   /** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
   private static final long PROBE_WAIT_MIN_NS = TimeUnit.SECONDS.toNanos(3);
-  /** A gap between two checks that is longer than this may be a pause of the process. */
+  /** The longest normal time between two checks for an answer. A longer gap counts as a pause of the process. */
   private static final long GAP_MAX_NS = 2 * PROBE_NS;
 
   private final long patienceNs;
@@ -43,7 +43,7 @@ final class OutageDetector {
       checkedNs += gapNs;
     }
 
-    /** A refusal is an answer too. */
+    /** Returns true if the cluster has answered. A refusal counts as an answer. */
     boolean isAnswered() {
       return answer.isDone() && answer.handle((result, error) -> !(error instanceof SessionLostException)).join();
     }
@@ -64,7 +64,7 @@ final class OutageDetector {
 
   /** Returns true if the caller of a request that is on its way may leave without the answer. */
   static boolean mayLeave(Pending pending) {
-    // An error at this step could hide a lease of hours.
+    // The cluster may have granted the lease, and an error would leave it held for hours without its caller's knowledge.
     if (pending.answeredAs.name.equals("lock.lease")) return false;
     return mayFailFast(pending) && (pending.isDetached || pending.operation.name.startsWith("seat.") || !Undo.isFinal(pending));
   }

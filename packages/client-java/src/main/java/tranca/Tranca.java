@@ -102,7 +102,7 @@ public final class Tranca implements AutoCloseable {
       return set("lockDelayMs", delay.toMillis());
     }
 
-    /** How many codes the session may reserve at a time. Default: 20. */
+    /** How many codes the session may reserve at a time. Default: 20, which from feature level 9 on counts for each owner. */
     public Builder codesMax(int codes) {
       return set("codesMax", codes);
     }

@@ -132,8 +132,8 @@ final class Turns {
 
   /**
    * Lets a queued call send its request if no grant of its owner blocks the call. The calls ahead may wait in the cluster for a lock
-   * that the calling thread holds, and only the cluster can resolve that. A call that is sent early keeps its order in the cluster,
-   * except toward a list of names that has not been sent. So it overtakes such a list only if the owner's older calls stand still.
+   * that the calling thread holds, and only the cluster can resolve that. The call overtakes an older call for several names that
+   * has not been sent yet only if no older call of its owner has ended for `STILL_CHECKS_MAX` checks.
    */
   void overtake(Turn turn) {
     if (turn.ready.isDone()) return;
