@@ -71,7 +71,8 @@ void t.test('three members with TLS and hardlocks', async (t) => {
     t.strictSame([await namespaces(), (await reader.request({ op: 'license.grants' })).grants], [[], []])
     const { stdout: history } = await run('history')
     t.match(history, `the drill in the namespace ${report.namespace} passed`)
-    t.equal(history.match(/the drill's cleanup/g)?.length, 3)
+    for (const step of ['was closed for its removal', 'was removed, with 2 counters', 'may be used again'])
+      t.match(history, `namespace ${report.namespace} ${step}`)
     t.notMatch(history, /tenant|\*/)
   })
 

@@ -34,6 +34,20 @@ t.test('no name passes for an address, and no text ends a line', async (t) => {
   t.ok(syslogLine('erp', { ...longest, by: most }).length < 8_096)
 })
 
+t.test('a namespace that is named like that of a drill hides no removal', async (t) => {
+  const namespace = 'tranca-drill-0123456789ab'
+  const textOf = (kind: string, value: string, reason: string) => {
+    const line = { id: 7, atMs: 0, kind, name: '*', by: '', value, reason, namespace, incarnation: '1-a' }
+    return (JSON.parse(jsonLine('erp', line)) as { text: string }).text
+  }
+  t.equal(
+    textOf('sequence.removed', '9', 'tenant'),
+    `the namespace ${namespace} was removed, with 9 counters`,
+  )
+  t.equal(textOf('sequence.removed', '9', 'periods'), '9 counters of closed periods of * were removed')
+  t.equal(textOf('sequence.closed', '2020', ''), 'the periods of * before 2020 were closed')
+})
+
 t.test('a queue that is full of refusals takes a change, and gives it first', async (t) => {
   const note = (kind: string, by: string) => ({
     kind,

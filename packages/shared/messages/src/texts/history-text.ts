@@ -46,8 +46,10 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
   if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
   // Where a kind has a text that ends with a dot, it is for lines without a value.
   const variants = [...(reason === '' ? [] : [`.${reason}`]), ...(value === '' ? ['.'] : []), '']
-  // A drill removes its namespace with the operations that remove a tenant.
-  if (name === '*' && isDrillNamespace(namespace)) variants.unshift('.drill')
+  // A drill's namespace is removed like a tenant's, but its lines speak of a namespace. They do not say that a drill
+  // has removed it, because anybody can give a namespace such a name.
+  const isAboutAll = name === '*' && (kind === 'sequence.removed' ? reason === 'tenant' : value === '')
+  if (isAboutAll && isDrillNamespace(namespace)) variants.unshift('.drill')
   const keys = variants.map((variant) => `history.${kind}${variant}`)
   for (const key of keys) {
     const text = texts.find(key, fields)
