@@ -67,7 +67,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   const ownMembers = new Set<number>()
   for (const { id, client } of status.members) if (await options.isOwnAddress(client)) ownMembers.add(id)
   const namespace = newNamespace()
-  // The cluster raises an alarm if sessions of production fall silent. Only a license of production needs such sessions.
+  // Production sessions that fall silent raise an alarm, so the drill uses them only if it must take a license.
   const installation = product === undefined ? 'development' : 'production'
   const session = { ...options.connection, namespace, installation, ttlMs: limits.sessionTtlMs } as const
   const sessions = await openSessions(session)
@@ -259,7 +259,7 @@ function progressOf({ namespace, load, trials, watch, ownMembers }: Run): Progre
   }
 }
 
-/** Writes a line to the cluster's history. Returns false if the cluster has not taken it, as an older one does not. */
+/** Writes a line to the cluster's history. Returns false if that fails, for example at a member of release 0.5.0. */
 async function note(admin: Admin, line: Omit<RequestOf<'history.note'>, 'op'>): Promise<boolean> {
   try {
     await admin.request({ op: 'history.note', ...line })

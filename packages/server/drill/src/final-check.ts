@@ -30,7 +30,10 @@ export async function checkCounters(
   }
 }
 
-/** Another drill takes this one for killed, and removes its namespace, if this one is cut off for a long time. */
+/**
+ * Returns true if the history shows a removal in the namespace. If a drill is cut off until its sessions expire,
+ * another drill cannot tell it from a killed one, and removes its namespace.
+ */
 async function wasRemoved(admin: Admin, namespace: string): Promise<boolean> {
   const { lines } = await admin.request({ op: 'history.list' })
   return lines.some((line) => line.kind === 'sequence.closed' && line.namespace === namespace)

@@ -55,7 +55,7 @@ export class Load {
   readonly #running = new Set<Promise<void>>()
   readonly #stopping = new AbortController()
   readonly #closing = new AbortController()
-  /** The requests that are due. Each request that is sent takes one away. */
+  /** The number of requests that are due by the rate. It is negative if more than these have been sent. */
   #credit = 0
   #turn = 0
   #silenceEndMs = Number.NEGATIVE_INFINITY
@@ -131,7 +131,7 @@ export class Load {
   }
 
   #startDueTasks(): void {
-    // The debt is limited, because the answers after a silence let many tasks send their second request at once.
+    // After a silence, many tasks send their second request at once. The credit has a floor, so that no pause follows.
     this.#credit = Math.max(this.#credit, -1 - (this.rate * limits.tickMs) / 1_000)
     while (this.#credit >= 1 && !this.#stopping.signal.aborted) {
       const ready = this.#lanes.filter(({ idle, session }) => idle.length > 0 && session.status !== 'ended')

@@ -103,7 +103,11 @@ async function* drillNamespaces(admin: Admin): AsyncGenerator<string> {
   } while (after !== undefined)
 }
 
-/** Returns the code of the cause if the namespace stays. */
+/**
+ * Removes a namespace, and waits for its sessions to expire unless `isInUse` finds a drill at work in it.
+ *
+ * @returns the code of the cause if the namespace stays
+ */
 async function removeWhenIdle(
   access: Access,
   namespace: string,
@@ -127,7 +131,11 @@ async function removeWhenIdle(
   return cause
 }
 
-/** @throws RefusedError `removalRefused` while the namespace has a session */
+/**
+ * Returns the reason against a removal: the namespace has data that no drill has made, or has nothing to remove.
+ *
+ * @throws RefusedError `removalRefused` while the namespace has a session
+ */
 async function reasonToKeep(
   admin: Admin,
   namespace: string,
