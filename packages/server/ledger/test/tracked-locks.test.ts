@@ -1,5 +1,6 @@
 import type { CommandRequest } from '@tranca/protocol'
 import t from 'tap'
+import { LockClaim } from '../src/lock/lock.ts'
 import { granted, lockOperation, outcome, World } from './kit.ts'
 import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
 
@@ -131,4 +132,43 @@ t.test('a nested reader stays behind a writer, and times out at its own limit', 
   }
   world.pass(1)
   t.equal(outcome(world.answerOf(c, c.id)), 'timeout')
+})
+
+t.test('a queue that is longer than the step limit keeps its order', async (t) => {
+  const world = new World({ deadlockStepsMax: 20 }, 9)
+  const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
+  granted(a.do(block(['A'])))
+  b.do(block(['A', 'B']))
+  for (let task = 0; task < 50; task++) c.do(block(['B'], ['M'], { owner: `task ${task}` }))
+  world.pass(5_000)
+  t.strictSame(world.answers, [])
+  a.do(block(['B'], ['A'], { owner: 'ana' }))
+  world.pass(1_000)
+  t.equal(outcome(world.answerOf(a, a.id)), 'ok', 'the task for which the list waits still overtakes')
+})
+
+t.test('the work of checking a queue grows only with its length', async (t) => {
+  const world = new World({}, 9)
+  const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
+  const length = 200
+  granted(a.do(block(['B'])))
+  granted(c.do(block(['M'])))
+  b.do(block(['M']))
+  for (let task = 0; task < length; task++) c.do(block(['B'], ['M'], { unsure: true }))
+  const visits = t.capture(LockClaim.prototype, 'isBlockedBy', LockClaim.prototype.isBlockedBy)
+  world.pass(11_000)
+  const count = visits().length
+  t.ok(count >= length && count <= 5 * length, `${count} visits`)
+})
+
+t.test('an assumed cycle is found behind a request that the search skips', async (t) => {
+  const world = new World({}, 9)
+  const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
+  granted(a.do(block(['X'])))
+  granted(b.do(block(['Y'])))
+  c.do(block(['Y']))
+  a.do(block(['Y'], [], { unsure: true }))
+  b.do(block(['X'], [], { unsure: true }))
+  world.pass(11_000)
+  t.equal(world.answers.filter(({ result }) => outcome(result) === 'deadlock').length, 1)
 })

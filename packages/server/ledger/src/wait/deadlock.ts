@@ -3,6 +3,9 @@ import { nameOf } from '../names.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 import { KnotSearch } from './knot.ts'
 import { type KeepRule, knownKeeps } from './overdue.ts'
+import type { AheadRule } from './shortcuts.ts'
+
+const wholeQueue: AheadRule = (claim) => claim.ahead()
 
 /**
  * Searches for a deadlock: a cycle of waiting requests. A request waits for the owners whose holds block it, and so for
@@ -28,6 +31,7 @@ export class DeadlockSearch {
   #searchId = 0
   #steps = 0
   #keeps = knownKeeps
+  #ahead = wholeQueue
   /**
    * The cost of following one edge of the waiting request that the deadlock search is visiting. It is counted against
    * the search's step limit.
@@ -64,8 +68,9 @@ export class DeadlockSearch {
    * Finds a deadlock cycle through the waiting request `from`, or through any waiting request of the owner if `from` is
    * undefined.
    */
-  find(owner: Owner, from: Waiter | undefined, keeps: KeepRule): Cycle | undefined {
+  find(owner: Owner, from: Waiter | undefined, keeps: KeepRule, ahead = wholeQueue): Cycle | undefined {
     this.#steps = 0
+    this.#ahead = ahead
     this.#keeps = keeps
     const starts = from === undefined ? waitersOf(owner) : [from]
     const { cycle, hasChoice } = this.#round(owner, starts)
@@ -109,7 +114,7 @@ export class DeadlockSearch {
           if (closes) return buildCycle(claim, this.#keeps)
           this.#addKeepersOf(hold, claim)
         }
-        for (const { waiter } of claim.ahead()) {
+        for (const { waiter } of this.#ahead(claim)) {
           if (this.#countStepAndCheckLimit()) return undefined
           if (waiter === start) return buildCycle(claim, this.#keeps)
           this.#add(waiter, claim)

@@ -2,6 +2,7 @@ import type { Core } from '../core.ts'
 import type { Claim, ResourceHold, Waiter } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import { hasLasted } from './overdue.ts'
+import type { QueueShortcuts } from './shortcuts.ts'
 
 // The deadlock search cannot see a task that holds a lock as one owner and waits as another, or a task that waits
 // inside its client. A request ahead in a queue may wait for such a task forever. This file finds these cycles. They are
@@ -20,7 +21,7 @@ const STILL_MS = 3_000
  * Returns true if a request whose task holds a lock waits only for its place in the queues, and the requests ahead wait,
  * directly or through others, for that task.
  */
-export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core): boolean {
+export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core, shortcuts: QueueShortcuts): boolean {
   if (!start.inside?.size || start.claims.some((claim) => blockingHolds(claim).length > 0)) return false
   const isLate = hasLasted(STILL_MS, start.sinceMs, wallMs)
   const reached = new Set([start])
@@ -28,7 +29,7 @@ export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core): boolea
   let steps = 0
   for (const waiter of reached) {
     for (const claim of waiter.claims) {
-      for (const ahead of claim.ahead()) reached.add(ahead.waiter)
+      for (const ahead of shortcuts.ahead(claim)) reached.add(ahead.waiter)
       steps += waiter.stepWeight * (1 + claim.resource.holdCount)
       for (const hold of blockingHolds(claim)) {
         if (holds.has(hold)) continue

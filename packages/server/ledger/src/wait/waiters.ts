@@ -13,6 +13,7 @@ import { DeadlockSearch } from './deadlock.ts'
 import { isBehindOwnTask } from './hidden-waits.ts'
 import { assumedKeeps, hasLasted, type KeepRule, knownKeeps, OVERDUE_MS } from './overdue.ts'
 import { Passers, withEarlierOwnWaiters } from './passers.ts'
+import { QueueShortcuts } from './shortcuts.ts'
 
 /**
  * Returns true for the refusal `namespaceBusy`. If the request has an idempotency key, that refusal must not be stored,
@@ -38,6 +39,7 @@ export class Waiters {
   readonly #lines: WaitQueue[] = []
   readonly #candidates = new Candidates()
   readonly #passers = new Passers()
+  readonly #shortcuts = new QueueShortcuts()
   /**
    * The owners that need a deadlock search at the end of the current command. They already wait, and a change of their
    * holds or queue positions may have closed a cycle.
@@ -150,7 +152,7 @@ export class Waiters {
 
   #check(waiter: Waiter, deadlineMs: number): void {
     this.#waitUntil(waiter, deadlineMs)
-    if (!waiter.isPassing && isBehindOwnTask(waiter, this.#core)) this.#letPass(waiter)
+    if (!waiter.isPassing && isBehindOwnTask(waiter, this.#core, this.#shortcuts)) this.#letPass(waiter)
     const isLate = ({ sinceMs }: { readonly sinceMs: number }) =>
       hasLasted(OVERDUE_MS, sinceMs, this.#core.wallMs)
     if (waiter.isUnsure && isLate(waiter)) this.#breakAssumedCycles(waiter, assumedKeeps(isLate), false)
@@ -164,6 +166,8 @@ export class Waiters {
    */
   #breakAssumedCycles(waiter: Waiter, keeps: KeepRule, isEnding: boolean): void {
     if (waiter.knowsItsLocks || !this.#search.canClose(waiter.owner)) return
+    // A quick search comes first. It shows whether there is a cycle, but skips requests that could be the victim.
+    if (this.#search.find(waiter.owner, waiter, keeps, this.#shortcuts.backTo(waiter)) === undefined) return
     const choose = (victim: Waiter) => (isEnding || victim.knowsItsLocks ? waiter : victim)
     this.#breakCycles(waiter.owner, waiter, keeps, choose)
   }
@@ -295,6 +299,7 @@ export class Waiters {
     waiter.owner.session.waiting.delete(waiter.id)
     waiter.owner.removeWaiter(waiter)
     waiter.leave()
+    this.#shortcuts.clear()
     if (waiter.isPassing) this.#passers.remove(waiter)
     for (const claim of waiter.claims) {
       const { resource } = claim
