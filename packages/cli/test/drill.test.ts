@@ -1,7 +1,7 @@
 // Needs: cluster
 // `tranca drill` on a cluster with TLS and hardlocks, and behind a proxy that falsifies an answer.
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
 import { join } from 'node:path'
 import { connect, openAdmin, parseAddress } from '@tranca/client'
@@ -115,6 +115,22 @@ void t.test('three members with TLS and hardlocks', async (t) => {
       t.strictSame(await namespaces(), [lookalike])
     },
   )
+
+  await t.test('a license that is reserved for others is not asked for, and raises no alarm', async (t) => {
+    const file = join(state, 'rules.json')
+    const setRules = async (rules: readonly object[]) => {
+      writeFileSync(file, JSON.stringify(rules))
+      t.equal((await run('license', 'rules', '--set', file, '--yes')).code, exitCodes.ok)
+    }
+    const { products } = await reader.request({ op: 'license.list', installation: 'production' })
+    const amount = products.find(({ product }) => product === 4_000)!.total
+    await setRules([{ kind: 'reserve', product: 4_000, subject: { type: 'group', value: 'fiscal' }, amount }])
+    const { code, stderr } = await run(...LOAD, '--seconds', '1', '--product', '4000')
+    t.equal(code, exitCodes.undecided)
+    t.match(stderr, 'reservedForOthers')
+    t.notMatch((await run('doctor', ...JSON_FORM)).stdout, 'usersRefused')
+    await setRules([])
+  })
 
   await t.test('a command that fails or hangs leaves the drill undecided', async (t) => {
     const failed = await run('drill', '--run', 'exit 3', ...PATIENT, ...JSON_FORM)

@@ -32,6 +32,8 @@ export const drillEn = {
   'drill.refused.productNotConcurrent':
     'Product {product} is not a concurrent product, so the drill could not give its license back.',
   'drill.refused.productFull': 'Product {product} has no free license.',
+  'drill.refused.productRefused':
+    'The user tranca-drill would get no license of product {product} ({cause}). Run the drill without --product, or look at: tranca license rules',
   'drill.began': 'The drill makes load in the namespace {namespace}.',
   'drill.causeFault': '{leader} leads. You can pull its cable or stop its machine now.',
   'drill.leaderHere':
@@ -122,6 +124,8 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.refused.productNotConcurrent':
     'O produto {product} não é concorrente, então o simulado não poderia devolver a licença.',
   'drill.refused.productFull': 'O produto {product} não tem licença livre.',
+  'drill.refused.productRefused':
+    'O usuário tranca-drill não receberia uma licença do produto {product} ({cause}). Execute o simulado sem --product, ou consulte: tranca license rules',
   'drill.began': 'O simulado gera carga no namespace {namespace}.',
   'drill.causeFault': '{leader} é o líder. Você já pode puxar o cabo ou desligar a máquina dele.',
   'drill.leaderHere':

@@ -63,10 +63,10 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   const { status } = await admin.request({ op: 'status' })
   const role = (await admin.principal())?.role ?? 'admin'
   const watch = new ClusterWatch(admin, status)
-  await checkPreconditions(admin, watch, { mode, product, role })
+  const namespace = newNamespace()
+  await checkPreconditions(admin, watch, { mode, namespace, product, role })
   const ownMembers = new Set<number>()
   for (const { id, client } of status.members) if (await options.isOwnAddress(client)) ownMembers.add(id)
-  const namespace = newNamespace()
   // Production sessions that fall silent raise an alarm, so the drill uses them only if it must take a license.
   const installation = product === undefined ? 'development' : 'production'
   const session = { ...options.connection, namespace, installation, ttlMs: limits.sessionTtlMs } as const

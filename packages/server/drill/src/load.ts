@@ -14,7 +14,7 @@ import { limits } from './limits.ts'
 import { sequencesOf } from './namespace.ts'
 import { SilenceLog } from './silence-log.ts'
 import { SilenceMeter } from './silence-meter.ts'
-import { type TaskClient, type TaskOperation, type TaskRequest, tasks } from './tasks.ts'
+import { LICENSE_USER, type TaskClient, type TaskOperation, type TaskRequest, tasks } from './tasks.ts'
 import { pause, waitFor } from './waiting.ts'
 
 export interface LoadOptions {
@@ -35,7 +35,6 @@ interface Lane {
 
 /** The tasks that the load starts in turn. */
 const ROUND = [tasks.lock, tasks.next, tasks.gapless] as const
-const LICENSE_USER = 'tranca-drill'
 
 /** Sends requests at a steady rate, and gives each answer to the checks and the meters. */
 export class Load {

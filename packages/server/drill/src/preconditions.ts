@@ -3,6 +3,7 @@ import type { Finding } from '@tranca/health'
 import { mayTakeOver, votersOf } from '@tranca/health/internal'
 import { awayIn, type ClusterWatch } from './cluster-watch.ts'
 import type { Mode } from './report.ts'
+import { LICENSE_USER, licenseFields } from './tasks.ts'
 
 /** The reason why a drill cannot begin. */
 export type Hindrance =
@@ -11,6 +12,7 @@ export type Hindrance =
   | { readonly code: 'votersAway'; readonly names: string }
   | { readonly code: 'wouldNotSurvive'; readonly finding: Finding }
   | { readonly code: 'productUnknown' | 'productNotConcurrent' | 'productFull'; readonly product: number }
+  | { readonly code: 'productRefused'; readonly product: number; readonly cause: string }
 
 /** The drill has not begun, and has changed nothing. */
 export class DrillRefusedError extends Error {
@@ -23,11 +25,18 @@ export class DrillRefusedError extends Error {
   }
 }
 
+interface Plan {
+  readonly mode: Mode
+  readonly namespace: string
+  readonly product: number | undefined
+  readonly role: Role
+}
+
 /** @throws DrillRefusedError */
 export async function checkPreconditions(
   admin: Admin,
   watch: ClusterWatch,
-  { mode, product, role }: { readonly mode: Mode; readonly product: number | undefined; readonly role: Role },
+  { mode, namespace, product, role }: Plan,
 ): Promise<void> {
   const needs = mode === 'planned' ? 'admin' : 'client'
   if (roles.indexOf(role) < roles.indexOf(needs))
@@ -39,7 +48,7 @@ export async function checkPreconditions(
     if (away.length > 0) throw new DrillRefusedError({ code: 'votersAway', names: away.join(', ') })
   }
   if (mode === 'planned' && !hasTwoLeaders(watch.status)) throw new DrillRefusedError({ code: 'noSuccessor' })
-  if (product !== undefined) await checkProduct(admin, product)
+  if (product !== undefined) await checkProduct(admin, namespace, product)
 }
 
 function hasTwoLeaders(status: NodeStatus): boolean {
@@ -47,10 +56,14 @@ function hasTwoLeaders(status: NodeStatus): boolean {
 }
 
 /** Only a concurrent unit is free again after its check-in. A named unit would stay assigned to the drill. */
-async function checkProduct(admin: Admin, product: number): Promise<void> {
+async function checkProduct(admin: Admin, namespace: string, product: number): Promise<void> {
   const { products } = await admin.request({ op: 'license.list', installation: 'production' })
   const found = products.find((each) => each.product === product)
   if (found === undefined) throw new DrillRefusedError({ code: 'productUnknown', product })
   if (found.nature !== 'concurrent') throw new DrillRefusedError({ code: 'productNotConcurrent', product })
   if (found.available === 0) throw new DrillRefusedError({ code: 'productFull', product })
+  // A refused check-out would raise the alarm about users who get no license. `license.explain` leaves no trace.
+  const asked = { ...licenseFields(LICENSE_USER, product), namespace, installation: 'production' } as const
+  const { would, cause } = await admin.request({ op: 'license.explain', ...asked })
+  if (would === 'refuse') throw new DrillRefusedError({ code: 'productRefused', product, cause })
 }

@@ -28,6 +28,9 @@ export interface TaskClient {
   perform<N extends TaskOperation>(request: RequestOf<N>): Promise<ResultOf<N>>
 }
 
+/** The user name under which `tranca drill` takes its license. */
+export const LICENSE_USER = 'tranca-drill'
+
 export const SCOPE = { company: '', branch: '' } as const
 
 const spec = {
@@ -53,6 +56,11 @@ export function numberText(number: number): string {
 
 export function lockName(number: number): string {
   return `job-${number}`
+}
+
+/** The fields that say who asks for which license. The cluster's license rules decide by them. */
+export function licenseFields(owner: string, product: number) {
+  return { owner, feature: '', product, user: owner, group: '01', company: '', host: '', units: 1 }
 }
 
 /** The units of work of a load. Each rejects with the error of the client library. */
@@ -83,14 +91,7 @@ export const tasks = {
   async license({ owner, product, hold, perform }: TaskClient): Promise<void> {
     const { grant } = await perform<'license.checkout'>({
       op: 'license.checkout',
-      owner,
-      feature: '',
-      product,
-      user: owner,
-      group: '01',
-      company: '',
-      host: '',
-      units: 1,
+      ...licenseFields(owner, product),
       mode: 'use',
       waitMs: 0,
       priority: 0,
