@@ -1,4 +1,4 @@
-import { Followed } from './followed.ts'
+import { EarlierLeaders, type Ends } from './earlier-leaders.ts'
 import { limits } from './limits.ts'
 import type { ShortLease } from './machine.ts'
 import type { AddressMessage, Claim, LeaseAnswer } from './messages.ts'
@@ -71,12 +71,6 @@ interface Heard {
   readonly knockAt?: string | undefined
 }
 
-/** The ends of the lease and of the short lease. They are equal if a question named no short lease. */
-interface Ends {
-  readonly leasedMs: number
-  readonly shortMs: number
-}
-
 /**
  * Decides when the address may be at this machine. It has no clock, network or system. Time comes with each call, and
  * its orders are effects.
@@ -96,7 +90,6 @@ interface Ends {
  * The rules compare only the speed of clocks, never their time.
  */
 export class AddressKeeper {
-  readonly #self: number
   readonly #lifetimeMs: number
   readonly #leaseMs: number | undefined
   /** Time between two questions while the address is here. */
@@ -104,16 +97,10 @@ export class AddressKeeper {
   readonly #others: KeeperOptions['others']
   readonly #isMajority: KeeperOptions['isMajority']
   readonly #knockAt: KeeperOptions['knockAt']
-  readonly #startedMs: number
   readonly #term: KeeperOptions['term']
-  /** The leaders that this member followed, when it last did, and when all that it granted them ends. */
-  readonly #followed = new Map<number, Ends & { readonly atMs: number }>()
-  /** When the latest connection arrived that may be a knock, by which a leader's helper extends its short lease. */
-  #knockedMs = Number.NEGATIVE_INFINITY
+  readonly #earlier: EarlierLeaders
   /** Hardware addresses of the members, from their own messages. */
   readonly #hardware = new Map<number, string>()
-  /** A moment after which the process of a member was gone, by the latest report. */
-  readonly #gone = new Map<number, number>()
   /** When a process ended last that may have had the address. */
   #orphanedMs = Number.NEGATIVE_INFINITY
   /** The term in which this member leads and may have the address; 0: none. */
@@ -138,11 +125,6 @@ export class AddressKeeper {
   /** The latest question that named no lease because of a doubt. */
   #doubted: { readonly doubt: LeaseDoubt; readonly atMs: number } | undefined
   readonly #heard = new Map<number, Heard>()
-  /** The leaders that the other members followed before this one. */
-  #before = new Followed()
-  /** The ends of their leases. */
-  #leases = new Followed()
-  #shortLeases = new Followed()
   #nextAskMs = 0
   #nextProbeMs = 0
   /** The latest probe began then, and nobody answered it. No process has gone since. */
@@ -170,7 +152,6 @@ export class AddressKeeper {
   #effects: Effect[] = []
 
   constructor(options: KeeperOptions) {
-    this.#self = options.self
     this.#lifetimeMs = options.lifetimeMs
     const { leaseMs, lifetimeMs } = options
     this.#leaseMs = leaseMs
@@ -180,7 +161,15 @@ export class AddressKeeper {
     this.#isMajority = options.isMajority
     this.#knockAt = options.knockAt
     this.#term = options.term
-    this.#startedMs = options.nowMs
+    this.#earlier = new EarlierLeaders({
+      self: options.self,
+      lifetimeMs,
+      startedMs: options.nowMs,
+      reliesOnLeases: leaseMs !== undefined,
+      acceptsKnocks: options.knockAt !== undefined,
+      others: options.others,
+      hasDropped: (member) => this.#heard.get(member)?.holds === false,
+    })
     this.#sinceMs = options.nowMs
     // An earlier process may have left the address at this machine.
     this.#mustDrop = true
@@ -260,9 +249,7 @@ export class AddressKeeper {
     this.#leasedMs = 0
     this.#unsteadyUntilMs = 0
     this.#heard.clear()
-    this.#before = new Followed()
-    this.#leases = new Followed()
-    this.#shortLeases = new Followed()
+    this.#earlier.forgetReports()
     if ((this.#freeSinceMs ?? 0) + limits.freeMs <= nowMs) this.#freeSinceMs = undefined
     const isLookedAt = this.#freeSinceMs !== undefined || this.#order === 'probe'
     this.#nextProbeMs = isLookedAt ? Math.min(this.#nextProbeMs, nowMs + limits.retryMs) : nowMs
@@ -290,7 +277,7 @@ export class AddressKeeper {
    * when the member runs again and has taken the address again. `-Infinity`: nobody knows such a moment.
    */
   gone(member: number, sinceMs: number, nowMs: number): Effect[] {
-    this.#gone.set(member, Math.max(sinceMs, this.#gone.get(member) ?? sinceMs))
+    this.#earlier.gone(member, sinceMs)
     if (this.#leads && this.#heard.get(member)?.holds === false) {
       // It said before that it has dropped the address, so its end changes nothing.
       this.#heard.set(member, { holds: false, able: false, sees: undefined })
@@ -309,7 +296,7 @@ export class AddressKeeper {
    * closed, because the helper then keeps the address for another short lease.
    */
   knocked(nowMs: number): void {
-    this.#knockedMs = nowMs
+    this.#earlier.knocked(nowMs)
   }
 
   receive(from: number, message: AddressMessage, nowMs: number): Effect[] {
@@ -358,14 +345,7 @@ export class AddressKeeper {
     const follows = claim.term === this.#term() && claim.term !== this.#led
     if (follows) {
       if (this.#leads) this.#giveUp('none', nowMs)
-      const leasedMs = nowMs + (claim.leaseMs ?? this.#lifetimeMs) * limits.clockRateMax
-      const shortMs = claim.isShort ? nowMs + SHORT_WAIT_MS : leasedMs
-      const earlier = this.#followed.get(from) ?? { leasedMs, shortMs }
-      this.#followed.set(from, {
-        atMs: nowMs,
-        leasedMs: Math.max(leasedMs, earlier.leasedMs),
-        shortMs: Math.max(shortMs, earlier.shortMs),
-      })
+      this.#earlier.follow(from, claim, nowMs)
     }
     if (claim.held) this.#freeSinceMs = undefined
     if (claim.held && claim.term !== this.#lookedFor) {
@@ -375,21 +355,15 @@ export class AddressKeeper {
       this.#nextProbeMs = nowMs
       this.#sees = undefined
     }
-    for (const [member, { atMs }] of this.#followed) {
-      if (atMs + this.#waitMs <= nowMs) this.#followed.delete(member)
-    }
-    const earlier = [...this.#followed].filter(([member]) => member !== from)
     const message: LeaseAnswer = {
       kind: 'answer',
       term: claim.term,
       round: claim.round,
       follows,
       holds: this.#mayHold(nowMs),
-      followed: earlier.map(([member, { atMs }]) => [member, nowMs - atMs]),
-      leases: earlier.map(([member, { leasedMs }]) => [member, leasedMs - nowMs]),
-      shortLeases: earlier.map(([member, { shortMs }]) => [member, shortMs - nowMs]),
+      ...this.#earlier.reportTo(from, nowMs),
       knockAt: this.#knockAt?.(from),
-      remembersMs: nowMs - this.#startedMs,
+      remembersMs: this.#earlier.remembersMs(nowMs),
       able: this.#obstacle === undefined,
       hardware: this.#own,
       sees: this.#sees,
@@ -416,22 +390,9 @@ export class AddressKeeper {
     this.#granted.set(from, Math.max(asked.leasedMs, this.#granted.get(from) ?? 0))
     this.#grantedShort.set(from, Math.max(asked.shortMs, this.#grantedShort.get(from) ?? 0))
     this.#noteGap(nowMs)
-    // It followed itself until now. Perhaps nobody else of this majority did.
-    if (answer.holds) {
-      this.#before.bound(from, from, nowMs)
-      this.#leases.bound(from, from, Number.POSITIVE_INFINITY)
-      this.#shortLeases.bound(from, from, Number.POSITIVE_INFINITY)
-      if (this.#state !== 'held') this.#nextAskMs = Math.min(this.#nextAskMs, nowMs + limits.retrySoonMs)
-    }
-    // The message needed some time to arrive, so the event is at least this old.
-    const leases = new Map(answer.leases)
-    const shortLeases = new Map(answer.shortLeases ?? answer.leases)
-    for (const [member, agoMs] of answer.followed) {
-      this.#before.bound(from, member, nowMs - agoMs)
-      this.#leases.bound(from, member, nowMs + (leases.get(member) ?? Number.POSITIVE_INFINITY))
-      this.#shortLeases.bound(from, member, nowMs + (shortLeases.get(member) ?? Number.POSITIVE_INFINITY))
-    }
-    if (answer.remembersMs < this.#waitMs) this.#before.bound(from, UNKNOWN, nowMs - answer.remembersMs)
+    this.#earlier.learn(from, answer, nowMs)
+    if (answer.holds && this.#state !== 'held')
+      this.#nextAskMs = Math.min(this.#nextAskMs, nowMs + limits.retrySoonMs)
   }
 
   #ask(nowMs: number): void {
@@ -506,11 +467,6 @@ export class AddressKeeper {
     })
   }
 
-  /** How long another leader may still have the address after a member last followed it. */
-  get #waitMs(): number {
-    return this.#lifetimeMs * limits.clockRateMax
-  }
-
   #mayHold(nowMs: number): boolean {
     return this.#untilMs > nowMs || this.#mustDrop || this.#order === 'renew' || this.#order === 'drop'
   }
@@ -524,47 +480,10 @@ export class AddressKeeper {
    * lease, that helper has failed. Then only the lifetime counts: one of many probes would get lost sooner or later.
    */
   #isFree(nowMs: number): boolean {
-    return this.#droppedMs(nowMs).some((droppedMs) => {
+    return this.#earlier.droppedMs(nowMs).some((droppedMs) => {
       if (droppedMs === Number.NEGATIVE_INFINITY) return true
       return this.#freeSinceMs !== undefined && droppedMs <= this.#freeSinceMs && this.#occupiedMs < droppedMs
     })
-  }
-
-  /**
-   * When the helpers of all earlier leaders have dropped the address: by their short leases, and by their leases.
-   * `-Infinity`: none of them can have it.
-   */
-  #droppedMs(nowMs: number): number[] {
-    const isCleared = (member: number, atMs: number): boolean => {
-      if (member === this.#self || this.#heard.get(member)?.holds === false) return true
-      return (this.#gone.get(member) ?? Number.NEGATIVE_INFINITY) >= atMs
-    }
-    const reported = this.#before.list().map((one) => ({
-      ...one,
-      leasedMs: this.#leases.latestMs(one.member),
-      shortMs: this.#shortLeases.latestMs(one.member),
-    }))
-    const own = [...this.#followed].map(([member, followed]) => ({ member, ...followed }))
-    const unknown = {
-      member: UNKNOWN,
-      atMs: this.#startedMs,
-      leasedMs: Number.POSITIVE_INFINITY,
-      shortMs: Number.POSITIVE_INFINITY,
-    }
-    const owners = [...reported, ...own, unknown].filter(({ member, atMs }) => {
-      if (atMs + this.#waitMs <= nowMs) return false
-      if (member === UNKNOWN) return !this.#others().every((one) => isCleared(one, atMs))
-      return !isCleared(member, atMs)
-    })
-    if (owners.length > 0 && this.#leaseMs === undefined) return [Number.POSITIVE_INFINITY]
-    const shortEnds = owners.map(({ member, leasedMs, shortMs }) => {
-      // The helper of a leader that this member never followed may not know this member, and so does not knock here.
-      const isKnockedAt = this.#knockAt !== undefined && this.#followed.has(member)
-      return isKnockedAt ? Math.min(leasedMs, Math.max(shortMs, this.#knockedMs + SHORT_WAIT_MS)) : leasedMs
-    })
-    return [shortEnds, owners.map(({ leasedMs }) => leasedMs)].map(
-      (ends) => Math.max(...ends) + limits.leaseGraceMs,
-    )
   }
 
   get #mayProbe(): boolean {
@@ -585,7 +504,7 @@ export class AddressKeeper {
     }
     if (this.#leads && nowMs >= this.#nextAskMs) this.#ask(nowMs)
     if (this.#leads && this.#mayProbe) {
-      const ahead = this.#droppedMs(nowMs).filter((droppedMs) => this.#probeBeganMs < droppedMs)
+      const ahead = this.#earlier.droppedMs(nowMs).filter((droppedMs) => this.#probeBeganMs < droppedMs)
       this.#nextProbeMs = Math.min(this.#nextProbeMs, ...ahead)
     }
     if (this.#order === undefined) {
@@ -685,9 +604,3 @@ export class AddressKeeper {
     return effects
   }
 }
-
-/** Means an unknown leader that was followed before the memory of a member begins. */
-const UNKNOWN = 0
-
-/** How long a short lease may last by the clock of another member. */
-const SHORT_WAIT_MS = limits.shortLeaseMs * limits.clockRateMax

@@ -7,7 +7,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'address-old-leader-alone',
     bug: 'the old leader is the only one that answers the new one, and still has the address',
-    file: `${src}/keeper.ts`,
+    file: `${src}/earlier-leaders.ts`,
     find: 'this.#before.bound(from, from, nowMs)',
     replace: '',
     catchers: ['table:virtual-address/keeper'],
@@ -39,7 +39,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'address-memory-lost',
     bug: 'what a member does not remember after a restart counts as nothing',
-    file: `${src}/keeper.ts`,
+    file: `${src}/earlier-leaders.ts`,
     find: 'if (answer.remembersMs < this.#waitMs)',
     replace: 'if (answer.remembersMs < 0)',
     catchers: ['table:virtual-address/keeper'],
@@ -72,8 +72,8 @@ export const mutants: readonly Mutant[] = [
     id: 'late-end-counts-now',
     bug: 'the end of a process counts from the moment when it is heard of, although the next process may have the address',
     file: `${src}/keeper.ts`,
-    find: 'Math.max(sinceMs, this.#gone.get(member) ?? sinceMs)',
-    replace: 'nowMs',
+    find: 'this.#earlier.gone(member, sinceMs)',
+    replace: 'this.#earlier.gone(member, nowMs)',
     catchers: ['table:virtual-address/keeper'],
   },
   {
@@ -88,8 +88,8 @@ export const mutants: readonly Mutant[] = [
     id: 'lease-assumed',
     bug: 'a leader that named no lease is waited for only as long as one that did',
     file: `${src}/keeper.ts`,
-    find: 'claim.leaseMs ?? this.#lifetimeMs',
-    replace: 'this.#leaseMs ?? this.#lifetimeMs',
+    find: 'this.#earlier.follow(from, claim, nowMs)',
+    replace: 'this.#earlier.follow(from, { ...claim, leaseMs: this.#leaseMs }, nowMs)',
     catchers: ['table:virtual-address/lease'],
   },
   {
@@ -135,7 +135,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'knock-not-counted',
     bug: 'the next leader ignores the knocks by which the old helper has kept the address',
-    file: `${src}/keeper.ts`,
+    file: `${src}/earlier-leaders.ts`,
     find: 'this.#knockedMs = nowMs',
     replace: '',
     catchers: ['table:virtual-address/keeper', 'table:virtual-address/lease'],
