@@ -149,7 +149,7 @@ void t.test('three members with TLS and hardlocks', async (t) => {
     const report = reportOf(await tranca(words, { state, env }))
     t.strictSame(outcomeOf(report), PASSED)
     const change = report.silences.find(({ oldLeader, newLeader }) => oldLeader !== newLeader)
-    t.match(change, { oldLeader: leader, newLeader: (await status()).name, hardlock: 'proved' })
+    t.match(change, { oldLeader: leader, newLeader: (await status()).name, hardlock: /^proved$/ })
 
     await until('the leader misses the member', async () =>
       (await status()).members.some(({ alive }) => !alive),

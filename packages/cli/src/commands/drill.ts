@@ -26,7 +26,7 @@ export function addDrill(kit: Kit, program: Command): void {
         'tranca drill --html drill.html',
         'tranca drill --seconds 120 --max-silence 2s -o json',
         'tranca drill --faults planned --product 4000',
-        "tranca drill --trials 3 --run 'ssh $TRANCA_LEADER_HOST sudo reboot'",
+        'tranca drill --trials 3 --run power-off-leader',
         'tranca drill --capacity',
       ],
       exits: ['passed', 'failed', 'usage', 'unreachable', 'undecided'],
