@@ -38,6 +38,8 @@ export class RequestTable {
    * only grow.
    */
   readonly #requests = new Map<number, Pending>()
+  /** For each owner, the latest `owner.release` that was sent and has no response yet. */
+  readonly #ownerReleases = new Map<string, Pending>()
   readonly #draws: SharedDraws
   #lastId = 0
   /** The ids of the commands whose responses have arrived, but have not yet been acknowledged to the cluster. */
@@ -135,6 +137,7 @@ export class RequestTable {
       // processed.
       if (endsOthers.has(pending.request.op)) {
         this.#parts.settings.clock.defer(() => this.#parts.holdings.givesUp(pending.request))
+        if (pending.request.op === 'owner.release') this.#ownerReleases.set(pending.request.owner, pending)
       }
     }
     this.#parts.search.touch(pending.sentMs)
@@ -179,6 +182,19 @@ export class RequestTable {
   answered(pending: Pending): void {
     this.#requests.delete(pending.id)
     if (pending.operation.kind === 'command' && !pending.isDetached) this.#acks.push(pending.id)
+    const { request } = pending
+    if (request.op === 'owner.release' && this.#ownerReleases.get(request.owner) === pending)
+      this.#ownerReleases.delete(request.owner)
+  }
+
+  /**
+   * Marks newly granted permits or codes as lost if the release of their owner was sent after their request. They have
+   * no token, so their own release could otherwise give back a later grant.
+   */
+  loseIfOwnerReleased({ id, request }: Pending): void {
+    if (request.op !== 'semaphore.acquire' && request.op !== 'code.reserve' && request.op !== 'bundle') return
+    const release = this.#ownerReleases.get(request.owner)
+    if (release !== undefined && release.id > id) this.#parts.holdings.givesUp(release.request)
   }
 
   undo(pending: Pending, result: unknown): void {

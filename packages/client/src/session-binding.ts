@@ -171,6 +171,7 @@ export class SessionBinding {
     if (answer.kind === 'unreadable') pending.reject(new BadAnswerError(pending.request.op, answer.detail))
     else if (pending.abandoned) this.requests.undo(pending, answer.value)
     else pending.resolve(answer.value)
+    this.requests.loseIfOwnerReleased(pending)
   }
 
   #answered(pending: Pending): void {

@@ -204,3 +204,23 @@ await t.test('a re-entrant call that waits in the client goes on when its owner 
   )
   t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
 })
+
+await t.test('permits that cross the release of their owner do not give back later permits', async (t) => {
+  const { scene, tranca, after } = await start(t)
+  const ana = tranca.owner('ana')
+  const admitted: number[] = []
+  // One of these delays sends the owner's release just before the first permits arrive.
+  for (let delayMs = 0; delayMs < 30; delayMs += 0.5) {
+    const printer = (owner: string) => tranca.owner(owner).semaphore(`printer ${delayMs}`, { total: 1 })
+    const earlier = codeOf(
+      printer('ana')
+        .acquire()
+        .then((permits) => permits.release()),
+    )
+    const later = after(delayMs, () => Promise.all([ana.release(), printer('ana').acquire()]))
+    await scene.awaits('all calls', Promise.all([earlier, later]))
+    const rival = await scene.awaits('the rival', codeOf(printer('bia').acquire(1, { waitMs: 0 })))
+    if (rival === 'ok') admitted.push(delayMs)
+  }
+  t.strictSame(admitted, [])
+})
