@@ -8,8 +8,8 @@ const GRACE_MS = 2_000
 const STDERR = 2
 
 /**
- * Runs the user's command line in a shell. The leader reaches it only through environment variables, and its output
- * goes to standard error, so that standard output has only the report.
+ * Returns a function that runs the user's command line in a shell. The command learns the leader only from
+ * environment variables. Its output goes to standard error, so that standard output has only the report.
  */
 export function faultCommand(line: string, timeoutMs: number, { env }: Io): FaultCommand {
   return async ({ number, leader, address }, signal) => {

@@ -7,9 +7,9 @@ import { findingText } from '../findings.ts'
 import { wrapped } from '../numbering/wrapped.ts'
 
 const ERASE_LINE = '\r\u001b[K'
-/** The blank before the command with which an obstacle may end. On a line of its own, the command is not wrapped. */
+/** Matches the space before a `tranca` command in advice. The command gets its own line, so that it is not wrapped. */
 const BEFORE_COMMAND = / (?=tranca [a-z])/
-/** The time at the start in which the members have normally not yet proved that they are there. It needs no warning. */
+/** No warning is shown for this long after the start, because the members need time to prove that they are up. */
 const FIRST_PROOF_MS = 2_000
 
 /** Shows the progress on standard error: advice when it changes, and at a terminal one line that is rewritten. */
@@ -45,14 +45,14 @@ export class LiveLine {
     this.#isShown = true
   }
 
-  /** With `-o json`, only a person at a terminal gets these messages. */
+  /** Writes a message to standard error. With `-o json`, the message is written only to a terminal. */
   say(text: string): void {
     const { io, out } = this.#context
     this.erase()
     if (out.form !== 'json' || io.stderr.isTTY) io.stderr.write(wrapped(text))
   }
 
-  /** Hides the line while the user's command runs, because that command writes to the same terminal. */
+  /** Returns a wrapper of `command` that hides the progress line while it runs, because both share the terminal. */
   hiddenDuring(command: FaultCommand): FaultCommand {
     return (trial, signal) => {
       this.erase()

@@ -3,7 +3,7 @@ import { type DrillReport, reportPage } from '@tranca/drill/internal'
 import type { Context } from '../context.ts'
 import { failed } from '../errors.ts'
 
-/** Tries the file of `--html` before the drill, and leaves it as it was. @throws CliError `USAGE` */
+/** Checks that the `--html` file can be written, without changing it. @throws CliError `USAGE` if it cannot */
 export function checkPageFile(file: string): void {
   orRefuse(file, () => {
     const isNew = lstatSync(file, { throwIfNoEntry: false }) === undefined
@@ -12,7 +12,7 @@ export function checkPageFile(file: string): void {
   })
 }
 
-/** @throws CliError `USAGE` */
+/** Writes the report to `file` as an HTML page. @throws CliError `USAGE` if the file cannot be written */
 export function writePage({ texts }: Context, file: string, report: DrillReport): void {
   const page = reportPage(report, texts.language)
   orRefuse(file, () => writeFileSync(file, page))

@@ -36,7 +36,7 @@ async function reportOf(context: Context, { command, ...settings }: DrillSetting
   const { addresses, io, network, texts, timeoutMs: deadlineMs } = context
   const live = new LiveLine(context, settings.mode)
   const interrupt = new AbortController()
-  // The first signal ends the load in order. A second one finds no handler, and ends the process.
+  // The first signal stops the load gracefully. A second signal finds no handler, and ends the process.
   const stopListening = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => {
     stopListening()
     interrupt.abort()
@@ -65,7 +65,10 @@ async function reportOf(context: Context, { command, ...settings }: DrillSetting
   }
 }
 
-/** A refusal before the load gets the exit code `undecided`, because the usual one means here that the cluster has failed. */
+/**
+ * Returns a `DRILL_NOT_BEGUN` error for a refusal, and any other error unchanged. The new error has the exit code
+ * `undecided`, because for a drill the usual exit code of a refusal means that the cluster has failed.
+ */
 function notBegun({ texts }: Context, error: unknown): unknown {
   if (error instanceof DrillRefusedError) {
     const { hindrance } = error

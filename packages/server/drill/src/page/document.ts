@@ -13,7 +13,7 @@ pre { overflow-x: auto; font-size: 12px } svg, tr { break-inside: avoid }
 @media print { body { max-width: none; margin: 0; font-size: 11px } pre { white-space: pre-wrap } }
 `
 
-/** A page without scripts and without other files. */
+/** Returns a complete HTML page that needs no script and no other file. */
 export function document(
   title: string,
   startedAt: string,
@@ -31,7 +31,10 @@ export function document(
   ].join('\n')
 }
 
-/** Each cell carries its column's title as `data-label`, so that a style can turn the rows into lists on a phone. */
+/**
+ * Returns an HTML table. Each cell carries its column's title as `data-label`, so that a style sheet can turn the rows
+ * into lists on a phone.
+ */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const titles = head.map((title) => `<th>${escaped(title)}</th>`)
   const lines = rows.map((cells) =>

@@ -1,7 +1,7 @@
 import type { Language } from '@tranca/tool/internal'
 import { catalog, type Saying } from '@tranca/tool/sentences'
 
-/** The words of the report's page, beside the sentences that it shares with the terminal. */
+/** These texts appear only on the report's page. The sentences that the terminal also prints are defined elsewhere. */
 const labels = catalog(
   {
     title: 'Tranca: failover drill',
@@ -199,15 +199,15 @@ const labels = catalog(
   },
 )
 
-/** The texts of the page and the forms of its figures, in one language. */
+/** The texts of the page, and the functions that format its numbers and times, in one language. */
 export interface PageWords {
   readonly language: Language
   readonly say: Saying<typeof labels.texts, string>
   number(value: number): string
-  /** A delay or a silence, in milliseconds; a dash if it is unknown. */
+  /** Formats a delay or a silence in milliseconds. Returns a dash if the length is unknown. */
   length(ms: number | null): string
   seconds(ms: number): string
-  /** A time of ISO 8601, in this machine's time zone, which it names. */
+  /** Formats an ISO 8601 time in this machine's time zone, with the name of the zone. */
   moment(time: string): string
 }
 

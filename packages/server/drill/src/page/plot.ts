@@ -1,6 +1,6 @@
 import { escaped } from './escaped.ts'
 
-/** Points of one line, by rising `x`. */
+/** A line of a plot has a name, and points in ascending order of `x`. */
 export interface Line {
   readonly name: string
   readonly points: readonly { readonly x: number; readonly y: number }[]
@@ -13,11 +13,11 @@ const RIGHT = 112
 const TOP = 28
 const BOTTOM = 40
 const LABEL_WIDTH = 42
-/** Colors that are also different in gray. */
+/** These line colors can also be told apart in grayscale. */
 export const colors = ['#1b6ca8', '#c2410c', '#2f7d32', '#6b3fa0', '#8a6d00', '#444444']
 export const dashes = ['', '6 3', '2 3', '8 3 2 3', '4 4', '1 2']
 
-/** Lines over two logarithmic axes, as SVG; nothing without a point. */
+/** Returns an SVG plot of the lines on two logarithmic axes, or an empty string if no point can be shown. */
 export function linePlot(options: {
   readonly title: string
   readonly xName: string
@@ -68,7 +68,7 @@ export function linePlot(options: {
   ].join('\n')
 }
 
-/** The labels that do not overlap with the previous one. */
+/** Returns the value and position of each x-axis label, leaving out those that would overlap the previous label. */
 function labelsOf(counts: readonly number[], at: (x: number) => number): { x: number; at: number }[] {
   const labels: { x: number; at: number }[] = []
   for (const x of counts) {
@@ -78,7 +78,7 @@ function labelsOf(counts: readonly number[], at: (x: number) => number): { x: nu
   return labels
 }
 
-/** A logarithmic axis from the decade below the least value to the one above the greatest. */
+/** Returns a logarithmic axis that spans the values: its powers of ten, and `at`, which maps a value to a position. */
 export function scale(values: readonly number[], from: number, to: number) {
   const low = Math.floor(Math.log10(Math.min(...values)))
   const high = Math.max(low + 1, Math.ceil(Math.log10(Math.max(...values))))

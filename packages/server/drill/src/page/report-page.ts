@@ -8,7 +8,7 @@ import { delayFigure } from './report-plot.ts'
 import { reportStyle } from './report-style.ts'
 import { capacitySection, faultSection, findingSection, silenceSection } from './report-tables.ts'
 
-/** The report as one HTML page for a manager or an auditor. It needs no script and no other file. */
+/** Returns the report as one HTML page for a manager or an auditor. The page needs no script and no other file. */
 export function reportPage(report: DrillReport, language: Language): string {
   const words = pageWords(language)
   const started = words.moment(report.startedAt)

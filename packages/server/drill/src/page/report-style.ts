@@ -1,4 +1,4 @@
-/** The colors are those of the monitor. Each state also has a word, so the page can be printed in gray. */
+/** The report uses the monitor's colors. Each state is also named in words, so the page can be printed in grayscale. */
 export const reportStyle = `
 body { color: #16202a; max-width: 50rem; margin: 1.5rem auto; overflow-wrap: anywhere; print-color-adjust: exact }
 h1 { font-size: 1.25rem; margin: 0 } h2 { font-size: 1.1rem; margin: 2rem 0 .5rem; break-after: avoid }

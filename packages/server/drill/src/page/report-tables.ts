@@ -4,7 +4,7 @@ import { table } from './document.ts'
 import { escaped } from './escaped.ts'
 import type { PageWords } from './page-words.ts'
 
-// The sections of the report's page that have a table. `limits.ts` bounds each list of a report, and so the page.
+// These functions return the page's sections that have a table. `limits.ts` limits the length of each table's list.
 
 export function silenceSection({ silences, maxSilenceMs }: DrillReport, words: PageWords): string {
   const { say, length, seconds } = words

@@ -2,7 +2,7 @@ import type { Language } from '@tranca/tool/internal'
 import { escaped } from './escaped.ts'
 import { colors, dashes, fixed, isShown, type Line, scale, text } from './plot.ts'
 
-/** A part of the time, with its name above it. */
+/** A band is a shaded period of the plot, with its name above it. */
 export interface Band {
   readonly name: string
   readonly from: number
@@ -18,7 +18,7 @@ export interface TimePlot {
   readonly end: number
   /** The unit of all times in the plot. */
   readonly unit?: string
-  /** Moments that get a triangle below the time axis. */
+  /** These times are marked with a triangle below the time axis. */
   readonly marks?: readonly number[]
   readonly width?: number
   readonly language?: Language
@@ -29,14 +29,14 @@ const LEFT = 48
 const RIGHT = 14
 const TOP = 62
 const BOTTOM = HEIGHT - 46
-/** A band that is narrower than this would be invisible. */
+/** A band is drawn at least this wide, so that a short period stays visible. */
 const BAND_WIDTH_MIN = 3
 /** The least distance between the middles of two names above the plot. */
 const NAME_DISTANCE = 16
 const TICK_DISTANCE = 50
 const LETTER_WIDTH = 6.2
 
-/** Values over the time of a run, as SVG; nothing without a point. The upward axis is logarithmic. */
+/** Returns an SVG plot of values over time, with a logarithmic y axis, or an empty string if no point can be shown. */
 export function timePlot(plot: TimePlot): string {
   const { title, bands, end, unit = 'seconds', marks = [], width = 960, language = 'en' } = plot
   const lines = plot.lines.map(({ name, points }) => ({
@@ -76,7 +76,7 @@ function strokeOf(number: number): string {
   return `fill="none" stroke="${color}" stroke-width="1.5" stroke-linejoin="round" stroke-dasharray="${dash}"`
 }
 
-/** A sample of each line with its name, in one row below the title. */
+/** Returns the SVG elements of the legend: a sample and the name of each line, in one row below the title. */
 function legend(lines: readonly Line[]): string[] {
   let left = LEFT
   return lines.flatMap(({ name }, number) => {
@@ -86,7 +86,7 @@ function legend(lines: readonly Line[]): string[] {
   })
 }
 
-/** A band whose name would cover the previous name is drawn without one. */
+/** Returns the SVG elements of the bands. A name that would overlap the previous name is left out. */
 function bandShapes(bands: readonly Band[], across: (time: number) => number): string[] {
   let lastNameAt = Number.NEGATIVE_INFINITY
   return bands.flatMap(({ name, from, to, color }) => {
@@ -99,7 +99,7 @@ function bandShapes(bands: readonly Band[], across: (time: number) => number): s
   })
 }
 
-/** Round times from 0 to `end`, with at most `countMax` intervals between them. */
+/** Returns round tick values from 0 to `end`, with at most `countMax` intervals between them. */
 function ticks(end: number, countMax: number): number[] {
   const decade = 10 ** Math.floor(Math.log10(end / countMax))
   const step = decade * ([1, 2, 5].find((factor) => end / (decade * factor) <= countMax) ?? 10)

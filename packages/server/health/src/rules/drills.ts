@@ -13,7 +13,7 @@ const OPEN_DRILL_MS = 1_200_000
  */
 export function isDuringDrill({ id, atMs }: PastEvent, events: readonly PastEvent[]): boolean {
   const starts = events.filter(({ kind }) => kind === 'drill.began')
-  // A line with the reason `cleaned` is written by a later drill, and does not tell when the killed one has ended.
+  // An event with the reason `cleaned` is written by a later drill, and does not tell when the killed drill ended.
   const ends = events.filter(({ kind, reason }) => kind === 'drill.ended' && reason !== 'cleaned')
   const isWithin = (start: PastEvent): boolean => {
     const end = ends.find(({ name }) => name === start.name)

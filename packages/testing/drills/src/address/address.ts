@@ -21,7 +21,7 @@ export interface Row extends Sight {
   readonly mover: Mover
   readonly fault: string
   readonly trial: number
-  /** How often a machine dropped the address although the fault is one that it must keep it through. */
+  /** How often a machine dropped the floating address during a fault that should have left the address in place. */
   readonly needlessDrops: number
 }
 

@@ -4,7 +4,10 @@ import { createInterface } from 'node:readline'
 import type { DrillContext } from '../runner.ts'
 import type { Lab } from './lab.ts'
 
-/** Calls `dropped` whenever the address that moves leaves a member's host. The kernel reports each removal, whoever has caused it. */
+/**
+ * Calls `dropped` whenever the floating IP address is removed from a member's host. The kernel reports each removal,
+ * whatever caused it.
+ */
 export function watchDrops(lab: Lab, defer: DrillContext['defer'], dropped: () => void): void {
   for (const { command } of lab.hosts) {
     const [program, ...args] = [...command, 'ip', '-o', 'monitor', 'address']

@@ -22,13 +22,13 @@ export interface Fault {
   mend(struck: Struck): Promise<void>
   /** Who is served while it lasts, after a moment; as a rule all. */
   readonly serves?: readonly Client[]
-  /** True if the address must stay at the leader's machine all the time. */
+  /** True if the floating address must stay on the leader's machine throughout the fault. */
   readonly keepsAddress?: true
 }
 
 /** Longer than any lifetime in question, so that a return finds another owner. */
 const AWAY_MS = 8_000
-/** Longer than the short lease of the address, and shorter than an election time-out. */
+/** A stall is longer than the short lease of the address, and shorter than an election time-out. */
 const STALL_MS = 300
 const FLAPS = 10
 const FLAP_MS = 300

@@ -33,8 +33,8 @@ export interface Sight {
   /** The longest time without an answer. */
   readonly silentMs: ByClient
   /**
-   * How much later that time ended than for new connections. The lengths do not show this, because a leader that is cut off
-   * still tells new connections that it leads.
+   * How much later each client's outage ended than the outage of new connections. The outages' lengths do not show
+   * this, because a leader that is cut off still tells new connections that it leads.
    */
   readonly laterMs: ByClient
   /** How long two machines answered at the address. */
