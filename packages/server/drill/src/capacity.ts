@@ -21,7 +21,7 @@ export async function raiseRate(load: Load, durationMs: number, signal: AbortSig
   return steps
 }
 
-/** The highest rate of answers, or null if the cluster kept up with every step. */
+/** Returns the highest rate of answers, or null if the cluster kept up with the last step. */
 export function capacityOf(steps: readonly Step[]): number | null {
   const last = steps.at(-1)
   return last !== undefined && isBehind(last) ? Math.max(...steps.map(({ rate }) => rate)) : null

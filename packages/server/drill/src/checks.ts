@@ -101,12 +101,15 @@ export class Checks {
     }
   }
 
-  /** Counts a number as lost if it was confirmed, because the cluster shows it as reserved. */
+  /** Handles a number that the cluster shows as reserved. The number counts as lost if it was already confirmed. */
   isReserved(name: string, number: number): void {
     if (this.#numbersOf(name).given.has(number)) this.#foundNumber('lost', name, number)
   }
 
-  /** @param isEarly true if the cluster has ended the session before its time to live had passed */
+  /**
+   * Forgets the locks and licenses of an ended session. They count as lost if `isEarly` is true, which means that the
+   * cluster ended the session before its time to live had passed.
+   */
   sessionEnded(holder: Holder, isEarly: boolean): void {
     for (const [key, holding] of this.#held) {
       if (holding.holder !== holder) continue
@@ -144,7 +147,7 @@ function whenDone<N extends TaskRequest['op']>(check: (result: ResultOf<N>) => v
   }
 }
 
-/** The numbers of one sequence. A number counts at most once as lost, and once as given twice. */
+/** The numbers that one sequence has given, lost or given twice. Each set counts a number only once. */
 class Numbers {
   /** The numbers that a fast sequence has issued, or that a gapless one has confirmed. */
   readonly given = new NumberSet()
@@ -158,7 +161,7 @@ class RecentIds {
   #newer = new Set<number>()
   #older = new Set<number>()
 
-  /** Returns false if the id was seen before. */
+  /** Remembers an id. Returns false if the id is already among the remembered ones. */
   add(id: number): boolean {
     if (this.#newer.has(id) || this.#older.has(id)) return false
     if (this.#newer.size >= limits.tokensMax) [this.#older, this.#newer] = [this.#newer, new Set()]

@@ -32,7 +32,7 @@ export class ClusterWatch {
     }
   }
 
-  /** Returns false if no leader has answered. */
+  /** Fetches and stores the leader's status. Returns false if no leader has answered. */
   async look(signal?: AbortSignal): Promise<boolean> {
     const askedMs = performance.now()
     const status = await this.#admin
@@ -44,7 +44,10 @@ export class ClusterWatch {
     return true
   }
 
-  /** Returns true if there is no obstacle, and every voter has proved since the load's latest silence that it is there. */
+  /**
+   * Returns true if the cluster would survive the loss of its leader, and every voter has answered the leader recently
+   * and after the load's latest silence.
+   */
   isReadyForFault({ sinceSilenceMs }: Pick<Load, 'sinceSilenceMs'>): boolean {
     const nowMs = performance.now()
     return this.obstacle === undefined && this.#rollCall.missing(nowMs, nowMs - sinceSilenceMs).length === 0
@@ -60,7 +63,10 @@ export class ClusterWatch {
     return firstBad(checkBeforeStop({ best: status, isLed: true }, { id: status.node, name: status.name }))
   }
 
-  /** The same reason by the status of all members that can be reached, which also shows cut lines between them. */
+  /**
+   * Returns the reason why the cluster would not survive the loss of its leader, if there is one. It asks all reachable
+   * members, so it also finds broken connections between them.
+   */
   async obstacleOfAll(): Promise<Finding | undefined> {
     const reports = await this.#admin.statusOfAll({ deadlineMs: limits.statusMs })
     const facts = factsOf(reports) ?? { best: this.status, isLed: false }

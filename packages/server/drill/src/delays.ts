@@ -56,7 +56,7 @@ export class Delays {
   }
 }
 
-/** The rate, median and 99th percentile of the answers of a period. */
+/** Returns the rate of the answers in a period, and the median and 99th percentile of their delays. */
 export function figuresOf(histogram: Histogram, durationMs: number) {
   const { count, p50Ms, p99Ms } = histogram.quantiles()
   if (count === 0) return { rate: 0, medianMs: null, p99Ms: null }

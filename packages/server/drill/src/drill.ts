@@ -26,18 +26,18 @@ export interface DrillOptions extends Access {
   readonly command?: { readonly run: FaultCommand; readonly trials: number } | undefined
   /** Returns true if a member with this client address runs on the drill's own machine. */
   readonly isOwnAddress: (address: string) => Promise<boolean>
-  /** Ends the load early. The drill still checks, cleans up and reports. */
+  /** This signal ends the load early. The drill still checks, cleans up and reports. */
   readonly signal: AbortSignal
   readonly onProgress: (progress: Progress) => void
 }
 
-/** The state of a running drill, several times a second. */
+/** The state of a running drill, which `onProgress` receives several times a second. */
 export interface Progress {
   readonly namespace: string
   readonly atMs: number
   readonly answers: number
   readonly leader: string
-  /** True if the leader runs on the drill's own machine, so that its cable is also the drill's. */
+  /** True if the leader runs on the drill's own machine, so that pulling its network cable also cuts off the drill. */
   readonly isLeaderHere: boolean
   /** The length of the silence that lasts now, or 0. */
   readonly silentMs: number
@@ -227,7 +227,10 @@ async function causeFaults(options: DrillOptions, { load, trials }: Run): Promis
   return []
 }
 
-/** The faults that somebody else has caused: changes of the leader, and followers that have left. */
+/**
+ * Returns the faults that the drill saw but did not cause, in order of time: changes of the leader, and followers that
+ * have left.
+ */
 function observed(silences: readonly Silence[], absences: readonly Fault[]): Fault[] {
   const changes = silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
   const wasLeader = ({ atMs, member }: Fault) =>

@@ -1,4 +1,4 @@
-/** Milliseconds. */
+/** The count of the recorded times, and their mean, percentiles and maximum in milliseconds. */
 export interface Quantiles {
   readonly count: number
   readonly meanMs: number
@@ -56,7 +56,7 @@ export class Histogram {
     return { counts: this.#counts, sumUs: this.#sumUs, maxUs: this.#maxUs }
   }
 
-  /** NaN if there are no times. */
+  /** Returns the statistics of the recorded times. All fields except `count` are NaN if the histogram is empty. */
   quantiles(): Quantiles {
     return {
       count: this.#count,

@@ -46,7 +46,7 @@ export class Load {
   /** The codes of the refusals that a healthy cluster would not have given. */
   readonly refusals = new Set<string>()
   unanswered = 0
-  /** Requests per second. */
+  /** The target rate of the load, in requests per second. */
   rate = 0
   readonly #options: LoadOptions
   readonly #lanes: readonly Lane[]
@@ -151,7 +151,7 @@ export class Load {
     }
   }
 
-  /** Holds a lock or license nearly all the time, so that every fault meets one. */
+  /** Holds a lock or license nearly all the time, so that one is held when a fault happens. */
   async #keepHolding(lane: Lane, task: (client: TaskClient) => Promise<void>, owner: string): Promise<void> {
     const { signal } = this.#stopping
     while (!signal.aborted) {

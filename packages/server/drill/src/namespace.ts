@@ -23,7 +23,7 @@ const TENANT = { name: '*', isTenant: true } as const
 export interface Access {
   readonly admin: Admin
   readonly connection: Omit<SessionOptions, 'namespace'> & { readonly deadlineMs: number }
-  /** Is called once for each namespace whose removal has to wait until a lost session expires. */
+  /** This callback runs once for each namespace whose removal has to wait until a lost session expires. */
   readonly onRemovalWaits: (namespace: string, withinMs: number) => void
 }
 

@@ -12,7 +12,7 @@ export class NumberSet {
     return this.#ranges.length
   }
 
-  /** Returns false if the set had the number already. */
+  /** Adds a number. Returns false if the set had the number already. */
   add(number: number): boolean {
     const at = this.#ranges.findLastIndex(({ from }) => from <= number)
     const [before, after] = [this.#ranges[at], this.#ranges[at + 1]]

@@ -14,7 +14,7 @@ export type Hindrance =
   | { readonly code: 'productUnknown' | 'productNotConcurrent' | 'productFull'; readonly product: number }
   | { readonly code: 'productRefused'; readonly product: number; readonly cause: string }
 
-/** The drill has not begun, and has changed nothing. */
+/** The error for a drill that cannot begin. The drill has changed nothing in the cluster. */
 export class DrillRefusedError extends Error {
   override readonly name = 'DrillRefusedError'
   readonly hindrance: Hindrance
@@ -32,7 +32,7 @@ interface Plan {
   readonly role: Role
 }
 
-/** @throws DrillRefusedError */
+/** Throws a `DrillRefusedError` if the role, the cluster's health or the product does not allow the drill. */
 export async function checkPreconditions(
   admin: Admin,
   watch: ClusterWatch,
@@ -55,7 +55,10 @@ function hasTwoLeaders(status: NodeStatus): boolean {
   return votersOf(status).filter(mayTakeOver).length >= 2
 }
 
-/** Only a concurrent unit is free again after its check-in. A named unit would stay assigned to the drill. */
+/**
+ * Throws a `DrillRefusedError` unless the drill can take a license of the product. The product must be concurrent,
+ * because a named unit would stay assigned to the drill after its check-in.
+ */
 async function checkProduct(admin: Admin, namespace: string, product: number): Promise<void> {
   const { products } = await admin.request({ op: 'license.list', installation: 'production' })
   const found = products.find((each) => each.product === product)

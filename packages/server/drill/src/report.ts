@@ -67,7 +67,14 @@ export interface Reason {
     | 'interrupted'
     | 'refused'
     | 'notChecked'
-  /** The code of an error, the way in which the user's command ended, or the names of members. */
+  /**
+   * The detail depends on the reason code, and is absent for the codes that are not listed here.
+   * - `away`: the names of the absent voters, separated by commas.
+   * - `ownMachine`: the name of the leader that ran on the drill's machine.
+   * - `faultFailed`: an error code, or the way in which the user's command ended, such as `exit 1`.
+   * - `refused`: the code of the cluster's refusal, or `sessionLost`.
+   * - `notChecked`: the code of the cause that prevented the final check of the counters.
+   */
   readonly detail?: string
 }
 
@@ -81,7 +88,10 @@ export interface Silence {
   readonly hardlock: 'proved' | 'notProved' | 'none' | 'unknown'
 }
 
-/** A fault that the drill caused. The kind `observed` is a member that stopped leading or answering for another cause. */
+/**
+ * A fault during the drill. The kind `observed` means that a member stopped leading or answering without the drill's
+ * action. The drill itself causes the other kinds.
+ */
 export interface Fault {
   readonly atMs: number
   readonly kind: 'promote' | 'drain' | 'command' | 'observed'

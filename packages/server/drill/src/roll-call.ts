@@ -2,7 +2,10 @@ import type { NodeStatus } from '@tranca/client'
 import { votersOf } from '@tranca/health/internal'
 import { limits } from './limits.ts'
 
-/** The end of the leader's log at one moment. A member that stores a later entry has answered after that moment. */
+/**
+ * The index of the leader's last log entry, with the time at which the drill asked for it. A member that stores a later
+ * entry has answered the leader after that time.
+ */
 interface Mark {
   readonly atMs: number
   readonly lastIndex: number
@@ -15,7 +18,10 @@ interface Mark {
 export class RollCall {
   #status: NodeStatus
   #marks: Mark[] = []
-  /** The ids of the voters that were allowed to lead at the start. After a restart, they must prove their hardlocks again. */
+  /**
+   * The ids of the voters that were allowed to lead at the start. After a restart, they must prove their hardlocks
+   * again.
+   */
   readonly #candidates: ReadonlySet<number>
 
   constructor(status: NodeStatus) {
@@ -23,7 +29,7 @@ export class RollCall {
     this.#candidates = new Set(votersOf(status).flatMap(({ id, mayLead }) => (mayLead ? id : [])))
   }
 
-  /** @param askedMs the time at which the drill asked for this status of a leader */
+  /** Records a status of the leader. `askedMs` is the time at which the drill asked for that status. */
   add(status: NodeStatus, askedMs: number): void {
     if (status.term !== this.#status.term) this.#marks = []
     this.#status = status
@@ -33,7 +39,7 @@ export class RollCall {
   }
 
   /**
-   * The names of the voters that lack a fresh proof that they are ready for a fault.
+   * Returns the names of the voters that lack a fresh proof that they are ready for a fault.
    *
    * @param silenceEndMs the end of the latest silence. An earlier proof does not count.
    */

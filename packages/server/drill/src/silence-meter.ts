@@ -2,7 +2,7 @@
 export interface SilentPeriod {
   readonly fromMs: number
   readonly lengthMs: number
-  /** The requests that were open at its end. */
+  /** The number of requests that were open at the end of the period. */
   readonly waiting: number
 }
 

@@ -23,7 +23,7 @@ export interface TaskClient {
   readonly locks: number
   readonly lockWaitMs: number
   readonly random: Random
-  /** Runs while the task holds its lock or license. */
+  /** The task awaits this callback while it holds its lock or license. */
   readonly hold?: () => Promise<void>
   perform<N extends TaskOperation>(request: RequestOf<N>): Promise<ResultOf<N>>
 }
@@ -49,7 +49,7 @@ export const sequenceSpecs = {
   gapless: { kind: 'gapless', ...spec },
 } as const satisfies Readonly<Record<string, SequenceSpec>>
 
-/** The text of a number of these sequences. */
+/** Returns a number as the drill's sequences write it, padded with zeros. */
 export function numberText(number: number): string {
   return String(number).padStart(spec.width, '0')
 }
@@ -58,7 +58,7 @@ export function lockName(number: number): string {
   return `job-${number}`
 }
 
-/** The fields that say who asks for which license. The cluster's license rules decide by them. */
+/** Returns the request fields that say who asks for which license. The cluster's license rules decide by them. */
 export function licenseFields(owner: string, product: number) {
   return { owner, feature: '', product, user: owner, group: '01', company: '', host: '', units: 1 }
 }

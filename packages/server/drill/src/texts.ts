@@ -78,7 +78,7 @@ const { say } = catalog(
   },
 )
 
-/** The codes of errors that have words above. */
+/** The error codes that have their own text in the catalog of this file. */
 const causes = [
   'denied',
   'deadline',
@@ -98,7 +98,7 @@ export function verdictText({ verdict }: DrillReport, language: Language): strin
   return say(verdict).in(language, unchanged)
 }
 
-/** The sentences after the verdict: the reasons against the drill, or the limit of what a passed drill has shown. */
+/** Returns the sentences after the verdict: why the drill did not pass, or a note that no failover happened. */
 export function verdictNotes(report: DrillReport, language: Language): string[] {
   const { faults, reasons, silences, verdict } = report
   if (verdict !== 'passed') return reasons.map((reason) => reasonText(reason, report, language))
@@ -106,13 +106,16 @@ export function verdictNotes(report: DrillReport, language: Language): string[] 
   return faults.length === 0 || hasFailover ? [] : [say('noFailover').in(language, unchanged)]
 }
 
-/** The number of lost answers. Without the check of the counters at the end, a count of 0 proves nothing. */
+/**
+ * Returns the number of lost answers as text. A count of 0 reads "not checked" if the final check of the counters did
+ * not run, because that count proves nothing.
+ */
 export function lostText({ lost, reasons }: DrillReport, language: Language): string {
   const isUnchecked = reasons.some(({ code }) => code === 'noRecovery' || code === 'notChecked')
   return lost === 0 && isUnchecked ? say('unchecked').in(language, unchanged) : lost.toLocaleString(language)
 }
 
-/** The code of an error, or the end of the user's command, in words. */
+/** Returns a description of an error code, or of the exit code of the user's command. */
 export function causeText(code: string, language: Language): string {
   const status = /^exit (\d+)$/.exec(code)?.[1]
   if (status !== undefined) return say('exit', { status }).in(language, unchanged)

@@ -55,7 +55,10 @@ export class Trials {
     if (members.some(({ id }) => id === first.id)) await this.#promote(first)
   }
 
-  /** @param untilMs the time up to which a fault may come late, if that is later than the usual wait */
+  /**
+   * Runs the user's command up to `count` times, each time once the cluster is healthy. After each run, it waits for a
+   * fault for `limits.faultWaitMs`, or until the load's clock reaches `untilMs` if that is later.
+   */
   async commanded(command: FaultCommand, count: number, untilMs: number): Promise<void> {
     const { load, signal, watch } = this.#context
     for (let number = 1; number <= count && (await this.#whenHealthy()); number++) {
@@ -110,7 +113,7 @@ export class Trials {
     return this.#record({ atMs, kind: 'drain', member: name }, error)
   }
 
-  /** Waits until the request has led to the right leader. Returns the code of the cause if it has not. */
+  /** Waits for a leader that `isRight` accepts. Returns an error code if the request fails or the time runs out. */
   async #handOver(
     request: Promise<unknown>,
     isRight: (leader: number) => boolean,

@@ -6,7 +6,7 @@ export async function pause(ms: number, signal?: AbortSignal): Promise<void> {
   await delay(Math.max(0, ms), undefined, signal && { signal }).catch(() => undefined)
 }
 
-/** Asks until the condition holds. Returns false if the time has passed or the signal has fired before that. */
+/** Polls the condition until it holds. Returns false if the time has passed or the signal has fired before that. */
 export async function waitFor(
   condition: () => boolean | Promise<boolean>,
   withinMs: number,
