@@ -21,8 +21,8 @@ const VALUE_MAX_US = 0x7fff_ffff
 const BUCKETS = (31 - SUB_BITS) * SUB + SUB
 
 /**
- * Times in microseconds. The buckets are exact below 256 us, and above it their width is at most 1/128 of the time. So
- * a run of any length needs the same memory, and the histograms of several processes can be added.
+ * A histogram of times in microseconds. The buckets are exact below 256 us, and above that their width is at most
+ * 1/128 of the time. So a run of any length needs the same memory, and histograms of several processes can be added.
  */
 export class Histogram {
   readonly #counts = new Uint32Array(BUCKETS)
