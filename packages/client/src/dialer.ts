@@ -97,9 +97,9 @@ export class Dialer {
   }
 
   /**
-   * Knocks at the address of a silent leader while that address may be moving; call `expectMove` first. When a running
-   * member answers, the endpoint's connection is closed, because it may wait at the leader's old machine.
-   * The endpoint is then due, and `onDue` is called.
+   * Sends knocks (empty TCP connections) to the address of a silent leader while that address may be moving. Call
+   * `expectMove` first. When a running member answers, the endpoint's connection is closed, because it may be waiting
+   * at the leader's old machine. The endpoint may then be dialed at once, and `onDue` is called.
    */
   knock(silent: Link, endpoint: Endpoint, onDue: () => void): void {
     this.#knocker.start(silent, this.#moving!, () => {

@@ -16,7 +16,10 @@ export class Knocker {
     this.#clock = clock
   }
 
-  /** Knocks at the address of `link` every `stepMs` until `untilMs`. The first answer ends the knocks. */
+  /**
+   * Sends a knock (an empty TCP connection) to the address of `link` every `stepMs`, until one is answered or the time
+   * `untilMs` has come.
+   */
   start(
     link: Link,
     times: { readonly stepMs: number; readonly untilMs: number },

@@ -189,7 +189,7 @@ export class Link {
     return leader?.address !== undefined && members?.includes(leader.address) === false
   }
 
-  /** False if the program's own transport cannot send knocks. */
+  /** False if the program's own transport cannot send knocks: empty TCP connections that test whether a node runs. */
   get canKnock(): boolean {
     return this.#wire.knock !== undefined
   }

@@ -4,7 +4,10 @@ import { givesBack } from './undo.ts'
 
 /** The interval at which a session with waiting calls checks that the cluster still answers. */
 const PROBE_MS = 500
-/** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
+/**
+ * The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover takes
+ * less time, so it does not count as an outage even if the connector's `patienceMs` is short.
+ */
 const PROBE_WAIT_MIN_MS = 3_000
 /** The longest normal time between two checks for an answer. A longer gap counts as a pause of the process. */
 const GAP_MAX_MS = 2 * PROBE_MS
@@ -18,9 +21,10 @@ interface Parts {
 }
 
 /**
- * Decides for one session of a connector with `failFast` whether the cluster is known to be down. That is so while the
- * opening of the session, or a probe, has had no answer for the whole patience. The time that a call itself waits does
- * not count, because the call may be waiting for a busy lock.
+ * Decides for one session of a connector with `failFast` whether the cluster is known to be down. The cluster counts as
+ * down once the opening of the session, or a probe (a test read), has had no answer for `patienceMs`; a probe gets at
+ * least `PROBE_WAIT_MIN_MS`. The time that a call itself waits does not count, because the call may be waiting for a
+ * busy lock.
  */
 export class OutageDetector {
   readonly #parts: Parts
@@ -81,7 +85,10 @@ export class OutageDetector {
     }
   }
 
-  /** Extends the wait for a probe by a pause of the process, after which the answer may still be unread in the socket. */
+  /**
+   * Adds the length of a pause of this process to the wait for a probe's answer, because that answer may still be
+   * unread in the socket.
+   */
   #skipPause(): void {
     if (this.#downAtMs === undefined || this.#checkedAtMs === undefined) return
     const gapMs = this.#parts.clock.now() - this.#checkedAtMs
@@ -106,7 +113,7 @@ export function mayFailFast(operation: string): boolean {
   return operation === 'seat.release' || !(givesBack.has(operation) || operation === 'lock.lease')
 }
 
-/** Returns the error for a call that found no leader within the connector's patience. */
+/** Returns the error for a call that found no leader within `patienceMs`, the connector's time limit for that. */
 export function unreachable(
   what: string,
   detail: TrancaError['detail'],

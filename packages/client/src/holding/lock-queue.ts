@@ -41,9 +41,12 @@ export interface LockQueueEntry {
    * there, so names that become free one by one cost only one pass in total.
    */
   at: number
-  /** The number of older calls of the same owner at the last `checkNested`. */
+  /** The number of older lock calls of the same owner that `checkNested` found when it last checked this call. */
   olderCount?: number
-  /** The number of checks in a row at which `olderCount` has stayed the same. */
+  /**
+   * The number of consecutive `checkNested` calls that found the same number of older lock calls of this owner. At
+   * `stillChecksMax`, the queue counts as stuck, and this call may overtake the older ones.
+   */
   stillChecks: number
   waiting?: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined
 }

@@ -2,7 +2,7 @@ import { Followed } from './followed.ts'
 import { limits } from './limits.ts'
 import type { Claim, LeaseAnswer } from './messages.ts'
 
-/** Means an unknown leader that was followed before the memory of a member begins. */
+/** The member id that stands for an unknown leader, which a member may have followed before its process started. */
 const UNKNOWN = 0
 
 /** How long a short lease may last by the clock of another member. */
@@ -21,7 +21,7 @@ export interface EarlierLeadersOptions {
   readonly startedMs: number
   /** False: this member ignores the leases of earlier leaders, and waits for the lifetime of the address. */
   readonly reliesOnLeases: boolean
-  /** Whether a leader's helper can knock at this member to extend its short lease. */
+  /** True if a leader's helper can extend its short lease with a knock (an empty TCP connection) at this member. */
   readonly acceptsKnocks: boolean
   /** All other members. */
   readonly others: () => readonly number[]
@@ -37,13 +37,16 @@ export class EarlierLeaders {
   readonly #options: EarlierLeadersOptions
   /** The leaders that this member followed, when it last did, and when all that it granted them ends. */
   readonly #followed = new Map<number, Ends & { readonly atMs: number }>()
-  /** When the latest connection arrived that may be a knock, by which a leader's helper extends its short lease. */
+  /**
+   * The arrival time of the latest connection that may be a knock: an empty TCP connection by which a leader's helper
+   * extends its short lease.
+   */
   #knockedMs = Number.NEGATIVE_INFINITY
   /** A moment after which the process of a member was gone, by the latest report. */
   readonly #gone = new Map<number, number>()
   /** The leaders that the other members followed before this one. */
   #before = new Followed()
-  /** The ends of their leases. */
+  /** The times at which the leases of the earlier leaders end, as the other members reported them. */
   #leases = new Followed()
   #shortLeases = new Followed()
 
@@ -112,14 +115,15 @@ export class EarlierLeaders {
     this.#gone.set(member, Math.max(sinceMs, this.#gone.get(member) ?? sinceMs))
   }
 
-  /** A connection has arrived that may be a knock of a leader's helper. */
+  /** Records a connection that may be a knock, by which a leader's helper extends its short lease. */
   knocked(nowMs: number): void {
     this.#knockedMs = nowMs
   }
 
   /**
-   * When the helpers of all earlier leaders have dropped the address: by their short leases, and by their leases.
-   * `-Infinity`: none of them can have it.
+   * Returns the times by which the helpers of all earlier leaders have dropped the address: first by their short
+   * leases, then by their full leases. `-Infinity` means that none of them can have the address. The only element is
+   * `Infinity` if one of them may have it and this member does not rely on leases.
    */
   droppedMs(nowMs: number): number[] {
     const isCleared = (member: number, atMs: number): boolean => {

@@ -44,9 +44,9 @@ export interface KeeperOptions {
   /** Shorter than the lifetime. Only for a machine whose helper enforces it, and whose probes can see another owner. */
   readonly leaseMs?: number | undefined
   /**
-   * Returns the `host:port` at which a leader's helper can knock at this member. A knock is an empty TCP connection that
-   * extends the short lease; the caller reports each one with `knocked`. Without this option, the member neither names a
-   * short lease nor relies on one.
+   * Returns the `host:port` at which a leader's helper can knock at this member. A knock is an empty TCP connection
+   * that extends the short lease; the caller reports each one with `knocked`. Without this option, the member neither
+   * asks for a short lease nor relies on one.
    */
   readonly knockAt?: ((leader: number) => string | undefined) | undefined
   readonly nowMs: number
@@ -115,9 +115,12 @@ export class AddressKeeper {
   #leasedMs = 0
   /** The end of the short lease that each follower has granted. */
   readonly #grantedShort = new Map<number, number>()
-  /** The other members' ports, to which the helper must connect to extend the short lease, as of the latest question that named one. */
+  /**
+   * The `host:port` of each other member, to which the helper must connect to extend the short lease. The list dates
+   * from the latest claim that asked for a short lease.
+   */
   #knockAtOthers: readonly string[] = []
-  /** True if the helper said at the last renewal that it enforces short leases. One of an earlier version does not. */
+  /** True if the helper said at the last renewal that it enforces short leases. An older helper does not say so. */
   #helperKeepsShortLease = false
   /** The latest question that a majority has confirmed, and until when this leader names no lease because of a gap. */
   #confirmedMs = 0
@@ -429,8 +432,9 @@ export class AddressKeeper {
   }
 
   /**
-   * The addresses at which the helper can knock at all other members. Undefined if a knock would fail: then a short
-   * lease would cost the address at the next stall.
+   * Returns the address of each other member for the helper's knocks, the empty TCP connections that extend a short
+   * lease. Returns undefined if a knock would fail, because a short lease would then make this leader lose the virtual
+   * address the next time that its node stalls.
    */
   #whereToKnock(nowMs: number): string[] | undefined {
     if (this.#state !== 'held' || !this.#helperKeepsShortLease) return undefined

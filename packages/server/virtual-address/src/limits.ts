@@ -28,13 +28,21 @@ export const limits = {
    *   `probes` times `probeWaitMs`. If anybody answers, it waits for the whole lease.
    */
   shortLeaseMs: 270,
-  /** The helper begins to knock this long before the short lease ends. A timely renewal comes earlier, and prevents the knocks. */
+  /**
+   * The time before the end of the short lease at which the helper begins to knock, that is, to open empty TCP
+   * connections to the other members. A timely renewal comes earlier, and prevents the knocks.
+   */
   knockBeforeMs: 120,
-  /** Pause before the helper knocks again at a member. The kernel would repeat a lost packet only after a second. */
+  /**
+   * The interval between the helper's knocks at a member that has not answered yet. A knock is an empty TCP connection
+   * that extends the short lease. The helper retries by itself, because the kernel resends a lost packet only after a
+   * second.
+   */
   knockAgainMs: 20,
   /**
-   * How long a helper may knock if it was paused beyond the end of the short lease and `leaseGraceMs`. Without this time,
-   * each pause of a host that runs all members would cost the address.
+   * The extra time for knocks (empty TCP connections to the other members) that a helper gets if it was paused beyond
+   * the end of the short lease and `leaseGraceMs`. Without this time, the leader would lose the address at each pause
+   * of a host that runs all members.
    */
   knockAfterPauseMs: 110,
   /** Renewals of the lease tell the kernel only when its lifetime grows by so much. */

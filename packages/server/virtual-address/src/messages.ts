@@ -8,7 +8,10 @@ export interface Claim {
   readonly held: boolean
   /** A yes to this question counts for this time: then the sender's helper drops the address. Absent: for a lifetime. */
   readonly leaseMs?: number | undefined
-  /** The sender's helper drops the address already after `limits.shortLeaseMs`, unless it can still connect to every member. */
+  /**
+   * True if the sender's helper drops the address as early as after `limits.shortLeaseMs`, unless it can still connect
+   * to every other member.
+   */
   readonly isShort?: boolean | undefined
   /** The hardware address of the sender's interface, if it is known. */
   readonly hardware?: string | undefined
@@ -26,9 +29,12 @@ export interface LeaseAnswer {
   readonly followed: readonly (readonly [member: number, agoMs: number])[]
   /** When all that the sender granted to each of them ends, in ms from now. Absent: a lifetime after it was followed. */
   readonly leases?: readonly (readonly [member: number, leftMs: number])[] | undefined
-  /** The same for the short leases. Absent: they end with `leases`. */
+  /** The time left of each earlier leader's short lease, in ms. If absent, the short leases end with `leases`. */
   readonly shortLeases?: readonly (readonly [member: number, leftMs: number])[] | undefined
-  /** The `host:port` to which the receiver's helper can connect (knock) to extend a short lease. Absent: the sender counts no knocks. */
+  /**
+   * The `host:port` to which the receiver's helper can open an empty TCP connection to extend a short lease. The field
+   * is absent if the sender does not count such connections.
+   */
   readonly knockAt?: string | undefined
   /** The memory of the sender covers only this time, in ms. */
   readonly remembersMs: number

@@ -36,7 +36,9 @@ export class QueueShortcuts {
     }
   }
 
-  /** Returns the rule for a search that looks for a way back to the request `start`, and so must not skip that request. */
+  /**
+   * Returns the rule for a search that looks for a way back to the request `start`, and so must not skip that request.
+   */
   backTo(start: Waiter): AheadRule {
     const own = new Map(start.claims.map((claim) => [claim.resource, claim]))
     return (claim) => {

@@ -88,7 +88,8 @@ export class Address implements Part, FollowsLeader {
     const { config, environment, logger, members, storage } = this.#context
     const { address, prefix, interface: device } = addressPlace(this.#config)
     const times = addressTimes(this.#config, config.timing)
-    // An administrator who has raised the election timeout or set a lifetime wants patience, and gets no short lease.
+    // An administrator who has raised the election timeout or set a lifetime wants the cluster to tolerate longer
+    // delays, so the address then has no short lease.
     const hasShortLease = times.leaseMs === limits.addressLeaseMsMin
     this.#address = new VirtualAddress({
       self: config.id,
@@ -135,7 +136,10 @@ export class Address implements Part, FollowsLeader {
     this.#address?.gone(member, sinceMs + limits.processStartMsMin)
   }
 
-  /** Handles a new connection at the port for members. It may be a knock, by which the leader's helper extends its short lease. */
+  /**
+   * Records a new connection at the port for members. The connection may be a knock: an empty TCP connection by which
+   * the leader's helper process extends its short lease on the virtual IP address.
+   */
   knocked(): void {
     this.#address?.knocked()
   }

@@ -82,7 +82,11 @@ export interface PeerHandlers {
   afterRaftTurn(callback: () => void): void
   /** Returns true if the local member knows of a current leader. */
   isLed(): boolean
-  /** Called for each connection at the port for members, before its handshake and before it can be closed. */
+  /**
+   * Called for each TCP connection at the port for members, before its handshake and before it can be closed. The
+   * leader's helper process extends its short lease on the virtual IP address with an empty connection, and takes the
+   * close as consent. So this member must record the connection first.
+   */
   onConnection(): void
   /**
    * Called when a member's process has died: its connection closed, and the next attempt was refused or reached a new

@@ -103,7 +103,8 @@ export class LinuxMachine implements AddressMachine {
   }
 
   async #renew(untilMs: number, leasedMs: number, short: ShortLease | undefined): Promise<Outcome> {
-    // The guard may have extended the short lease of an address that is here. A dropped one needs a short lease that still runs.
+    // If this machine has the address, `ShortLeaseGuard` may have extended its short lease. If the address was dropped,
+    // taking it again requires a short lease that has not ended.
     const endMs = this.#isHere ? leasedMs : Math.min(leasedMs, short?.untilMs ?? leasedMs)
     // Whole seconds, rounded down, because the kernel may remove it up to a second late.
     const seconds = Math.floor((untilMs - monotonicMs()) / 1_000)
@@ -188,7 +189,10 @@ export class LinuxMachine implements AddressMachine {
   }
 }
 
-/** A timer that lets this process read its sockets first: after a pause, an answer may wait there. The result cancels it. */
+/**
+ * Starts a timer that lets this process read its sockets before the callback runs, because an answer may wait there
+ * after a pause. Returns a function that cancels the timer.
+ */
 function afterReading(ms: number, callback: () => void): () => void {
   let immediate: NodeJS.Immediate | undefined
   const timer = setTimeout(() => {
