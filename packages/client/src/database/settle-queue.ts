@@ -188,7 +188,12 @@ export class SettleQueue {
     const queued = this.#keepsFailing(number)
       ? this.add(number, true)
       : this.#returnSoon(number, mayBeStored, isRowGone)
-    const wait = () => this.waitUnlessStalled(queued, () => 'pending').then(reportIfPending)
+    const wait = async (): Promise<Settlement> => {
+      // Let the read of the number's row finish first. It may hold the pool's last connection, and the pool would then
+      // look exhausted.
+      await isGone
+      return reportIfPending(await this.waitUnlessStalled(queued, () => 'pending'))
+    }
     return queued.then(reportIfPending).finally(beforeClose(caller, { wait, abandon: () => undefined }))
   }
 

@@ -236,9 +236,18 @@ for (const [engine, server] of [
     const number = await job.play(connection, ['BEGIN', 'draw'])
     const error = await connection.query(typeIn).catch((error: unknown) => error)
     await connection.query('ROLLBACK')
+    // The library's read of the number's row ends only after the first timer of `close` has fired.
+    let endRead!: () => void
+    const mayEnd = new Promise<void>((resolve) => {
+      endRead = resolve
+    })
+    const query = connection.query.bind(connection)
+    connection.query = (...given) => query(...given).finally(() => mayEnd)
     number.settleLater({ committed: false, error })
     connection.release()
-    await job.tranca.close()
+    const closed = job.tranca.close()
+    setTimeout(endRead)
+    await closed
     const next = await startProgram(t, server, database, 1)
     t.equal(await next.post('invoice', ["('#')"]), '2')
   })
