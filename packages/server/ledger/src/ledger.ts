@@ -1,15 +1,7 @@
-import type { Succession } from '@tranca/license-key/internal'
 import { expect } from '@tranca/messages'
-import type { CommandRequest, DutyRequest, ReadRequest, RequestOf, ResultOf } from '@tranca/protocol'
-import type { ActivationRow } from './activation/activation.ts'
-import type { MemoryLimit } from './capacity/namespaces.ts'
-import { type Capacity, capacityOf, type Observed } from './capacity/report.ts'
-import { type Sizes, sizesOf } from './capacity/sizes.ts'
+import type { CommandRequest, DutyRequest } from '@tranca/protocol'
 import { commands } from './commands.ts'
-import type { MayUse } from './contract.ts'
-import { Core, type Loss, type Sink } from './core.ts'
-import type { CredentialsView } from './credential/credentials.ts'
-import { type DatabaseView, troubledDatabases } from './database/reads.ts'
+import { Core, type Sink } from './core.ts'
 import {
   dutyOfInternal,
   type FormerClientCommand,
@@ -20,53 +12,31 @@ import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
 import { UNKNOWN_BODY } from './format1.ts'
 import type { Session, Waiter } from './graph.ts'
-import { grantingOperations, type HardlocksView } from './hardlock/duties.ts'
-import type { HistoryView } from './history/history.ts'
-import type { IncidentsView } from './history/incidents.ts'
+import { grantingOperations } from './hardlock/duties.ts'
 import { BLOCK_SIZE } from './id-map.ts'
 import { checkState } from './invariants.ts'
 import { checkIdle, runStep } from './job/run.ts'
 import { heavyStepMax } from './job/step.ts'
+import { LedgerQueries } from './ledger-queries.ts'
 import { isWork, noteWork } from './license/activity.ts'
-import { shortNamespaces } from './license/blocked.ts'
 import type { Deadline } from './license/deadline.ts'
-import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
-import type { KeyFile } from './license/key-record.ts'
-import { type MetricConflict, metricConflicts } from './license/metric-reports.ts'
-import { usageOf } from './license/reads.ts'
 import { takeOver } from './license/take-over.ts'
-import { namespacesOfLicense } from './license/tenants.ts'
-import type { UsagePart } from './license/usage-part.ts'
 import { defaultLimits, type Limits } from './limits.ts'
-import { contendedLocks, type LockContention, lockContention } from './lock/contention.ts'
 import type { LockDelay } from './lock/lock.ts'
-import type { MemberRow } from './member/tables.ts'
-import { nameOf, namespaceOf } from './names.ts'
 import type { AnswerTo, AnyCommand } from './operation.ts'
-import { beginPreview, type PreviewOptions, type PreviewRun } from './preview/preview.ts'
-import type { LicenseChange } from './preview/types.ts'
-import { reads } from './reads.ts'
-import { isOfCopy, type OtherHistory } from './recovery/copies.ts'
-import { closedNamespaces } from './recovery/hold.ts'
-import { hasProduction, isEntryGap, noteInterruption } from './recovery/interruptions.ts'
-import { type Position, type PositionVerdict, positionOf, verdictOnPosition } from './recovery/lineage.ts'
+import { isEntryGap, noteInterruption } from './recovery/interruptions.ts'
 import { noteHeldDraws } from './recovery/new-counters.ts'
 import { restoreRows } from './restore.ts'
 import { invalid, type Refusal, type Result, refuse } from './result.ts'
 import type { Change, RowEntry } from './rows.ts'
-import type { EmergencyAlarm } from './sequence/emergencies.ts'
-import { type Unfiled, unfiledGaps } from './sequence/filing.ts'
 import type { Reservation } from './sequence/sequence.ts'
 import { closeKeeperIfEmpty } from './session/keepers.ts'
 import { takeOldAnswers } from './session/kept-answers.ts'
 import { renewLease } from './session/leases.ts'
-import { hexOf } from './session/open.ts'
 import { checkOutstanding } from './session/outstanding.ts'
 import type { OwnerLease } from './session/owner-lease.ts'
 import { releaseOwner } from './session/release-owner.ts'
-import { type Counts, State } from './state.ts'
-import { RefusedRequests } from './stops/refused-requests.ts'
-import { type Stop, stopsOf } from './stops/stops.ts'
+import { State } from './state.ts'
 import { resultAtLevel } from './stored-result.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
@@ -106,18 +76,19 @@ export interface LedgerOptions {
  * The replicated state machine. Every member applies the same log entries and gets the same rows, answers and events.
  * The ledger uses no clock, disk or network: each entry carries the time.
  *
- * To apply an entry, call `begin(stamp)`, and then `apply` or `applyDuty` for each of its commands, in order.
+ * To apply an entry, call `begin(stamp)`, and then `apply` or `applyDuty` for each of its commands, in order. The
+ * methods that query the state are inherited from {@link LedgerQueries}.
  */
-export class Ledger {
+export class Ledger extends LedgerQueries {
   readonly #core: Core
   readonly #state: State
-  readonly #refused: RefusedRequests
   #isRepeated = false
 
   constructor({ sink, limits }: LedgerOptions) {
-    this.#core = new Core(sink, { ...defaultLimits, ...limits })
-    this.#state = new State(this.#core, takeOver)
-    this.#refused = new RefusedRequests(this.#state)
+    const state = new State(new Core(sink, { ...defaultLimits, ...limits }), takeOver)
+    super(state)
+    this.#core = state.core
+    this.#state = state
   }
 
   /**
@@ -130,111 +101,6 @@ export class Ledger {
     const ledger = new Ledger(options)
     restoreRows(ledger.#state, rows, options.levelMax)
     return ledger
-  }
-
-  /** The number of events that the ledger has emitted so far. */
-  get revision(): number {
-    return this.#core.revision
-  }
-
-  /** The cluster time in ms: the largest time among the log entries applied so far. */
-  get timeMs(): number {
-    return this.#core.timeMs
-  }
-
-  /**
-   * The leader's wall clock time in the last log entry that carried one. Below feature level 3, it is 0 after an entry
-   * that carried none.
-   */
-  get wallMs(): number {
-    return this.#core.wallMs
-  }
-
-  /** The index of the last log entry for which `begin` was called. */
-  get index(): number {
-    return this.#core.index
-  }
-
-  /** The Raft term of the last `leader.start`, the command with which each new leader begins. */
-  get term(): number {
-    return this.#core.term
-  }
-
-  /**
-   * The id of the cluster's incarnation (its life between two restores). It is '' until the first entry of the first
-   * leader.
-   */
-  get incarnation(): string {
-    return this.#core.incarnation
-  }
-
-  /** The feature level that all members support. */
-  get level(): number {
-    return this.#core.level
-  }
-
-  /**
-   * The description of the log entries that the last restore, or a start from old data, may have lost. Undefined if
-   * neither has happened.
-   */
-  get loss(): Loss | undefined {
-    return this.#core.loss
-  }
-
-  /**
-   * The secret key with which leaders sign marks (records of how far the cluster has come, which clients keep).
-   * Undefined below feature level 6.
-   */
-  get markKey(): string | undefined {
-    return this.#core.lineage?.key
-  }
-
-  /** The current position of this ledger: its incarnation, Raft term and log index. Undefined below feature level 6. */
-  get position(): Position | undefined {
-    return positionOf(this.#core)
-  }
-
-  /**
-   * Compares a log position that a client has seen with this ledger's log. Returns `reached` if the log includes the
-   * position, or `lost` if it does not. Returns `past` if the position is too old to check, such as one from before the
-   * last restore.
-   */
-  verdictOn(position: Position): PositionVerdict {
-    return verdictOnPosition(this.#core, position)
-  }
-
-  /** The most recent periods in which this cluster did not serve, oldest first. Empty below feature level 7. */
-  get interruptions(): OtherHistory['interruptions'] {
-    return this.#core.lineage?.service?.interruptions ?? []
-  }
-
-  /**
-   * Checks a mark (a signed record of a log position) that is not part of this cluster's log. Returns true if the mark
-   * comes from a copy of the cluster that ran in parallel, and so is no sign of data loss.
-   */
-  isOfCopy(mark: OtherHistory, nowMs: number): boolean {
-    return isOfCopy(this.#core, mark, nowMs)
-  }
-
-  get hasProductionSessions(): boolean {
-    return hasProduction(this.#state.sessions.table.values())
-  }
-
-  isProductionSession(session: number): boolean {
-    return this.#state.sessions.table.get(session)?.installation === 'production'
-  }
-
-  /**
-   * The report that the cluster has started from old data and lost log entries, for as long as an administrator must
-   * still act. The administrator must unblock all counters, or accept the loss if there is no counter. Undefined if no
-   * action is needed.
-   */
-  get unresolvedSetBack(): ResultOf<'status'>['status']['setBack'] {
-    const { loss } = this.#core
-    if (loss?.setBack === undefined) return undefined
-    const { counters, held } = this.#state.sequences
-    const isResolved = held === 0 && (counters.size > 0 || loss.accepted.length > 0)
-    return isResolved ? undefined : { atMs: Math.max(0, Math.floor(loss.wallMs)), ...loss.setBack }
   }
 
   /**
@@ -373,35 +239,6 @@ export class Ledger {
     return this.#isRepeated
   }
 
-  /**
-   * Returns whether the session has no connection and `key` is its secret key, or undefined if the session does not
-   * exist. The leader calls this to keep other callers from using the session.
-   */
-  opensSession(session: number, key: Uint8Array): boolean | undefined {
-    const found = this.#state.sessions.table.get(session)
-    return found === undefined ? undefined : found.detached && found.key === hexOf(key)
-  }
-
-  /** Returns true if an open session has this key. */
-  hasSessionKey(key: Uint8Array): boolean {
-    return this.#state.sessions.byKey.has(hexOf(key))
-  }
-
-  /** Returns whether the session was closed, and a background job is still releasing what it held. */
-  isClosing(session: number): boolean {
-    return this.#core.jobs.isClosing(session)
-  }
-
-  /**
-   * Returns the id of the waiting request that has this idempotency key (see {@link Call}), or undefined if no such
-   * request waits.
-   */
-  waitingIdOf(session: number, request: string): number | undefined {
-    const found = this.#state.sessions.table.get(session)
-    const id = found?.requests.get(request)
-    return id !== undefined && found!.waiting.has(id) ? id : undefined
-  }
-
   /** Applies a duty: a command that the leader itself has proposed, such as the expiry of a session. */
   applyDuty<R extends DutyRequest>(request: R): AnswerTo<R> {
     const duty = duties[request.op] as ((state: State, request: DutyRequest) => AnswerTo<R>) | undefined
@@ -425,339 +262,6 @@ export class Ledger {
     const timerMs = timers.nextDeadlineMs()
     if (jobs.queue.length === 0 && this.#state.jobWaits.bySession.size === 0) return timerMs
     return Math.min(Math.max(jobs.dueMs, timeMs + 1), timerMs ?? Number.POSITIVE_INFINITY)
-  }
-
-  /** Answers a read from memory. If the read names no namespace, the session's namespace is used. */
-  query<R extends ReadRequest>(
-    request: R,
-    session?: { readonly namespace: string },
-    wallMs = 0,
-    mayUse: MayUse = () => true,
-  ): AnswerTo<R> {
-    const read = reads[request.op] as (
-      state: State,
-      request: ReadRequest,
-      namespace: string,
-      wallMs: number,
-      mayUse: MayUse,
-    ) => AnswerTo<R>
-    const namespace = ('namespace' in request && request.namespace) || (session?.namespace ?? '')
-    const busy = this.#core.jobs.queue.length > 0 ? checkIdle(this.#state, namespace, request) : undefined
-    return busy ?? read(this.#state, request, namespace, Math.max(wallMs, this.#core.wallMs), mayUse)
-  }
-
-  /** Returns the namespace of a session, or undefined if the session does not exist. */
-  namespaceOf(session: number): string | undefined {
-    return this.#state.sessions.table.get(session)?.namespace
-  }
-
-  /**
-   * Returns the namespaces of the license grant, borrowed unit, named-user unit or site that a request refers to. `''`
-   * means all namespaces.
-   */
-  namespacesOfLicense(request: { readonly op: string }, session: number): readonly string[] {
-    return namespacesOfLicense(this.#state, request, session)
-  }
-
-  /**
-   * Returns the companies for which two namespaces have reported different values of the same license metric (a
-   * business figure that the license limits).
-   */
-  metricConflicts(): MetricConflict[] {
-    return metricConflicts(this.#state.licenses)
-  }
-
-  /**
-   * Begins a preview of which users would lose access through a new license key, new rules or a new share of units for
-   * a site. It changes no state.
-   */
-  preview(change: LicenseChange, options: PreviewOptions): PreviewRun | Refusal {
-    return beginPreview(this.#state, change, options)
-  }
-
-  /** Returns the number of sessions, locks, counters and other objects, for the status and for metrics. */
-  counts(): Counts {
-    return this.#state.counts()
-  }
-
-  /** Returns a report of how much of the members' memory is used, and by which namespaces. */
-  capacity(observed?: Observed): Capacity {
-    return capacityOf(this.#state, observed)
-  }
-
-  /** An estimate of the memory that all rows of the ledger take. */
-  get dataBytes(): number {
-    return this.#core.namespaces.dataBytes
-  }
-
-  /**
-   * Returns the estimated memory use for each kind of data: the total of all namespaces, and the use of each namespace
-   * that has at least `minBytes`.
-   */
-  sizes(minBytes: number): Sizes {
-    return sizesOf(this.#core.namespaces, minBytes)
-  }
-
-  get memoryLimits(): readonly MemoryLimit[] {
-    return this.#core.namespaces.limits
-  }
-
-  /**
-   * The size of the smallest heap among the members, as a leader last recorded it in the ledger. Undefined if none was
-   * recorded.
-   */
-  get heapBytes(): number | undefined {
-    return this.#core.namespaces.budget?.heapBytes
-  }
-
-  /**
-   * Records a command that the leader has refused. Returns whether the result of {@link stops} (the list of work that
-   * is blocked) may have changed.
-   */
-  noteRefusal(session: number, command: CommandRequest, refusal: Refusal): boolean {
-    return this.#refused.note(session, command, refusal)
-  }
-
-  /** Returns the kinds of work that the cluster refuses until a person intervenes. It changes no row. */
-  stops(wallMs: number): Stop[] {
-    return stopsOf(this.#state, this.#refused.lasting(wallMs), wallMs)
-  }
-
-  /** Returns the locks whose oldest holder blocks a waiting request. */
-  contendedLocks(): Iterable<LockContention> {
-    return contendedLocks(this.#state)
-  }
-
-  /** Returns the oldest holder of a lock and the lock's queue, or undefined if the lock has no holder. */
-  lockContention(namespace: string, name: string): LockContention | undefined {
-    return lockContention(this.#state, namespace, name)
-  }
-
-  get hasKey(): boolean {
-    return this.#state.licenses.validity.key !== undefined
-  }
-
-  /**
-   * Returns the record of the signed numbering report that has this digest, or undefined if this cluster stores no such
-   * digest.
-   */
-  attested(
-    digest: string,
-  ):
-    | { readonly name: string; readonly by: string; readonly wallMs: number; readonly isRemoval?: boolean }
-    | undefined {
-    return this.#state.sequences.attested.get(digest)?.rowValue()
-  }
-
-  /**
-   * The wall clock time of the oldest signed report whose digest is still stored. The origin of older reports cannot be
-   * confirmed. Undefined if no digest is stored.
-   */
-  get oldestAttestedMs(): number | undefined {
-    return this.#state.sequences.attested.oldest?.wallMs
-  }
-
-  /**
-   * Returns a summary of the numbering gaps that must be declared to the tax authority and have not been declared yet.
-   */
-  unfiledGaps(wallMs: number): Unfiled {
-    return unfiledGaps(this.#state.sequences, wallMs)
-  }
-
-  /**
-   * Returns the numbering problems that an administrator must resolve after emergency mode, in which clients issue
-   * numbers without the cluster.
-   */
-  emergencyAlarms(): readonly EmergencyAlarm[] {
-    return this.#state.emergencies.alarms()
-  }
-
-  /**
-   * The wall clock time since which the oldest number is in doubt (it may or may not be on a document). Undefined if no
-   * number is in doubt.
-   */
-  get oldestDoubtMs(): number | undefined {
-    return this.#state.sequences.doubts.oldestMs
-  }
-
-  /**
-   * The count of sequence numbers that are no longer offered, because they may already be on a document. If they were
-   * offered, each attempt to use them would fail and block their counters.
-   */
-  get numbersSetAside(): number {
-    return this.#state.sequences.doubts.setAside
-  }
-
-  /**
-   * The count of numbers that are in doubt (possibly on a document), because their database transactions ended early.
-   */
-  get numbersOfLostTransactions(): number {
-    return this.#state.sequences.doubts.ofLostTransactions
-  }
-
-  /**
-   * Yields the gapless sequences that have issued numbers, but have no stored result of a comparison with the ERP's
-   * documents.
-   */
-  *neverReconciled(): Generator<{ namespace: string; name: string }> {
-    const { reconciliations, table } = this.#state.sequences
-    for (const { counters, key, spec } of table.values()) {
-      if (spec.kind !== 'gapless' || counters.size === 0 || reconciliations.lastBelow(key)) continue
-      yield { namespace: namespaceOf(key), name: nameOf(key) }
-    }
-  }
-
-  /**
-   * Returns the namespaces in use in which no new counter may begin, because an administrator has not yet accepted the
-   * last restore for them.
-   */
-  closedNamespaces(): string[] {
-    return closedNamespaces(this.#state)
-  }
-
-  /**
-   * Returns the ERP databases, of all namespaces, that lack confirmed numbers or need an administrator for another
-   * reason.
-   */
-  troubledDatabases(wallMs: number): DatabaseView[] {
-    return troubledDatabases(this.#state, wallMs)
-  }
-
-  /**
-   * The reason why the installed license key failed its integrity check, regardless of the key's validity state. It is
-   * '' if the check did not fail.
-   */
-  get restriction(): string {
-    return this.#state.licenses.validity.restriction
-  }
-
-  /**
-   * True if the license key divides its units among installation types (such as production and test), but does not
-   * assign namespaces to these types. The type that a client states then decides which units it gets.
-   */
-  get trustsClientsInstallation(): boolean {
-    const { catalog, validity } = this.#state.licenses
-    const isDivided = validity.key?.products.some(({ distribution }) => distribution !== undefined)
-    return isDivided === true && !catalog.bindsNamespaces
-  }
-
-  /** The list of client certificates and tokens with their revocations, against which members check their clients. */
-  get credentials(): CredentialsView {
-    return this.#state.credentials
-  }
-
-  /** Returns the serial number of the certificate or token that is recorded for a session, if any. */
-  serialOf(session: number): string | undefined {
-    return this.#state.sessions.table.get(session)?.credential?.serial
-  }
-
-  get history(): HistoryView {
-    return this.#state.history
-  }
-
-  shortNamespaces(wallMs: number): ReadonlySet<string> {
-    return shortNamespaces(this.#state.licenses, wallMs)
-  }
-
-  get incidents(): IncidentsView {
-    return this.#state.incidents
-  }
-
-  /** The stored data about hardlocks (USB or TPM keys), with which members verify each other's hardlocks. */
-  get hardlocks(): HardlocksView {
-    return this.#state.hardlocks
-  }
-
-  /**
-   * The identity of the cluster at the vendor's service. It includes the private key with which the leader signs its
-   * requests to that service.
-   */
-  get identity(): ActivationRow | undefined {
-    return this.#state.activation.identity
-  }
-
-  /** The replacements of the vendor's signing key that the cluster has accepted. */
-  get successions(): readonly Succession[] {
-    return this.#state.licenses.validity.successions
-  }
-
-  /**
-   * Returns the license key in force (its serial number, canonical JSON and signature), and the time by which its
-   * validity is judged. It is called on every timer tick. `hardlockFile` is a newer license key, present if the
-   * hardlocks (USB or TPM keys) that it lists apply instead of those of the key in force.
-   */
-  licenseKey(): { serial: number; body: string; signature: string; nowMs: number; hardlockFile?: KeyFile } {
-    const { validity } = this.#state.licenses
-    const { body = '', signature = '' } = validity.current()?.file ?? {}
-    const hardlockFile = validity.hardlockRecord()?.file
-    return {
-      ...(hardlockFile && { hardlockFile }),
-      serial: validity.key?.serial ?? 0,
-      body,
-      signature,
-      nowMs: validity.exists ? validity.nowMs() : 0,
-    }
-  }
-
-  /** Returns the days in the last three months on which an emergency license key came into force. */
-  emergencyDays(): readonly string[] {
-    return this.#state.licenses.validity.emergencyDays()
-  }
-
-  /**
-   * Returns the report of `license.usage` for one part of the license use: either the part that counts for the
-   * contract, or that of homologation (test) installations.
-   */
-  usageOf(read: RequestOf<'license.usage'>, part: UsagePart): ResultOf<'license.usage'> {
-    return usageOf(this.#state.licenses, { ...read, part })
-  }
-
-  /**
-   * Returns the hourly license use of each product for the 24 hours from `fromMs`, for the vendor's analysis. Only use
-   * that counts for the contract is included.
-   */
-  hourlyUse(fromMs: number): ReadonlyMap<number, HourlyUse> {
-    return hourlyUse(this.#state.licenses, fromMs)
-  }
-
-  /** Returns the members of the cluster with their addresses, sorted by id. */
-  members(): MemberRow[] {
-    return this.#state.members.list()
-  }
-
-  /** The largest id that a member has ever had. */
-  get lastMemberId(): number {
-    return this.#core.memberId
-  }
-
-  /**
-   * Returns when a member was removed, or undefined if the member is still in the cluster or never existed. `wallMs` is
-   * 0 if the time is not stored.
-   */
-  removedMember(id: number): { readonly wallMs: number } | undefined {
-    return this.#state.members.removed(id)
-  }
-
-  /** Yields the id, generation and TTL of each session that can expire. A new leader needs them to track expiries. */
-  *liveSessions(): Generator<LiveSession> {
-    for (const { id, isKeeper } of this.#state.sessions.table.values())
-      if (!isKeeper) yield this.liveSession(id)!
-  }
-
-  /**
-   * Returns the data that the leader needs to track the expiry of one session, or undefined if the session has ended.
-   */
-  liveSession(id: number): LiveSession | undefined {
-    const session = this.#state.sessions.table.get(id)
-    if (session === undefined) return undefined
-    const { generation, ttlMs, detached, livesUntilMs } = session
-    const minLifeMs = livesUntilMs - this.#core.timeMs
-    return { session: id, generation, ttlMs, detached, ...(minLifeMs > 0 && { minLifeMs }) }
-  }
-
-  /** True if at least one user with the role `admin` can sign in with a password that the cluster stores. */
-  get hasAdminUser(): boolean {
-    return [...this.#state.users.table.values()].some(({ role }) => role === 'admin')
   }
 
   /**
@@ -847,12 +351,4 @@ export class Ledger {
 function unknownOperation({ op }: { readonly op: string }): Refusal {
   if (Object.hasOwn(commands, op)) return invalid('session', op, expect('ownSession'))
   return invalid('op', op, expect('knownOperation'))
-}
-
-interface LiveSession {
-  session: number
-  generation: number
-  ttlMs: number
-  detached: boolean
-  minLifeMs?: number
 }
