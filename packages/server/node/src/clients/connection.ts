@@ -3,50 +3,33 @@ import {
   type AdminRequest,
   type Cause,
   type DecodedRequest,
-  decodeRequest,
-  encodeEvent,
-  encodeFirstReleaseOk,
-  encodeOk,
-  encodePong,
-  encodeRefused,
-  FrameReader,
   type LocalRequest,
   type OperationName,
   operations,
-  ProtocolError,
   type ReadRequest,
   type RequestOf,
-  type ServerEventInput,
-  Writer,
   limits as wireLimits,
   withAcks,
 } from '@tranca/protocol'
-import { encodeMark } from '@tranca/protocol/internal'
-import type { Cancel, Clock } from '../environment/clock.ts'
-import { limits } from '../limits.ts'
-import type { Relay } from '../relay/relay.ts'
+import type { Clock } from '../environment/clock.ts'
 import type { ClientStream } from '../relay/relayed-stream.ts'
 import { openCall } from '../replica/opened-call.ts'
 import type { ClientProposal } from '../replica/replica.ts'
 import type { Access, Principal } from '../security/access.ts'
-import { type Forbidden, forbiddenIn, type Ownerships } from '../security/forbidden.ts'
-import { ALL, type Restriction } from '../security/rights.ts'
-import { missingRole } from '../security/roles.ts'
+import type { Forbidden, Ownerships } from '../security/forbidden.ts'
+import type { Restriction } from '../security/rights.ts'
 import { bindSessionKey, boundKey, withoutKey } from '../security/session-key.ts'
 import { visible } from '../security/visible.ts'
 import { type Vouched, viaOf } from '../security/vouched.ts'
-import type { Share, Turns, Worker } from './turns.ts'
-import type { PartialFrames } from './unfinished.ts'
-import type { WatchHandle } from './watch-hub.ts'
+import { FramedConnection, type FrameHost } from './framed-connection.ts'
+import { forbid, forbiddenFor } from './request-rights.ts'
 
 /**
  * The functions that a client connection needs from the hub that manages all connections. The connection passes each
  * request to the hub, the hub handles the request, and the connection writes the response.
  */
-export interface ConnectionHost {
+export interface ConnectionHost extends FrameHost {
   readonly access: Pick<Access, 'rights'>
-  readonly turns: Turns<Connection>
-  readonly unfinished: PartialFrames<Connection>
   /** Returns the callbacks that receive the outcome of each command that this connection proposes. */
   originOf(connection: Connection): ClientProposal['origin']
   command(connection: Connection, proposal: ClientProposal): void
@@ -66,21 +49,6 @@ export interface ConnectionHost {
    * the starting node does not yet take part in the cluster.
    */
   ownerships(): Ownerships | undefined
-  /** Called when bytes arrive on a connection. Any traffic keeps the connection's session alive. */
-  heard(connection: Connection): void
-  /** Asks the hub to send the connection's buffered output at the end of this turn of the event loop. */
-  wantsFlush(connection: Connection): void
-  /**
-   * Reports a bug that occurred while a request was read, executed or answered. The bug ends one request or one
-   * connection, never the process.
-   */
-  defect(error: unknown, where: string): void
-  /**
-   * Called when the connection has processed all requests that it had received, so that reading from its socket may
-   * resume.
-   */
-  worked(connection: Connection): void
-  closed(connection: Connection): void
 }
 
 /** The largest size in bytes of one acknowledged request id, encoded as MessagePack. */
@@ -89,14 +57,10 @@ const ACK_SIZE_MAX = 9
 type SessionRequest = RequestOf<'session.open' | 'session.resume'>
 
 /**
- * One client connection. It decodes request frames, and sends responses and events with one write for each turn of the
- * event loop.
+ * One client connection. It stores the client's identity and session, and passes each permitted request to the hub.
+ * The base class reads and writes the frames.
  */
-export class Connection implements Worker {
-  /**
-   * True if the client is the library of the product's first release, which expects some responses in an older format.
-   */
-  isOfFirstRelease = false
+export class Connection extends FramedConnection {
   /**
    * True if the client stores marks (signed records of how far the cluster has come), so that the node sends them with
    * responses.
@@ -109,8 +73,6 @@ export class Connection implements Worker {
    * cluster.
    */
   isFromCopy = false
-  readonly stream: ClientStream
-  #markSent: Uint8Array | undefined
   #session = 0
   #generation = 0
   /**
@@ -131,13 +93,6 @@ export class Connection implements Worker {
   #heldAcks: number[] = []
   #namespace = ''
   #principal: Principal | undefined
-  /**
-   * The relay that forwards all frames of this client to the leader, which answers instead of this node. Undefined if
-   * the connection is not relayed.
-   */
-  #relay: Relay | undefined
-  /** True if the client's credentials were refused. Further input from the client is ignored. */
-  #isDenied = false
   #who = ''
   #vouched: Vouched | undefined
   #software = ''
@@ -152,44 +107,15 @@ export class Connection implements Worker {
    * administrative request.
    */
   #isLeaderChangePending = false
-  /**
-   * The number of this connection's reads that have no response yet. At the limit, further requests wait until a read
-   * finishes.
-   */
-  #readsPending = 0
-  /** True while received requests wait to be processed. Reading from the socket is paused during that time. */
-  #isBehind = false
-  readonly #watches = new Map<number, WatchHandle>()
-  /** True while watch events wait because the connection's send buffer is full. */
-  #holdsEvents = false
-  #lastWatch = 0
-  readonly #clock: Pick<Clock, 'after' | 'endOfTurn'>
-  readonly #cancelDeadline: Cancel
-  #isClosed = false
   /** The operation names of the session's commands that wait in the ledger (for a lock, for example), by request id. */
   readonly #waiting = new Map<number, OperationName>()
   readonly #host: ConnectionHost
   readonly #origin: ClientProposal['origin']
-  readonly #frames = new FrameReader({ frameSizeMax: limits.helloSizeMax })
-  readonly #writer = new Writer()
-  #flushWanted = false
-  /** The nonce of the latest ping that has not been answered yet. Earlier pings need no pong. */
-  #pongDue: number | undefined
 
   constructor(stream: ClientStream, host: ConnectionHost, clock: Pick<Clock, 'after' | 'endOfTurn'>) {
-    this.stream = stream
-    this.#clock = clock
+    super(stream, host, clock)
     this.#host = host
     this.#origin = host.originOf(this)
-    this.#cancelDeadline = clock.after(limits.helloTimeoutMs, () => {
-      if (this.#principal === undefined) this.close()
-    })
-    stream.onData = (chunk) => this.#receive(chunk)
-    stream.onClose = () => this.#onClose()
-    stream.onDrain = () => {
-      this.#relay?.clientDrained()
-      this.flush()
-    }
   }
 
   /** The id of the session that is bound to this connection, or 0 if none is. */
@@ -252,16 +178,12 @@ export class Connection implements Worker {
     return this.isAdmin || this.#principal?.installation !== undefined
   }
 
-  get isClosed(): boolean {
-    return this.#isClosed
-  }
-
   /**
    * True for a standby connection: the client has sent only `hello`, and keeps the connection open in case this node
    * becomes the leader.
    */
   get standsBy(): boolean {
-    return this.#principal !== undefined && !this.#hasSentRequest && this.#relay === undefined
+    return this.#principal !== undefined && !this.#hasSentRequest && !this.isRelayed
   }
 
   /**
@@ -274,27 +196,7 @@ export class Connection implements Worker {
     this.#vouched = vouched
     const from = vouched?.from ?? this.stream.remote
     this.#who = formatActor({ who: principal.name, program: client, from, via: vouched?.via })
-    this.#cancelDeadline()
-    this.#frames.frameSizeMax = wireLimits.frameSizeMax
-  }
-
-  /**
-   * Sets the relay through which the leader answers this client. Pass undefined if the leader could not be reached, so
-   * that this node answers.
-   */
-  relayBy(relay: Relay | undefined): void {
-    this.#relay = relay
-  }
-
-  /**
-   * Resumes the processing of waiting requests. Called when the relay to the leader has space in its send buffer again.
-   */
-  relayDrained(): void {
-    if (this.#isBehind && !this.#isClosed) this.#host.turns.later(this)
-  }
-
-  deny(): void {
-    this.#isDenied = true
+    this.liftHelloLimits()
   }
 
   /** Binds this connection to a session, so that the following commands belong to that session. */
@@ -352,31 +254,6 @@ export class Connection implements Worker {
     return !this.#isLeaderChangePending
   }
 
-  /** Returns the id for a new watch, or undefined if the connection has reached its limit of watches. */
-  nextWatch(): number | undefined {
-    return this.#watches.size < limits.watchesPerConnectionMax ? ++this.#lastWatch : undefined
-  }
-
-  watches(watch: number, started: WatchHandle): void {
-    this.#watches.set(watch, started)
-  }
-
-  /**
-   * Returns true if the send buffer has space for more watch events. If the buffer is full, also records that the
-   * connection's paused watches must be resumed after the next write.
-   */
-  hasRoom(): boolean {
-    const hasRoom = this.#writer.size < limits.clientSocketSizeMax
-    this.#holdsEvents ||= !hasRoom
-    return hasRoom
-  }
-
-  /** Stops a watch. Returns false if the connection has no watch with this id. */
-  endWatch(watch: number): boolean {
-    this.#watches.get(watch)?.stop()
-    return this.#watches.delete(watch)
-  }
-
   /**
    * Stores acknowledgments of responses until the next command can carry them into the Raft log. Used when the request
    * that brought them is not written to the log. They are dropped if more would be stored than a session can have
@@ -418,219 +295,20 @@ export class Connection implements Worker {
     )
   }
 
-  answer(name: OperationName, id: number, whole: object): void {
-    if (this.#isClosed) return
-    try {
-      const value = this.visible(whole, name)
-      // Encode the response in the format of the client's release. The cast in the `else` branch is safe, because the
-      // ledger's result for each operation has the shape that the protocol's schema describes.
-      if (this.isOfFirstRelease) encodeFirstReleaseOk(this.#writer, name, id, value)
-      else encodeOk(this.#writer, name, id, value as never)
-    } catch (error) {
-      this.#host.defect(error, `answer of ${name}`)
-      encodeRefused(this.#writer, id, 'internal')
-    }
-    this.#wantFlush()
-  }
-
-  refuse(id: number, cause: Cause, detail: object = {}): void {
-    if (this.#isClosed) return
+  /** Sends a refusal. After a refused `session.open` or `session.resume`, the client may ask for another session. */
+  override refuse(id: number, cause: Cause, detail?: object): void {
     if (id === this.#binding?.id && this.#session === 0) this.#binding = undefined
-    try {
-      encodeRefused(this.#writer, id, cause, this.visible(detail))
-    } catch (error) {
-      // The detail of the refusal could not be encoded. Report the bug and send only the cause, which is enough for the
-      // client to know the outcome of the request.
-      this.#host.defect(error, `detail of ${cause}`)
-      encodeRefused(this.#writer, id, cause)
-    }
-    this.#wantFlush()
-  }
-
-  event(event: ServerEventInput): void {
-    if (this.#isClosed || this.#relay) return
-    try {
-      encodeEvent(this.#writer, event)
-    } catch (error) {
-      this.#host.defect(error, `event ${event.event}`)
-      // The event could not be encoded, and without the event the client's state would be wrong. Close the connection,
-      // so that the client reconnects and asks again. For a watch event, end only the watch.
-      if (event.event !== 'watch') return this.close()
-      this.#endWatch(event.watch, event.change.revision)
-    }
-    this.#wantFlush()
-  }
-
-  /**
-   * Buffers a mark (the signed record of how far the cluster has come), so that it is sent in one write with the next
-   * response. Skips a mark that equals the last one sent.
-   */
-  sendMark(mark: Uint8Array | undefined): void {
-    if (mark === undefined || mark === this.#markSent || this.#isClosed || this.#relay) return
-    this.#markSent = mark
-    encodeMark(this.#writer, mark)
-  }
-
-  /**
-   * Ends a watch because its event at `revision` cannot be encoded, and skipping the event would leave a gap. The
-   * client is notified that a new watch must begin after that event, which would otherwise fail again.
-   */
-  #endWatch(watch: number, revision: number): void {
-    this.endWatch(watch)
-    encodeEvent(this.#writer, { event: 'watchLost', watch, reason: 'internal', oldest: revision + 1 })
-  }
-
-  /** Resumes reading from the socket, unless received requests still wait to be processed. */
-  goOn(): void {
-    if (!this.#isBehind) this.stream.resume()
-  }
-
-  /**
-   * Writes the buffered responses and events to the socket, unless the socket still has too many unsent bytes. A client
-   * that falls too far behind in reading is disconnected; its session can be resumed.
-   */
-  flush(): void {
-    this.#flushWanted = false
-    if (this.#isClosed || this.stream.backlog > limits.clientSocketSizeMax) return
-    this.#write()
-    if (this.stream.backlog > limits.clientBacklogSizeMax) return this.close()
-    if (!this.#holdsEvents) return
-    this.#holdsEvents = false
-    this.#clock.endOfTurn(() => {
-      for (const { goOn } of this.#watches.values()) goOn()
-    })
-  }
-
-  /** Writes the buffered responses and events, and closes the connection. */
-  close(): void {
-    if (this.#isClosed) return
-    this.#write()
-    this.stream.close()
-    this.#onClose()
-  }
-
-  #write(): void {
-    if (this.#pongDue !== undefined) encodePong(this.#writer, this.#pongDue)
-    this.#pongDue = undefined
-    if (this.#writer.size > 0) this.stream.write(this.#writer.take())
-  }
-
-  #cutOff(): void {
-    this.#writer.take()
-    this.stream.close()
-    this.#onClose()
-  }
-
-  #onClose(): void {
-    if (this.#isClosed) return
-    this.#isClosed = true
-    this.#cancelDeadline()
-    for (const { stop } of this.#watches.values()) stop()
-    this.#watches.clear()
-    this.#relay?.close()
-    this.#host.closed(this)
-  }
-
-  #wantFlush(): void {
-    // Disconnect the client if its buffered responses exceed the limit that also applies to slow readers. A few small
-    // requests can produce very large responses within one turn of the event loop.
-    if (this.#writer.size > limits.clientBacklogSizeMax) return this.#cutOff()
-    if (this.#flushWanted) return
-    this.#flushWanted = true
-    this.#host.wantsFlush(this)
-  }
-
-  #receive(chunk: Buffer): void {
-    if (this.#isDenied) return
-    this.#host.heard(this)
-    try {
-      this.#frames.feed(chunk)
-    } catch (error) {
-      return this.#closeOnError(error)
-    }
-    if (this.#isBehind || this.#host.turns.arrived(this) || this.#isClosed) return
-    this.#isBehind = true
-    this.stream.pause()
-  }
-
-  /**
-   * Processes the received requests in order of arrival, until this connection's share of the current turn of the event
-   * loop is used up.
-   */
-  work(share: Share): void {
-    let isFurther = false
-    try {
-      for (;;) {
-        if (this.#isClosed || this.#isDenied) return
-        // Pause while too many reads are pending or the relay to the leader is full. Processing is scheduled again when
-        // a read finishes or the relay drains.
-        if (this.#readsPending >= limits.connectionReadsMax || this.#relay?.isFull) return this.#fallBehind()
-        if (!share.mayGoOn()) return this.#host.turns.later(this)
-        const body = this.#frames.next()
-        if (body === undefined) break
-        isFurther = true
-        this.#request(body)
-      }
-    } catch (error) {
-      return this.#closeOnError(error)
-    }
-    this.#host.unfinished.note(this, { size: this.#frames.pendingSize, isAnother: isFurther })
-    if (!this.#isBehind || this.#isClosed) return
-    this.#isBehind = false
-    this.#host.worked(this)
-  }
-
-  #fallBehind(): void {
-    if (this.#isBehind) return
-    this.#isBehind = true
-    this.stream.pause()
-  }
-
-  readBegan(): void {
-    this.#readsPending++
-  }
-
-  readEnded(): void {
-    if (this.#readsPending-- === limits.connectionReadsMax && !this.#isClosed) this.#host.turns.later(this)
-  }
-
-  #closeOnError(error: unknown): void {
-    if (error instanceof ProtocolError) {
-      this.refuse(0, 'malformed', error.detail ?? { field: 'frame', value: '', expected: error.message })
-    } else {
-      this.#host.defect(error, 'request')
-      this.refuse(0, 'internal')
-    }
-    this.close()
-  }
-
-  #request(body: Buffer): void {
-    if (this.#relay) return this.#relay.carry(body)
-    const request = decodeRequest(body)
-    switch (request.kind) {
-      case 'ping':
-        this.#pongDue = request.nonce
-        return this.#wantFlush()
-      case 'pong':
-        return
-      case 'unreadable':
-        this.#noteRequestId(request.id)
-        this.refuse(request.id, request.cause, request.detail)
-        if (request.id === 0) this.close()
-        return
-      default:
-        return this.#admit(request, body)
-    }
+    super.refuse(id, cause, detail)
   }
 
   /**
    * Validates a request, checks it against the client's role and rights, and dispatches it. Every request passes this
    * one access check.
    */
-  #admit(request: DecodedRequest, body: Buffer): void {
+  protected admit(request: DecodedRequest, body: Buffer): void {
     const { acks, id, operation } = request
     const unseen = this.#firstInvalidAck(acks)
-    this.#noteRequestId(id)
+    this.noteRequestId(id)
     if (this.#principal === undefined && operation.op !== 'hello') {
       this.refuse(id, 'helloFirst')
       return this.close()
@@ -640,51 +318,17 @@ export class Connection implements Worker {
       const detail = { field: 'acks', value: unseen, ...expecting(expect('earlierIds')) }
       return this.refuse(id, 'malformed', detail)
     }
-    const forbidden = this.#forbiddenIn(operation)
+    const forbidden = forbiddenFor(this, this.#host, operation)
     if (forbidden === undefined) return this.#dispatch(request, body)
     this.holdAcks(acks)
-    this.#forbid(id, operation.op, forbidden)
-  }
-
-  /**
-   * Refuses a request because the client lacks the required role or rights, and reports the refusal to the audit trail.
-   */
-  #forbid(id: number, op: OperationName, forbidden: Forbidden): void {
-    const { role } = this.#principal!
-    this.refuse(id, 'denied', {
-      role,
-      needs: role,
-      ...forbidden,
-      ...('isHidden' in forbidden && { namespace: ALL }),
-    })
-    this.#host.forbade(this, op, forbidden)
-  }
-
-  /**
-   * Returns the reason why the client's role or rights forbid an operation, or undefined if the operation is allowed.
-   *
-   * @param session the target session, if the operation is the command inside a `session.call`
-   */
-  #forbiddenIn(operation: DecodedRequest['operation'], session?: number): Forbidden | undefined {
-    const needs = this.#principal && missingRole(this.#principal.role, operation.op)
-    if (needs !== undefined) return { needs }
-    const { restriction } = this
-    if (restriction === undefined) return undefined
-    const ledger = this.#host.ownerships()
-    if (session === undefined) return forbiddenIn(operation, restriction, this, ledger)
-    const namespace = ledger?.namespaceOf(session)
-    // An unknown session has no namespace to check. Skipping the check is safe, because a call for an unknown session
-    // is refused later, before it is proposed.
-    return namespace === undefined
-      ? undefined
-      : forbiddenIn(operation, restriction, { session, namespace }, ledger)
+    forbid(this, this.#host, id, operation.op, forbidden)
   }
 
   /**
    * Records that a request id was received, so that the client may acknowledge the response to it from now on. Refused
    * requests count too, because a refusal is also a response.
    */
-  #noteRequestId(id: number): void {
+  protected noteRequestId(id: number): void {
     if (id > this.#idMax) this.#idMax = id
   }
 
@@ -768,8 +412,8 @@ export class Connection implements Worker {
     if (!('call' in opened)) return this.refuse(id, 'invalid', opened)
     const { name, role } = this.#principal!
     // Check the client's role and rights also for the command inside the `session.call`.
-    const forbidden = this.#forbiddenIn(opened.operation, request.session)
-    if (forbidden !== undefined) return this.#forbid(id, opened.operation.op, forbidden)
+    const forbidden = forbiddenFor(this, this.#host, opened.operation, request.session)
+    if (forbidden !== undefined) return forbid(this, this.#host, id, opened.operation.op, forbidden)
     this.#host.call(this, boundKey(request.key, { name, role }), {
       kind: 'client',
       session: request.session,

@@ -509,7 +509,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'answer-that-cannot-be-written',
     bug: 'an answer that does not fit its schema ends the process',
-    file: `${src}/clients/connection.ts`,
+    file: `${src}/clients/framed-connection.ts`,
     find: "      encodeRefused(this.#writer, id, 'internal')\n",
     replace: '      throw error\n',
     catchers: ['table:node/defects'],
@@ -525,8 +525,8 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'refused-id-unheard',
     bug: 'after a request that cannot be read, each one that acknowledges its answer is refused',
-    file: `${src}/clients/connection.ts`,
-    find: '        this.#noteRequestId(request.id)\n',
+    file: `${src}/clients/framed-connection.ts`,
+    find: '        this.noteRequestId(request.id)\n',
     replace: '',
     catchers: ['table:node/client-rules'],
   },
@@ -541,7 +541,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'watch-with-a-hole',
     bug: 'a change that cannot be written is left out of a watch in silence',
-    file: `${src}/clients/connection.ts`,
+    file: `${src}/clients/framed-connection.ts`,
     find: '      this.#endWatch(event.watch, event.change.revision)\n',
     replace: '',
     catchers: ['table:node/defects'],

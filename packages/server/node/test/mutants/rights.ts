@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
     id: 'call-passes-rights',
     bug: 'a session without a connection may take what its client may not',
     file: 'packages/server/node/src/clients/connection.ts',
-    find: 'if (forbidden !== undefined) return this.#forbid(id, opened.operation.op, forbidden)',
+    find: 'if (forbidden !== undefined) return forbid(this, this.#host, id, opened.operation.op, forbidden)',
     replace: '',
     catchers: ['table:node/rights'],
   },
