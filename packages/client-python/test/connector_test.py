@@ -19,9 +19,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 import tranca
 from tranca import aio
+from tranca._gateway import GatewaySession
+from tranca._holdings import Holding
 from tranca._line import OK, REFUSED, Line
 from tranca._loop_wait import wait_in_loop
+from tranca._outage import OutageDetector
 from tranca._session import Session
+from tranca._steps import BLOCKING, Future
 
 ADDRESSES = os.environ["TRANCA_ADDRESSES"]
 PRODUCT = int(os.environ["TRANCA_PRODUCT"])
@@ -95,6 +99,40 @@ class Outage(Case):
         await wait_in_loop(session.outage._awaited[0], PATIENCE_S)
         self.assertTrue((await connector.owner("caio").lock("a", wait_ms=0)).is_held)
         self.assertIs(connector._link().sessions.current()._session, session)
+
+    def test_a_pause_of_the_process_with_an_unread_answer_is_no_outage(self) -> None:
+        with mock.patch("tranca._outage.time") as clock:
+            clock.monotonic.return_value = 0.0
+            outage = OutageDetector(5.0, Future(), None)
+            outage.maybe_probe(Future)
+            clock.monotonic.return_value += 10
+            while not outage.is_down:
+                clock.monotonic.return_value += 0.5
+            self.assertEqual(clock.monotonic(), 15, "the whole patience passes after the pause")
+            clock.monotonic.return_value += 10
+            self.assertTrue(outage.is_down, "a known outage lasts without checks")
+
+    def test_an_outage_ends_the_wait_for_a_lease_but_not_the_request_for_its_duration(self) -> None:
+        connector = self.blocking(fail_fast=True)
+        session, lease = connector.client()._session, connector.lock_lease("a")
+        unanswered = mock.Mock(operation="session.call", is_done=False)
+        with mock.patch.object(session, "send_detached", return_value=unanswered):
+            waiting = lease._ask(1, "lock.acquire", {"owner": "lease", "locks": [{"name": "a"}]})
+            prolonging = lease._ask(1, "lock.lease", lease._terms(HOUR_MS))
+            self.assertEqual([next(waiting)[0], next(prolonging)[0]], [unanswered, unanswered])
+            with mock.patch.object(OutageDetector, "is_down", True):
+                self.assertRaises(tranca.Unreachable, next, waiting)
+                self.assertIs(next(prolonging)[0], unanswered)
+
+    def test_a_license_of_the_gateway_that_arrives_while_the_connector_closes_is_lost(self) -> None:
+        def answer(method: str, *_: Any) -> tuple[dict[str, Any], bool]:
+            if method == "POST":
+                session.close()
+            return {"grant": 1}, True
+
+        session, holding = GatewaySession(mock.Mock(call=answer), "name"), Holding()
+        BLOCKING.run(session.ask("license.checkout", {"owner": "ana"}, None, holding))
+        self.assertEqual(holding.end.result, "closed")
 
 
 class DrawByName(Case):

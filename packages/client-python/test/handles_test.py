@@ -6,7 +6,10 @@ import asyncio
 import os
 import secrets
 import sys
+import threading
 import unittest
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 from unittest import mock
 
@@ -14,6 +17,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 import tranca
 from tranca import aio
+from tranca._holdings import Holding
 
 ADDRESSES = os.environ["TRANCA_ADDRESSES"]
 HOUR_MS = 3_600_000
@@ -64,6 +68,54 @@ class Handles(unittest.IsolatedAsyncioTestCase):
         except tranca.Refused as refusal:
             return str(refusal.code)
         return "ok"
+
+    @contextmanager
+    def in_one_batch(self) -> Iterator[None]:
+        """Blocks the session's thread, so that it sends all requests of the block before it reads an answer."""
+        is_blocked, may_go_on = threading.Event(), threading.Event()
+        self.client._session._post(lambda: (is_blocked.set(), may_go_on.wait()))
+        is_blocked.wait()
+        try:
+            yield
+        finally:
+            may_go_on.set()
+
+    async def start(self, *calls: Any) -> list[Any]:
+        """Returns a task for each call, once each has passed its request to the session."""
+        tasks = [asyncio.ensure_future(call) for call in calls]
+        await asyncio.sleep(0)
+        return tasks
+
+    async def test_permits_and_codes_that_cross_the_release_of_their_owner_arrive_lost(self) -> None:
+        reasons = []
+
+        def send(operation: str, **fields: Any) -> None:
+            holding = Holding()
+            answer = self.client._session.send(operation, {"owner": "ana", **fields}, holding)
+            answer.listen(lambda: reasons.append(holding.end.result))
+
+        with self.in_one_batch():
+            send("semaphore.acquire", name="printer", permits=1, total=1)
+            send("code.reserve", code="a")
+            calls = await self.start(self.ana.release(), self.ana.permits("printer", total=1))
+        _, later = await asyncio.gather(*calls)
+        self.assertEqual((reasons, later.is_held), (["ownerReleased", "ownerReleased"], True))
+
+    async def test_a_release_after_that_of_the_owner_does_not_give_back_later_permits(self) -> None:
+        earlier = await self.ana.permits("printer", total=1)
+        with self.in_one_batch():
+            calls = await self.start(self.ana.release(), self.ana.permits("printer", total=1), earlier.release())
+        *_, error = await asyncio.gather(*calls, return_exceptions=True)
+        self.assertEqual(await self.code_of(self.eva.permits("printer", wait_ms=0, total=1)), "noPermits")
+        self.assertEqual(error.code, "notHolder")
+
+    async def test_a_canceled_call_that_crosses_the_release_of_its_owner_does_not_give_back_later_permits(self) -> None:
+        with self.in_one_batch():
+            canceled = self.client._session.send("semaphore.acquire", {"owner": "ana", "name": "printer", "total": 1}, Holding())
+            canceled.abandoned = True
+            calls = await self.start(self.ana.release(), self.ana.permits("printer", total=1))
+        await asyncio.gather(*calls)
+        self.assertEqual(await self.code_of(self.eva.permits("printer", wait_ms=0, total=1)), "noPermits")
 
     async def test_a_lease_is_awaited(self) -> None:
         lease = self.client.lock_lease("a")

@@ -93,6 +93,8 @@ class Session:
         # When the lost session, which this connection has resumed, is closed.
         self._farewell_at = None
         self._table = {}
+        # For each owner, the latest `owner.release` that has no answer yet.
+        self._owner_releases = {}
         self._unsent = []
         self._last_id = 0
         self._acks = []
@@ -488,6 +490,10 @@ class Session:
             if self._passes_code_on(pending.fields):
                 pending.settle({"released": True})
                 return
+        if pending.operation == "semaphore.release" and pending.holding is not None and not pending.holding.keys:
+            # The permits were lost after the call began, so this request could only give back later permits.
+            pending.settle(error=Refused(pending.operation, "notHolder", {"reason": "unknown"}))
+            return
         if pending.form in (ALONE, CHAIN) or (pending.form == REENTRANT and self._turns.obstacle(pending)):
             self._turns.add(pending)
             return
@@ -526,6 +532,8 @@ class Session:
         pending.identity = self._last_id
         self._table[pending.identity] = pending
         self._unsent.append(pending.identity)
+        if pending.operation == "owner.release":
+            self._owner_releases[pending.fields.get("owner")] = pending
 
     def _abandon(self, pending: Pending) -> None:
         """The caller has gone. A request that was sent stays, so that what it grants can be given back."""
@@ -804,6 +812,9 @@ class Session:
         elif not self._codes.has(pending.fields["owner"], pending.fields["code"]):
             pending.undo = [("code.release", pending.fields)]
         self._codes.learn(pending.operation, pending.fields)
+        later_release = self._later_owner_release(pending)
+        if later_release is not None:
+            pending.undo = []
         if pending.abandoned:
             self._undo(pending)
         elif pending.form is not None and (shared := self._shared(pending, result.get("counts", ()))):
@@ -814,6 +825,8 @@ class Session:
             self._holdings.grant(pending.holding, pending.operation, pending.fields, result, pending.first_sent)
             if pending.changes != self._holdings.changes:
                 self._holdings.doubt(pending.holding.keys)
+            if later_release is not None:
+                self._note_release(later_release)
         elif pending.operation == "owner.release":
             # Grants may have come since it was sent.
             self._note_release(pending)
@@ -823,6 +836,14 @@ class Session:
             pending.on_answer(result)
         self._turns.remove(pending)
         pending.settle(result)
+
+    def _later_owner_release(self, pending: Pending) -> Optional[Pending]:
+        """Returns the unanswered `owner.release` that was sent after this request for permits or a code, and so ends its grant.
+        The release of permits or a code names no token, so it could give back a later grant."""
+        if pending.operation not in ("semaphore.acquire", "code.reserve"):
+            return None
+        release = self._owner_releases.get(pending.fields["owner"])
+        return release if release is not None and release.identity > pending.identity else None
 
     def _shared(self, pending: Pending, counts: "list[int]") -> "list[Key]":
         """The names of a grant under which two tasks would work that must not."""
@@ -864,6 +885,8 @@ class Session:
             self._acks.append(identity)
         if pending is not None and pending.operation == "session.get":
             self._is_proof_asked = False
+        if pending is not None and pending.operation == "owner.release" and self._owner_releases.get(pending.fields.get("owner")) is pending:
+            del self._owner_releases[pending.fields.get("owner")]
         self._takeovers = self._failures = 0
         return pending
 
