@@ -5,14 +5,19 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.function.ThrowingRunnable;
@@ -95,8 +100,12 @@ public final class ConnectorTest {
       while (!fast.isConnected()) Thread.yield();
       Lock held = fast.owner("ana").lock("busy");
       assertEquals("timeout", codeOf(() -> fast.owner("bia").lock(Duration.ofMillis(4200), "busy")));
+      CompletableFuture<String> ofLease = new CompletableFuture<>();
+      Threads.start("test", () -> ofLease.complete(codeOf(() -> fast.lockLease("busy").acquire(HOUR, HOUR))));
+      while (((List<?>) fast.request("lock.get", Map.of("name", "busy")).get("queue")).isEmpty()) Thread.yield();
       signalMember("-STOP");
       try {
+        assertEquals("unreachable", ofLease.get());
         assertEquals("unreachable", codeOf(() -> fast.withLock("left", lock -> null)));
         assertTrue(isDown(fast));
       } finally {
@@ -105,6 +114,48 @@ public final class ConnectorTest {
       while (isDown(fast)) Thread.yield();
       assertTrue(held.isHeld());
       assertTrue(fast.withLock("left", LockView::isHeld));
+    }
+  }
+
+  @Test
+  public void anOutageDoesNotEndTheRequestForTheDurationOfALease() {
+    Map<String, Object> to = Map.of("session", 1, "key", new byte[16], "request", new byte[16]);
+    Pending lease = new Pending("lock.lease", Map.of("owner", "lease", "names", List.of("a"), "durationMs", HOUR.toMillis()));
+    assertFalse(OutageDetector.mayLeave(lease.carriedTo(to)));
+    assertTrue(OutageDetector.mayLeave(new Pending("session.close", Map.of()).carriedTo(to)));
+  }
+
+  @Test
+  public void aPauseOfTheProcessWithAnUnreadAnswerIsNoOutage() {
+    AtomicLong nowMs = new AtomicLong();
+    OutageDetector outage =
+        new OutageDetector(() -> TimeUnit.MILLISECONDS.toNanos(nowMs.get()), TimeUnit.SECONDS.toNanos(5), new CompletableFuture<>(), null);
+    outage.maybeProbe(1, unanswered -> {});
+    nowMs.addAndGet(10_000);
+    while (!outage.isDown()) nowMs.addAndGet(500);
+    assertEquals("the whole patience passes after the pause", 15_000, nowMs.get());
+    nowMs.addAndGet(10_000);
+    assertTrue("a known outage lasts without checks", outage.isDown());
+  }
+
+  @Test
+  public void aLicenseOfTheGatewayThatArrivesWhileTheConnectorClosesIsLost() throws Exception {
+    HttpServer gateway = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    String url = "http://127.0.0.1:" + gateway.getAddress().getPort();
+    GatewaySession session = new GatewaySession(new GatewayEndpoint(url, new DialOptions("test", null, null, null)), "name");
+    gateway.createContext("/v1/ops/license.checkout", exchange -> {
+      session.close();
+      byte[] body = Json.write(Map.of("grant", 1, "product", 4000, "status", "inUse")).getBytes("UTF-8");
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+      exchange.close();
+    });
+    gateway.setExecutor(work -> Threads.start("test", work));
+    gateway.start();
+    try {
+      assertEquals("closed", session.checkOut(Map.of("owner", "ana")).lossReason());
+    } finally {
+      gateway.stop(0);
     }
   }
 

@@ -6,6 +6,9 @@ import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.After;
@@ -103,6 +106,59 @@ public final class HandlesTest {
       assertEquals("held", codeOf(() -> eva.lock(Duration.ZERO, "item 1499")));
     }
     assertEquals("ok", codeOf(() -> eva.lock(Duration.ZERO, lines)));
+  }
+
+  @Test
+  public void permitsAndCodesThatCrossTheReleaseOfTheirOwnerArriveLost() {
+    Pending permits = permitsOfAna("crossed");
+    Pending code = granting("code.reserve", Map.of("owner", "ana", "code", "crossed"), "code", "crossed");
+    Pending later = permitsOfAna("crossed");
+    CompletableFuture<String> ofPermits = permits.answer.thenApply(result -> "" + permits.grants.lossReason());
+    CompletableFuture<String> ofCode = code.answer.thenApply(result -> "" + code.grants.lossReason());
+    sendInOneBatch(permits, code, releaseOfAna(), later);
+    assertEquals(List.of("ownerReleased", "ownerReleased", true), List.of(ofPermits.join(), ofCode.join(), later.grants.isHeld()));
+  }
+
+  @Test
+  public void aReleaseAfterThatOfTheOwnerDoesNotGiveBackLaterPermits() {
+    Permits earlier = ana.permits("late", 1, 1, Duration.ZERO);
+    Pending release = session().pendingOf("semaphore.release", earlier.fields).returning(earlier.holding);
+    sendInOneBatch(releaseOfAna(), permitsOfAna("late"), release);
+    assertEquals("noPermits", codeOf(() -> eva.permits("late", 1, 1, Duration.ZERO)));
+    assertEquals("notHolder", assertThrows(RefusedException.class, () -> session().await(release, Wait.UNINTERRUPTIBLE)).code());
+  }
+
+  @Test
+  public void anInterruptedCallThatCrossesTheReleaseOfItsOwnerDoesNotGiveBackLaterPermits() {
+    Pending interrupted = permitsOfAna("left");
+    interrupted.isAbandoned = true;
+    sendInOneBatch(interrupted, releaseOfAna(), permitsOfAna("left"));
+    assertEquals("noPermits", codeOf(() -> eva.permits("left", 1, 1, Duration.ZERO)));
+  }
+
+  private Session session() {
+    return ana.session.live(Wait.UNINTERRUPTIBLE);
+  }
+
+  private Pending granting(String operation, Map<String, ?> fields, String kind, String name) {
+    return session().pendingOf(operation, fields).granting(new Holding(session(), kind, "ana", List.of(name)));
+  }
+
+  private Pending permitsOfAna(String name) {
+    return granting("semaphore.acquire", Map.of("owner", "ana", "name", name, "permits", 1, "total", 1), "semaphore", name);
+  }
+
+  private Pending releaseOfAna() {
+    return session().pendingOf("owner.release", Map.of("owner", "ana"));
+  }
+
+  /** Submits the requests on the session's thread, so that all are sent before an answer is read, and waits for the answers. */
+  private void sendInOneBatch(Pending... requests) {
+    Session session = session();
+    Pending read = session.pendingOf("lock.get", Map.of("name", "a"));
+    read.answer.thenRun(() -> List.of(requests).forEach(session::submit));
+    session.request(read);
+    for (Pending request : requests) request.answer.exceptionally(refusal -> null).join();
   }
 
   private static String codeOf(Supplier<Held> call) {

@@ -62,7 +62,7 @@ final class Holdings {
     switch (pending.operation.name) {
       case "owner.release":
         turns.refuseAll(owner);
-        of(owner).forEach(one -> lose(one, "ownerReleased"));
+        loseOwner(owner);
         break;
       case "code.release":
         find("code", owner, (String) pending.fields.get("code")).forEach(this::giveBack);
@@ -79,9 +79,7 @@ final class Holdings {
   void onAnswer(Pending pending, Map<String, Object> result) {
     wasCheckRefused = false;
     if (pending == check) onChecked(result);
-    if (pending.operation.name.equals("owner.release")) {
-      of((String) pending.fields.get("owner")).forEach(one -> lose(one, "ownerReleased"));
-    }
+    if (pending.operation.name.equals("owner.release")) loseOwner((String) pending.fields.get("owner"));
     if (pending.grants != null && !pending.isAbandoned) onGrant(pending, result);
   }
 
@@ -203,6 +201,11 @@ final class Holdings {
   }
 
   // -- the table -----------------------------------------------------------------------------------------------
+
+  /** Marks everything that a released owner holds as lost. */
+  void loseOwner(String owner) {
+    of(owner).forEach(one -> lose(one, "ownerReleased"));
+  }
 
   void giveBack(Holding holding) {
     holding.giveBack();

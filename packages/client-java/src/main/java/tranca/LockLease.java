@@ -196,6 +196,7 @@ public final class LockLease {
         request.answer.get(HEARTBEAT_MS, TimeUnit.MILLISECONDS);
         return;
       } catch (TimeoutException stillWaiting) {
+        carrier.checkWhileWaiting(request);
         if (beat == null || beat.answer.isDone()) beat = send(carrier, session, "session.renew", Map.of());
       } catch (ExecutionException error) {
         throw Session.causeOf(error);

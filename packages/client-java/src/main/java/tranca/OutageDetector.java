@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Decides for one session of a connector with `failFast` whether the cluster is known to be down. That is so while the opening of the
@@ -18,12 +20,13 @@ final class OutageDetector {
   /** The longest normal time between two checks for an answer. A longer gap counts as a pause of the process. */
   private static final long GAP_MAX_NS = 2 * PROBE_NS;
 
+  private final LongSupplier clock;
   private final long patienceNs;
   private final CompletableFuture<?> opened;
   /** The latest wait for an answer; null before the first one. */
   private final AtomicReference<Awaited> latest = new AtomicReference<>();
 
-  private static final class Awaited {
+  private final class Awaited {
     final long sinceNs;
     volatile long limitNs;
     final CompletableFuture<?> answer;
@@ -38,7 +41,7 @@ final class OutageDetector {
 
     /** Extends the limit by a pause of the process, after which the answer may still be unread in the socket. */
     synchronized void skipPause() {
-      long gapNs = System.nanoTime() - sinceNs - checkedNs;
+      long gapNs = clock.getAsLong() - sinceNs - checkedNs;
       if (gapNs > GAP_MAX_NS && checkedNs < limitNs) limitNs += gapNs;
       checkedNs += gapNs;
     }
@@ -50,7 +53,8 @@ final class OutageDetector {
   }
 
   /** @param before the detector of the previous session, whose outage continues until this session opens; null: there is none */
-  OutageDetector(long patienceNs, CompletableFuture<?> opened, OutageDetector before) {
+  OutageDetector(LongSupplier clock, long patienceNs, CompletableFuture<?> opened, OutageDetector before) {
+    this.clock = clock;
     this.patienceNs = patienceNs;
     this.opened = opened;
     Awaited unanswered = before == null ? null : before.checkLatest();
@@ -76,17 +80,17 @@ final class OutageDetector {
   /** Notes that a call waits for the session to open, and returns how long that call may wait. */
   long beginOpeningWait() {
     if (opened.isDone()) return patienceNs;
-    latest.compareAndSet(null, new Awaited(opened, System.nanoTime(), patienceNs));
+    latest.compareAndSet(null, new Awaited(opened, clock.getAsLong(), patienceNs));
     return Math.max(0, Math.min(patienceNs, leftNs()));
   }
 
   /** Sends a read in `session`, unless one is on its way or was sent a moment ago. Only a leader with a majority answers a read. */
-  void maybeProbe(Session session) {
+  void maybeProbe(long session, Consumer<Pending> submit) {
     Awaited last = latest.get();
-    long nowNs = System.nanoTime();
+    long nowNs = clock.getAsLong();
     if (last != null && (!last.isAnswered() || nowNs - last.sinceNs < PROBE_NS)) return;
-    Pending probe = new Pending("session.get", Map.of("session", session.number()));
-    if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, Math.max(patienceNs, PROBE_WAIT_MIN_NS)))) session.submit(probe);
+    Pending probe = new Pending("session.get", Map.of("session", session));
+    if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, Math.max(patienceNs, PROBE_WAIT_MIN_NS)))) submit.accept(probe);
   }
 
   /** Returns the latest wait. If it is the wait for a probe, a pause of the process does not count. */
@@ -99,6 +103,6 @@ final class OutageDetector {
   private long leftNs() {
     Awaited awaited = checkLatest();
     boolean isOver = awaited == null || awaited.isAnswered();
-    return isOver ? Long.MAX_VALUE : awaited.limitNs - (System.nanoTime() - awaited.sinceNs);
+    return isOver ? Long.MAX_VALUE : awaited.limitNs - (clock.getAsLong() - awaited.sinceNs);
   }
 }

@@ -85,6 +85,8 @@ final class Session implements Caller, Line.Receiver {
 
   // All below belongs to the session's thread.
   private final Map<Long, Pending> table = new LinkedHashMap<>();
+  /** For each owner, the id of the latest `owner.release` that has no answer yet. */
+  private final Map<Object, Long> ownerReleases = new HashMap<>();
   private final List<Long> unsent = new ArrayList<>();
   private final Map<Long, Long> busyUntilNs = new LinkedHashMap<>();
   private final Holdings holdings = new Holdings();
@@ -171,7 +173,7 @@ final class Session implements Caller, Line.Receiver {
 
   /** Lets calls fail while the cluster is known to be down. `before` is the connector's previous session, or null. */
   void failFast(long patienceNs, Session before) {
-    outage = new OutageDetector(patienceNs, opened.answer, before == null ? null : before.outage);
+    outage = new OutageDetector(System::nanoTime, patienceNs, opened.answer, before == null ? null : before.outage);
   }
 
   /** Returns how long a call of a connector with this patience may wait for the session to open. */
@@ -182,6 +184,12 @@ final class Session implements Caller, Line.Receiver {
   /** With `failFast`, throws UnreachableException instead of a new request while the cluster is known to be down. */
   void mustNotBeDown(Pending pending) {
     if (outage != null && end == null && OutageDetector.mayFailFast(pending) && outage.isDown()) throw unreachable(Map.of());
+  }
+
+  /** With `failFast`, probes the cluster for a request that still waits, and throws UnreachableException in an outage. */
+  void checkWhileWaiting(Pending pending) {
+    if (outage != null) outage.maybeProbe(number, this::submit);
+    mustNotBeDown(pending);
   }
 
   /** @param others what else was asked, with its answer */
@@ -331,7 +339,7 @@ final class Session implements Caller, Line.Receiver {
       try {
         return wait.atMost(OutageDetector.PROBE_NS).on(pending.answer);
       } catch (TimeoutException unanswered) {
-        outage.maybeProbe(this);
+        outage.maybeProbe(number, this::submit);
         if (!outage.isDown() || !OutageDetector.mayLeave(pending)) continue;
         post(() -> abandon(pending));
         throw unreachable(Map.of());
@@ -715,11 +723,19 @@ final class Session implements Caller, Line.Receiver {
       pending.answer.completeExceptionally(new TrancaException("outstandingExceeded", message));
     } else if (holdings.passesCodeOn(pending, table.values())) {
       pending.answer.complete(Map.of("released", true));
+    } else if (pending.returns != null && pending.returns.kind.equals("semaphore") && pending.returns.names.isEmpty()) {
+      // The permits were lost after the call began, so this request could only give back later permits.
+      pending.answer.completeExceptionally(new RefusedException(pending.operation.name, "notHolder", Map.of("reason", "unknown")));
     } else {
-      table.put(++lastId, pending);
-      unsent.add(lastId);
+      enqueue(pending);
       holdings.onQueued(pending);
     }
+  }
+
+  private void enqueue(Pending pending) {
+    table.put(++lastId, pending);
+    unsent.add(lastId);
+    if (pending.operation.name.equals("owner.release")) ownerReleases.put(pending.fields.get("owner"), lastId);
   }
 
   private void write(long id) {
@@ -820,12 +836,23 @@ final class Session implements Caller, Line.Receiver {
     holdings.onAnswer(pending, result);
     if (isClosing && pending.grants != null) pending.grants.lose("closed");
     prove(pending);
-    if (pending.isAbandoned) undo(pending, result);
+    if (precedesOwnerRelease(id, pending)) holdings.loseOwner((String) pending.fields.get("owner"));
+    else if (pending.isAbandoned) undo(pending, result);
     pending.answer.complete(result);
+  }
+
+  /**
+   * Returns true for a request for permits or a code whose grant is ended by an `owner.release` that was sent after it. The release
+   * of permits or a code names no token, so it could give back a later grant.
+   */
+  private boolean precedesOwnerRelease(long id, Pending pending) {
+    boolean hasNoToken = pending.operation.name.equals("semaphore.acquire") || pending.operation.name.equals("code.reserve");
+    return hasNoToken && ownerReleases.getOrDefault(pending.fields.get("owner"), 0L) > id;
   }
 
   private void answered(long id, Pending pending) {
     table.remove(id);
+    ownerReleases.remove(pending.fields.get("owner"), id);
     if (pending.needsAck()) acks.add(id);
     if (pending.operation.name.equals("session.get")) isProofAsked = false;
     answers.clear();
@@ -875,8 +902,7 @@ final class Session implements Caller, Line.Receiver {
         pending.answer.completeExceptionally(aborted(pending));
         return;
       }
-      table.put(++lastId, pending);
-      unsent.add(lastId);
+      enqueue(pending);
     } else if (cause.equals("levelTooLow") && confirmations.unload(pending)) {
       answered(id, pending);
       add(pending);
