@@ -16,6 +16,8 @@ namespace Tranca
         internal bool IsAlone;
         /// <summary>True for a lock that a re-entrant call has returned to its caller.</summary>
         internal bool IsReentrant;
+        /// <summary>True for permits that were granted while their owner had no others of that semaphore.</summary>
+        internal bool IsFirstPermits;
         /// <summary>By <see cref="Deadline.ElapsedMs"/>.</summary>
         internal long ExpiresMs = long.MaxValue;
         /// <summary>From the call that gives it back.</summary>

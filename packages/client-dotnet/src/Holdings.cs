@@ -97,7 +97,11 @@ namespace Tranca
                 {
                     var same = table[Tuple.Create(holding.Kind, holding.Owner, name)];
                     foreach (var older in same.Where(one => one.Token < holding.Token).ToList()) Lose(older, "unknown", name);
+                    holding.IsFirstPermits = holding.Kind == "semaphore";
                 }
+                // The answer with older permits can arrive after the grant that proves their loss.
+                var rivals = holding.Entries.Keys.SelectMany(name => table[Tuple.Create(holding.Kind, holding.Owner, name)]);
+                if (rivals.Any(one => one.IsFirstPermits && one.Token > holding.Token)) Lose(holding, "unknown");
                 if (EndError != null) Lose(holding, EndError.Code);
                 Added.Set();
                 return lists;

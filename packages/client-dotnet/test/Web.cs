@@ -21,6 +21,8 @@ internal static class Web
     private sealed class Between : DelegatingHandler
     {
         internal volatile Func<string, string, HttpResponseMessage> Answer;
+        /// <summary>Gets the path of each request that the gateway has answered. The client gets the answer when the task has ended.</summary>
+        internal volatile Func<string, Task> Delay = path => Task.CompletedTask;
 
         internal Between() : base(new HttpClientHandler())
         {
@@ -29,7 +31,11 @@ internal static class Web
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
         {
             var body = request.Content == null ? "" : await request.Content.ReadAsStringAsync();
-            return Answer?.Invoke(request.RequestUri.AbsolutePath, body) ?? await base.SendAsync(request, cancellation);
+            var own = Answer?.Invoke(request.RequestUri.AbsolutePath, body);
+            if (own != null) return own;
+            var answer = await base.SendAsync(request, cancellation);
+            await Delay(request.RequestUri.AbsolutePath);
+            return answer;
         }
     }
 
@@ -46,6 +52,8 @@ internal static class Web
             await NestedLocksAsync();
             await CrossedLocksAsync();
             await QueuedLocksAsync();
+            await ReentrantCallAsync();
+            await LatePermitsAsync(open);
             await RefusalsAsync(open);
             await OutageAsync(open);
         }
@@ -151,6 +159,46 @@ internal static class Web
         Print("a fixed order", await CodeAsync(Task.WhenAll(first, list, second)));
     }
 
+    /// <summary>Ana's third call waits in the client behind her second one, which is not re-entrant, until her first call gets the lock.</summary>
+    private static async Task ReentrantCallAsync()
+    {
+        var ana = one.Owner("ana");
+        var other = await one.Owner("bia").LockAsync("C");
+        _ = ana.LockAsync("C");
+        await UntilAsync(async () => await QueuedAsync("C") == 1);
+        // The second call also needs the name D, so it keeps waiting in the cluster.
+        await one.Owner("eva").LockAsync("D");
+        var second = ana.LockAsync(new LockOptions { Reentrant = false }, "C", "D");
+        await UntilAsync(async () => await QueuedAsync("D") == 1);
+        var third = ana.LockAsync(TimeSpan.FromMinutes(1), "C");
+        await other.ReleaseAsync();
+        Print("a re-entrant call in the client's queue", await CodeAsync(third), second.IsCompleted);
+        await ana.ReleaseAllAsync();
+        await Task.WhenAny(second);
+    }
+
+    /// <summary>The answer with Ana's first permits arrives only after her release, and after her next permits.</summary>
+    private static async Task LatePermitsAsync(Func<ClientOptions, Connector> open)
+    {
+        var isGranted = NewSignal();
+        var mayArrive = NewSignal();
+        var between = new Between
+        {
+            Delay = path => path == "/v1/ops/semaphore.acquire" && isGranted.TrySetResult(true) ? mayArrive.Task : Task.CompletedTask,
+        };
+        using (var server = open(new ClientOptions { Handler = between }))
+        {
+            Func<string, Task<Held>> take = owner => server.Owner(owner).PermitsAsync("printer", 1, 1, TimeSpan.Zero);
+            var earlier = take("ana");
+            await isGranted.Task;
+            await server.Owner("ana").ReleaseAllAsync();
+            var later = await take("ana");
+            mayArrive.SetResult(true);
+            var late = await earlier;
+            Print("late permits", late.IsHeld, await CodeAsync(late.ReleaseAsync()), later.IsHeld, await CodeAsync(take("bia")));
+        }
+    }
+
     private static async Task RefusalsAsync(Func<ClientOptions, Connector> open)
     {
         var between = new Between { Answer = (path, body) => Problem(503, "noLeader") };
@@ -193,7 +241,17 @@ internal static class Web
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
             var held = await fast.Owner("ana").LockAsync("g");
             var busy = await CodeAsync(fast.WithLockAsync("g", Nothing, wait: TimeSpan.FromSeconds(4.2)));
-            between.Answer = (path, body) => Problem(503, "noLeader");
+            // The outage begins when the cluster has given a lease its duration, and the answer to that request is lost.
+            var isDown = NewSignal();
+            between.Delay = path =>
+            {
+                if (path != "/v1/ops/lock.lease" || isDown.Task.IsCompleted) return Task.CompletedTask;
+                between.Answer = (anyPath, body) => Problem(503, "noLeader");
+                isDown.SetResult(true);
+                throw new HttpRequestException("the test has cut the connection");
+            };
+            var lease = fast.LockLease("j").AcquireAsync(Hour);
+            await isDown.Task;
             var released = held.ReleaseAsync();
             var waited = await Task.WhenAll(TryAsync(fast, "h"), CodeAsync(fast.Seat(4000, "ana").ReleaseAsync()));
             var next = fast.WithLockAsync("h", Nothing);
@@ -201,6 +259,7 @@ internal static class Web
             between.Answer = null;
             await UntilAsync(async () => await TryAsync(fast, "i") == "ok");
             Print("the cluster is back", await CodeAsync(released), await CodeAsync(fast.WithLockAsync(new[] { "g", "h" }, Nothing)));
+            Print("a lease across the outage", await CodeAsync(lease), await TryAsync(fast, "j"));
         }
     }
 

@@ -119,6 +119,8 @@ for (const { name, missing, compile } of compilers) {
         'one lock for each task: ok',
         "a worker's time limit: deadlock",
         'a fixed order: ok',
+        "a re-entrant call in the client's queue: ok False",
+        'late permits: False notHolder True noPermits',
         'no names, no session: True 0 True',
         'an outage: unreachable at once unreachable',
         'an outage: unreachable waits unreachable',
@@ -126,6 +128,7 @@ for (const { name, missing, compile } of compilers) {
         'too many: busy busy',
         'an outage in a session: timeout unreachable unreachable at once unreachable',
         'the cluster is back: ok ok',
+        'a lease across the outage: ok held',
       ])
     })
 
