@@ -173,7 +173,7 @@ class GatewaySession:
         if holding is not None and operation == "license.checkout":
             self._grants[holding] = (fields["owner"], result["grant"])
             # The gateway's answer can arrive after the end of the session has ended the other licenses.
-            if (end := self._ended.error) is not None:
+            if isinstance(end := self._ended.error, TrancaError):
                 self._end(end)
         elif holding is not None:
             self.forget(holding)
