@@ -295,8 +295,8 @@ export class AddressKeeper {
   }
 
   /**
-   * This member has accepted a connection that may be a knock of a leader's helper. Call this before the connection is
-   * closed, because the helper then keeps the address for another short lease.
+   * This member has accepted a connection that may be a knock of a leader's helper, which then keeps the address for
+   * another short lease. If a connection was waiting when a probe began, call this before `did` reports that probe.
    */
   knocked(nowMs: number): void {
     this.#earlier.knocked(nowMs)

@@ -15,17 +15,7 @@ export const limits = {
   leaseGraceMs: 25,
   /**
    * The short lease: the time after which a leader's machine that has lost contact drops the address. Members do not
-   * exchange this number, so all versions must have the same one. The leader's helper can begin it again with a knock,
-   * which is an empty TCP connection, at each other member. It is safe for these reasons, unless the helper is paused
-   * beyond its end:
-   *
-   * - The old machine counts from the moment before it sent a question that a majority confirmed, or before it began
-   *   knocks that every other member noted.
-   * - The other members count from the moment at which the question or knock arrived, which is later. The next leader
-   *   learns of the question from its majority, and has noted the knock itself.
-   * - They count `clockRateMax` times as long, because their clocks may be faster.
-   * - The next leader adds `leaseGraceMs` for the helper's timer and the removal. Then it probes, which takes another
-   *   `probes` times `probeWaitMs`. If anybody answers, it waits for the whole lease.
+   * exchange this number, so all versions must have the same one. The README of this package has the timing argument.
    */
   shortLeaseMs: 270,
   /**
@@ -40,11 +30,10 @@ export const limits = {
    */
   knockAgainMs: 20,
   /**
-   * The extra time for knocks (empty TCP connections to the other members) that a helper gets if it was paused beyond
-   * the end of the short lease and `leaseGraceMs`. Without this time, the leader would lose the address at each pause
-   * of a host that runs all members.
+   * The time after which the helper asks its kernel whether a member's machine has acknowledged a knock (an empty TCP
+   * connection), and the pause before it asks again. A running member closes the connection earlier.
    */
-  knockAfterPauseMs: 110,
+  knockLookMs: 10,
   /** Renewals of the lease tell the kernel only when its lifetime grows by so much. */
   kernelStepMs: 500,
   /**

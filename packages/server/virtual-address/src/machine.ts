@@ -11,7 +11,10 @@ export interface ShortLease {
 export interface AddressMachine {
   /** How often the process that does this died alone, and was started again; absent: there is none. */
   readonly restarts?: number
-  /** Who answers at the address? */
+  /**
+   * Who answers at the address? A machine that enforces short leases resolves only after this process has accepted a
+   * connection that waited at its port for members when the probe began.
+   */
   probe(): Promise<Outcome>
   /**
    * Takes or keeps the address until this time of `performance.now()`, and no longer.

@@ -7,24 +7,32 @@ export interface ShortLeasePorts {
   /** Monotonic milliseconds. */
   nowMs(): number
   after(ms: number, callback: () => void): Cancel
-  /** Connects to a member's port. `noted` is called only after the member's process has accepted the connection. */
-  knock(address: string, noted: () => void): Cancel
+  /** Connects to a member's port. `arrived` is called only after the member's machine has the connection. */
+  knock(address: string, arrived: () => void): Cancel
   /** The short lease has ended, so the address must be dropped. */
   ended(): void
 }
 
+/** One attempt to reach all other members. */
+interface Round {
+  readonly beganMs: number
+  /** The addresses of the members that have been reached. */
+  readonly reached: Set<string>
+  /** The functions that close the connections of this attempt. */
+  readonly cancels: Cancel[]
+}
+
 /**
  * The helper's side of the short lease. If the node does not renew it in time, the helper knocks at every other member:
- * it opens a TCP connection, and waits until the member's process closes it. If all of them do, only the node is late,
- * and the short lease begins again. Otherwise it ends.
- * `limits.shortLeaseMs` has the timing argument.
+ * it opens an empty TCP connection. If all knocks arrive, the network works and only a process is late, so the short
+ * lease begins again. Otherwise it ends. The README of this package says why this is safe.
  */
 export class ShortLeaseGuard {
   readonly #ports: ShortLeasePorts
   #endMs = 0
   #knockAt: readonly string[] = []
-  /** The timers and connections that are open. */
-  #cancels: Cancel[] = []
+  #timer: { readonly dueMs: number; readonly cancel: Cancel } | undefined
+  #round: Round | undefined
 
   constructor(ports: ShortLeasePorts) {
     this.#ports = ports
@@ -32,51 +40,72 @@ export class ShortLeaseGuard {
 
   /** True if the short lease has ended, and nothing has renewed it since. */
   get isOver(): boolean {
-    return this.#endMs > 0 && this.#cancels.length === 0
+    return this.#endMs > 0 && this.#timer === undefined
   }
 
   renew({ untilMs, knockAt }: ShortLease): void {
     this.#knockAt = knockAt
-    if (untilMs > this.#endMs) this.#plan(untilMs)
+    if (untilMs <= this.#endMs) return
+    this.#endMs = untilMs
+    this.#step()
   }
 
   stop(): void {
-    this.#cancel()
+    this.#stopTimer()
+    this.#stopKnocks()
     this.#endMs = 0
   }
 
-  #plan(endMs: number): void {
-    this.#cancel()
-    this.#endMs = endMs
-    const waitMs = Math.max(0, endMs - limits.knockBeforeMs - this.#ports.nowMs())
-    this.#cancels.push(this.#ports.after(waitMs, () => this.#knock()))
-  }
-
-  #knock(): void {
-    this.#cancel()
-    const beganMs = this.#ports.nowMs()
-    // A helper that was paused gets extra time only if it is already too late to drop the address in time.
-    if (beganMs > this.#endMs + limits.leaseGraceMs) this.#endMs = beganMs + limits.knockAfterPauseMs
-    const missing = new Set(this.#knockAt)
-    const again = (): void => {
-      for (const address of missing) {
-        const noted = (): void => {
-          if (missing.delete(address) && missing.size === 0)
-            this.#plan(Math.max(this.#endMs, beganMs + limits.shortLeaseMs))
-        }
-        this.#cancels.push(this.#ports.knock(address, noted))
-      }
-      this.#cancels.push(this.#ports.after(limits.knockAgainMs, again))
-    }
-    const end = (): void => {
-      this.#cancel()
+  #step(): void {
+    const nowMs = this.#ports.nowMs()
+    this.#makeUpForPause(nowMs)
+    this.#stopTimer()
+    const knockMs = this.#endMs - limits.knockBeforeMs
+    if (nowMs >= this.#endMs) {
+      this.#stopKnocks()
       this.#ports.ended()
+    } else if (nowMs < knockMs) {
+      this.#stopKnocks()
+      this.#startTimer(nowMs, knockMs)
+    } else {
+      this.#startTimer(nowMs, Math.min(this.#endMs, nowMs + limits.knockAgainMs))
+      this.#knock(nowMs)
     }
-    this.#cancels.push(this.#ports.after(Math.max(0, this.#endMs - beganMs), end))
-    again()
   }
 
-  #cancel(): void {
-    for (const cancel of this.#cancels.splice(0)) cancel()
+  /** Gives back the time for knocks that this process lost in a pause, so that the pause does not cost the address. */
+  #makeUpForPause(nowMs: number): void {
+    const pausedMs = nowMs - (this.#timer?.dueMs ?? nowMs)
+    if (pausedMs <= limits.leaseGraceMs) return
+    this.#endMs = Math.max(this.#endMs, Math.min(this.#endMs + pausedMs, nowMs + limits.knockBeforeMs))
+  }
+
+  #knock(nowMs: number): void {
+    this.#round ??= { beganMs: nowMs, reached: new Set(), cancels: [] }
+    const { beganMs, reached, cancels } = this.#round
+    for (const address of this.#knockAt.filter((one) => !reached.has(one))) {
+      const arrived = (): void => {
+        reached.add(address)
+        if (!this.#knockAt.every((one) => reached.has(one))) return
+        this.#stopKnocks()
+        this.#endMs = Math.max(this.#endMs, beganMs + limits.shortLeaseMs)
+        this.#step()
+      }
+      cancels.push(this.#ports.knock(address, arrived))
+    }
+  }
+
+  #startTimer(nowMs: number, dueMs: number): void {
+    this.#timer = { dueMs, cancel: this.#ports.after(Math.max(1, dueMs - nowMs), () => this.#step()) }
+  }
+
+  #stopTimer(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+
+  #stopKnocks(): void {
+    for (const cancel of this.#round?.cancels ?? []) cancel()
+    this.#round = undefined
   }
 }

@@ -165,7 +165,7 @@ await t.test('the helper and a real kernel', { skip: whyNoHosts() }, async (t) =
     a.child.kill('SIGKILL')
   })
 
-  await t.test('the helper drops it at the end of the short lease, if nobody notes its knocks', async (t) => {
+  await t.test('the helper drops it at the end of the short lease, if its knocks are refused', async (t) => {
     const a = await open('a', addresses[0].args)
     const renew = `renew ${LIFETIME_MS} ${LIFETIME_MS - 1}`
     await a.do(`${renew} -1 10.9.0.2:5655`)

@@ -226,6 +226,7 @@ test('never two members have the address when a leader is cut off, also during a
     world.elect(old)
     pass(900 + random(100))
     if (random(2) === 0) world.freeze(old, 2_000)
+    if (random(3) === 0) world.freeze(next, random(400))
     // The next leader may lose contact first, and then knows the last lease only from the others.
     if (random(3) === 0) world.cut(old.id, next.id)
     pass(random(400))
@@ -239,6 +240,32 @@ test('never two members have the address when a leader is cut off, also during a
     if (hadTwo) return t.fail(`TRANCA_SEED=${seed}\n${world.trace.join('\n')}`)
   }
   t.ok(quickMoves > 30, `${quickMoves} moves came within 400 ms, so the short lease was in use`)
+})
+
+test('stalls of any nodes and helpers within half a second do not cost the address', async (t) => {
+  const start = testSeed()
+  for (let seed = start; seed < start + 300; seed++) {
+    const numbers = new Random(seed)
+    const random = (n: number) => numbers.below(n)
+    const world = new World(random, random(3) === 0 ? 5 : 3, { isFlawless: true })
+    world.pass(3_100, () => undefined)
+    world.elect(world.machines[0]!)
+    world.pass(1_000 + random(100), () => undefined)
+    let wasDropped = false
+    const pass = (ms: number) =>
+      world.pass(ms, () => {
+        wasDropped ||= world.owners().length === 0
+      })
+    const endMs = world.nowMs + 500
+    for (const machine of world.machines) {
+      if (random(3) > 0) world.freeze(machine, random(endMs - world.nowMs))
+      pass(random(40))
+      if (random(3) === 0) world.freezeHelper(machine, random(endMs - world.nowMs))
+    }
+    pass(1_500)
+    if (wasDropped) return t.fail(`TRANCA_SEED=${seed}\n${world.trace.join('\n')}`)
+  }
+  t.pass()
 })
 
 test('a member whose disk is about to store the new term is asked again soon', async (t) => {

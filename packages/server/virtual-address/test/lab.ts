@@ -13,9 +13,10 @@ export function whyNoHosts(): string | false {
     execFileSync('ip', ['netns', 'add', name], { stdio: 'ignore' })
     execFileSync('ip', ['netns', 'del', name], { stdio: 'ignore' })
     execFileSync('arping', ['-V'], { stdio: 'ignore' })
+    execFileSync('nft', ['-v'], { stdio: 'ignore' })
     return false
   } catch {
-    return 'no network namespaces or no arping here: scripts/system-packages.sh installs what is missing'
+    return 'no network namespaces, arping or nft here: scripts/system-packages.sh installs what is missing'
   }
 }
 

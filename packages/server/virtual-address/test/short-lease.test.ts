@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ShortLeaseGuard } from '../src/short-lease.ts'
 
-/** A helper on a virtual clock, whose short lease ends at 270. A knock that gets through is noted after 2 ms. */
+/** A helper on a virtual clock, whose short lease ends at 270. A knock that gets through arrives after 2 ms. */
 function helper(getsThrough: (address: string, nowMs: number) => boolean) {
   const timers = new Set<{ readonly atMs: number; readonly callback: () => void }>()
   const seen = { nowMs: 0, knocks: 0, endedMs: undefined as number | undefined }
@@ -13,9 +13,9 @@ function helper(getsThrough: (address: string, nowMs: number) => boolean) {
   const guard = new ShortLeaseGuard({
     nowMs: () => seen.nowMs,
     after,
-    knock(address, noted) {
+    knock(address, arrived) {
       seen.knocks++
-      return getsThrough(address, seen.nowMs) ? after(2, noted) : () => undefined
+      return getsThrough(address, seen.nowMs) ? after(2, arrived) : () => undefined
     },
     ended() {
       seen.endedMs ??= seen.nowMs
@@ -44,7 +44,7 @@ await t.test('a helper whose node renews in time never knocks', async (t) => {
 })
 
 await t.test(
-  'without renewals, the short lease lasts as long as every member notes the knocks',
+  'without renewals, the short lease lasts as long as the knocks reach every member',
   async (t) => {
     const cases: [string, Parameters<typeof helper>[0], number | undefined][] = [
       ['all of them do', () => true, undefined],
@@ -69,28 +69,23 @@ await t.test('a late renewal gives no more time than it names', async (t) => {
   t.equal(seen.endedMs, 300)
 })
 
-await t.test('a helper that was paused knocks before it drops the address', async (t) => {
-  for (const isConnected of [true, false]) {
-    const { seen, runUntil, renew } = helper(() => isConnected)
-    // Its timers run again at 400.
-    seen.nowMs = 399
-    // This order has waited in the socket.
-    renew(370)
-    runUntil(700)
-    t.equal(seen.endedMs, isConnected ? undefined : 400 + 110)
-  }
-})
-
-await t.test('a pause adds no time while the helper can still drop the address in time', async (t) => {
-  for (const [continuesMs, renewedUntilMs, endedMs] of [
-    [260, 270, 270],
-    [290, 270, 290],
-    [340, 370, 370],
-  ] as const) {
-    const { seen, runUntil, renew } = helper(() => false)
-    seen.nowMs = continuesMs - 1
-    renew(renewedUntilMs)
-    runUntil(700)
-    t.equal(seen.endedMs, endedMs, `paused until ${continuesMs}`)
+await t.test('a paused helper gets back its time for knocks, and never more than the pause', async (t) => {
+  const cases: [string, fromMs: number, toMs: number, waitingRenewalMs: number, endedMs: number][] = [
+    ['a timer that is a little late is no pause', 140, 170, 0, 270],
+    ['the pause ends just before the short lease', 140, 265, 0, 265 + 120],
+    ['the pause outlasts the short lease', 140, 400, 0, 400 + 120],
+    ['a renewal has waited in the socket', 140, 400, 370, 400 + 120],
+    ['the pause begins during the knocks', 230, 400, 0, 400 + 20],
+  ]
+  for (const [what, fromMs, toMs, waitingRenewalMs, endedMs] of cases) {
+    for (const isConnected of [true, false]) {
+      const { seen, runUntil, renew } = helper((_, nowMs) => isConnected && nowMs >= toMs)
+      runUntil(fromMs)
+      seen.nowMs = toMs
+      renew(waitingRenewalMs)
+      seen.nowMs--
+      runUntil(700)
+      t.equal(seen.endedMs, isConnected ? undefined : endedMs, what)
+    }
   }
 })

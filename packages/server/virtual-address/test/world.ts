@@ -33,6 +33,9 @@ interface Machine {
   /** In which it believes to lead; 0: it does not. */
   leads: number
   frozenUntilMs: number
+  helperFrozenUntilMs: number
+  /** True while a knock waits in the kernel for the node to accept it. */
+  hasBacklog: boolean
   /** Until then, by its own clock, the address is there; 0: it is not. */
   hasUntilMs: number
   /** Its helper was killed as well, and no process there has given an order since: nobody has dropped the address. */
@@ -50,23 +53,28 @@ export class World {
   /** Wires that carry nothing, as `from>to`. */
   readonly #cut = new Set<string>()
   readonly #random: (n: number) => number
+  readonly #isFlawless: boolean
   #events: Event[] = []
   #count = 0
   readonly trace: string[] = []
 
-  constructor(random: (n: number) => number, size: number) {
+  /** @param isFlawless true: all members have short leases, and the network neither loses nor delays anything */
+  constructor(random: (n: number) => number, size: number, { isFlawless = false } = {}) {
+    this.#isFlawless = isFlawless
     this.#random = random
     this.machines = Array.from({ length: size }, (_, at) => ({
       id: at + 1,
       rate: RATES[random(2)]!,
       offsetMs: random(1_000_000),
-      kind: rareKinds[random(12)] ?? 'short',
+      kind: isFlawless ? 'short' : (rareKinds[random(12)] ?? 'short'),
       guard: undefined,
       keeper: undefined,
       run: 0,
       term: 0,
       leads: 0,
       frozenUntilMs: 0,
+      helperFrozenUntilMs: 0,
+      hasBacklog: false,
       hasUntilMs: 0,
       isOrphan: false,
       dueMs: 0,
@@ -105,7 +113,7 @@ export class World {
     const { run } = machine
     const cancelable = (start: (act: () => void) => void, callback: () => void) => {
       let isOpen = true
-      start(() => isOpen && machine.run === run && callback())
+      start(() => this.#inHelper(machine, () => isOpen && machine.run === run && callback()))
       return () => {
         isOpen = false
       }
@@ -113,8 +121,8 @@ export class World {
     const guard: ShortLeaseGuard = new ShortLeaseGuard({
       nowMs: () => this.#clock(machine),
       after: (ms, callback) => cancelable((act) => this.#after(ms / machine.rate, act), callback),
-      knock: (address, noted) =>
-        cancelable((act) => this.#knock(machine, this.machines[Number(address) - 1]!, act), noted),
+      knock: (address, arrived) =>
+        cancelable((act) => this.#knock(machine, this.machines[Number(address) - 1]!, act), arrived),
       ended: () =>
         this.#after(this.#random(20), () => {
           if (machine.run === run && guard.isOver) machine.hasUntilMs = 0
@@ -123,15 +131,29 @@ export class World {
     return guard
   }
 
-  #knock(from: Machine, to: Machine, noted: () => void): void {
-    if (!this.#isOpen(from, to) || this.#random(20) === 0) return
-    this.#after(1 + this.#random(3), () =>
-      this.#call(to, (keeper, nowMs) => {
-        keeper.knocked(nowMs)
-        this.#after(1 + this.#random(3), noted)
-        return []
-      }),
-    )
+  /** The kernel acknowledges a knock also for a frozen node. A node may accept it much later. */
+  #knock(from: Machine, to: Machine, arrived: () => void): void {
+    this.#after(1 + this.#random(3), () => {
+      if (!to.keeper || !this.#isOpen(from, to) || this.#goesWrong(20)) return
+      to.hasBacklog = true
+      this.#after(this.#random(2) * this.#random(400), () => this.#call(to, () => this.#accept(to)))
+      if (!this.#goesWrong(20)) this.#after(1 + this.#random(30), arrived)
+    })
+  }
+
+  #accept(machine: Machine): Effect[] {
+    if (machine.hasBacklog) machine.keeper!.knocked(this.#clock(machine))
+    machine.hasBacklog = false
+    return []
+  }
+
+  #inHelper(machine: Machine, run: () => void): void {
+    if (machine.helperFrozenUntilMs > this.nowMs) this.#at(machine.helperFrozenUntilMs, run)
+    else run()
+  }
+
+  #goesWrong(oneIn: number): boolean {
+    return !this.#isFlawless && this.#random(oneIn) === 0
   }
 
   kill(machine: Machine, withHelper: boolean): void {
@@ -141,6 +163,7 @@ export class World {
     machine.leads = 0
     machine.run++
     machine.frozenUntilMs = 0
+    machine.hasBacklog = false
     const { run } = machine
     if (withHelper) machine.isOrphan = true
     else {
@@ -171,6 +194,11 @@ export class World {
   freeze(machine: Machine, ms: number): void {
     this.#say(`${machine.id} frozen for ${ms}`)
     machine.frozenUntilMs = Math.max(machine.frozenUntilMs, this.nowMs + ms)
+  }
+
+  freezeHelper(machine: Machine, ms: number): void {
+    this.#say(`helper of ${machine.id} frozen for ${ms}`)
+    machine.helperFrozenUntilMs = this.nowMs + ms
   }
 
   cut(from: number, to: number): void {
@@ -290,14 +318,14 @@ export class World {
         ...(knowsNoShort && { isShort: undefined, shortLeases: undefined, knockAt: undefined }),
       }
       // Some are lost, and some overtake others.
-      if (this.#random(20) === 0) return
-      this.#after(this.#random(10) === 0 ? this.#random(400) : 1 + this.#random(3), () => {
+      if (this.#goesWrong(20)) return
+      this.#after(this.#goesWrong(10) ? this.#random(400) : 1 + this.#random(3), () => {
         if (this.#cut.has(`${machine.id}>${to.id}`)) return
         this.#call(to, (keeper, nowMs) => keeper.receive(machine.id, message, nowMs))
       })
       return
     }
-    this.#after(1 + this.#random(20), () => {
+    const obey = (): void => {
       let outcome: Outcome = { kind: 'drop' }
       if (effect.kind === 'probe') {
         const owner = this.machines.find((one) => {
@@ -315,8 +343,14 @@ export class World {
         machine.guard?.stop()
         machine.isOrphan = false
       }
-      if (machine.run === run) this.#call(machine, (keeper, nowMs) => keeper.did(outcome, nowMs))
-    })
+      if (machine.run !== run) return
+      this.#call(machine, (keeper, nowMs) => {
+        // `Helper.probe` lets the node accept a waiting connection before it reports the result.
+        if (effect.kind === 'probe') this.#accept(machine)
+        return keeper.did(outcome, nowMs)
+      })
+    }
+    this.#after(1 + this.#random(20), () => this.#inHelper(machine, obey))
   }
 
   #renew(machine: Machine, { untilMs, leasedMs, short }: Extract<Effect, { kind: 'renew' }>): void {

@@ -55,7 +55,7 @@ export function decodeAddressMessage(bytes: Uint8Array): AddressMessage {
  * Removes `knockAt`, the port to which the helper connects to extend a short lease, from a member's answer unless this
  * machine reaches that member directly, quickly and over one network path. The leader then names no short lease.
  *
- * A proxy could close a connection that the member never saw, and the reply of a distant member would come too late. A
+ * A proxy could acknowledge a connection that the member never saw, and the reply of a distant member would come too late. A
  * switch to a second network path can take longer than what is left of a short lease.
  */
 export function checkKnockAt(message: AddressMessage, sender: PeerMachine | undefined): AddressMessage {

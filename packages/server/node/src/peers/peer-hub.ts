@@ -83,9 +83,8 @@ export interface PeerHandlers {
   /** Returns true if the local member knows of a current leader. */
   isLed(): boolean
   /**
-   * Called for each TCP connection at the port for members, before its handshake and before it can be closed. The
-   * leader's helper process extends its short lease on the virtual IP address with an empty connection, and takes the
-   * close as consent. So this member must record the connection first.
+   * Called for each TCP connection at the port for members, as soon as it is accepted. The leader's helper process
+   * extends its short lease on the virtual IP address with an empty connection, so this member must record each one.
    */
   onConnection(): void
   /**

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { Order, Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
@@ -88,8 +89,12 @@ export class Helper implements AddressMachine {
     return this.#restarts
   }
 
-  probe(): Promise<Outcome> {
-    return this.#ask('probe', (number) => ({ number, op: 'probe' }))
+  async probe(): Promise<Outcome> {
+    const outcome = await this.#ask('probe', (number) => ({ number, op: 'probe' }))
+    // After a stall, a connection that extended the old leader's short lease may still wait at this member's port. The
+    // event loop must accept it before the caller takes the address because of this result.
+    await nextTurn()
+    return outcome
   }
 
   renew(untilMs: number, leasedMs = untilMs, short?: ShortLease): Promise<Outcome> {

@@ -8,7 +8,7 @@ import { ShortLeaseGuard } from '../short-lease.ts'
 import { Announcer } from './announcer.ts'
 import { canonical, type InterfaceView, interfacesOf } from './interface.ts'
 import { Ip } from './ip.ts'
-import { knock } from './knock.ts'
+import { canKnock, knock } from './knock.ts'
 
 /** Milliseconds of the machine's monotonic clock. All processes of the machine see the same clock. */
 export function monotonicMs(): number {
@@ -35,6 +35,7 @@ export class LinuxMachine implements AddressMachine {
   readonly #announcer: Announcer
   #deadline: NodeJS.Timeout | undefined
   #isHere = false
+  #canKnock = false
   /** The `untilMs` that the kernel was told last. */
   #kernelMs = 0
   readonly #orders = new Orders()
@@ -50,6 +51,9 @@ export class LinuxMachine implements AddressMachine {
     this.#at = `${place.address}/${place.prefix} dev ${place.interface}`
     this.#isV6 = isIPv6(place.address)
     this.#announcer = new Announcer(place.address, place.interface)
+    void canKnock().then((isAble) => {
+      this.#canKnock = isAble
+    })
   }
 
   probe(): Promise<Outcome> {
@@ -59,7 +63,7 @@ export class LinuxMachine implements AddressMachine {
   /** All times are of `monotonicMs`. */
   async renew(untilMs: number, leasedMs = untilMs, short?: ShortLease): Promise<Outcome> {
     const outcome = await this.#orders.inTurn(() => this.#renew(untilMs, Math.min(leasedMs, untilMs), short))
-    return short === undefined || 'obstacle' in outcome
+    return short === undefined || !this.#canKnock || 'obstacle' in outcome
       ? outcome
       : { ...outcome, kind: 'renew', keepsShortLease: true }
   }

@@ -42,6 +42,32 @@ async function promote({ admin, cluster, leader }: Struck): Promise<void> {
   await admin.request({ op: 'leader.transfer', to: next.id }, { deadlineMs: 30_000 })
 }
 
+function followersOf({ cluster, leader }: Struck): DevMember[] {
+  return cluster.members.filter(({ id }) => id !== leader.id)
+}
+
+/** A fault that stops the processes of some members for a moment, which must not cost the address. */
+function stall(name: string, what: string, stalled: (struck: Struck) => readonly DevMember[]): Fault {
+  return {
+    name,
+    summary: `${what} for ${STALL_MS} ms, and the address must stay`,
+    async strike(struck) {
+      const { cluster, signal } = struck
+      const members = stalled(struck)
+      await Promise.all(members.map((member) => cluster.kill(member.name, 'SIGSTOP')))
+      try {
+        await delay(STALL_MS, undefined, { signal })
+      } finally {
+        await Promise.all(members.map((member) => cluster.kill(member.name, 'SIGCONT')))
+      }
+    },
+    lastsMs: STALL_MS,
+    keepsAddress: true,
+    // After a stall, a leader names no lease for half a minute, which would change the next trial.
+    mend: promote,
+  }
+}
+
 export const faults: readonly Fault[] = [
   {
     name: 'promote',
@@ -75,23 +101,14 @@ export const faults: readonly Fault[] = [
     lastsMs: AWAY_MS,
     mend: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGCONT'),
   },
-  // This fault comes after `freeze`, because followers that have seen a stall wait longer for a frozen leader.
-  {
-    name: 'stall',
-    summary: `the leader stands still for ${STALL_MS} ms, and must keep the address`,
-    async strike({ cluster, leader, signal }) {
-      await cluster.kill(leader.name, 'SIGSTOP')
-      try {
-        await delay(STALL_MS, undefined, { signal })
-      } finally {
-        await cluster.kill(leader.name, 'SIGCONT')
-      }
-    },
-    lastsMs: STALL_MS,
-    keepsAddress: true,
-    // A leader that has stalled names no lease for half a minute, which would change the next trial.
-    mend: promote,
-  },
+  // The stalls come after `freeze`, because followers that have seen a stall wait longer for a frozen leader.
+  stall('stall', 'the leader stands still', ({ leader }) => [leader]),
+  stall('stall-two', 'the leader and a follower stand still', (struck) => [
+    struck.leader,
+    followersOf(struck)[0]!,
+  ]),
+  stall('stall-followers', 'both followers stand still', followersOf),
+  stall('stall-all', 'all members stand still', ({ cluster }) => cluster.members),
   {
     name: 'cable',
     summary: "the leader's cable is pulled, and plugged in later",
