@@ -191,15 +191,26 @@ export class RequestTable {
    * Marks newly granted permits or codes as lost if the release of their owner was sent after their request. They have
    * no token, so their own release could otherwise give back a later grant.
    */
-  loseIfOwnerReleased({ id, request }: Pending): void {
-    if (request.op !== 'semaphore.acquire' && request.op !== 'code.reserve' && request.op !== 'bundle') return
-    const release = this.#ownerReleases.get(request.owner)
-    if (release !== undefined && release.id > id) this.#parts.holdings.givesUp(release.request)
+  loseIfOwnerReleased(pending: Pending): void {
+    const release = this.#laterOwnerRelease(pending)
+    if (release !== undefined) this.#parts.holdings.givesUp(release.request)
   }
 
+  /** Gives back what an aborted request was granted, except permits that a later release of their owner ends. */
   undo(pending: Pending, result: unknown): void {
     if (this.isClosing) return
-    for (const undo of undoOf(pending.request, result)) this.add(undo, ignoreOutcome)
+    const isReleased = this.#laterOwnerRelease(pending) !== undefined
+    for (const undo of undoOf(pending.request, result)) {
+      if (!(isReleased && undo.op === 'semaphore.release')) this.add(undo, ignoreOutcome)
+    }
+  }
+
+  /** Returns the unanswered `owner.release` that was sent after this request for permits or a code. */
+  #laterOwnerRelease({ id, request }: Pending): Pending | undefined {
+    if (request.op !== 'semaphore.acquire' && request.op !== 'code.reserve' && request.op !== 'bundle')
+      return undefined
+    const release = this.#ownerReleases.get(request.owner)
+    return release !== undefined && release.id > id ? release : undefined
   }
 
   /**

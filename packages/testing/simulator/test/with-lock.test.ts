@@ -224,3 +224,24 @@ await t.test('permits that cross the release of their owner do not give back lat
   }
   t.strictSame(admitted, [])
 })
+
+await t.test(
+  'an aborted call that crosses the release of its owner does not give back later permits',
+  async (t) => {
+    const { scene, tranca, after } = await start(t)
+    const admitted: number[] = []
+    for (let delayMs = 0; delayMs < 30; delayMs += 0.5) {
+      const printer = (owner: string) => tranca.owner(owner).semaphore(`printer ${delayMs}`, { total: 1 })
+      const stop = new AbortController()
+      const earlier = codeOf(printer('ana').acquire(1, { signal: stop.signal }))
+      const later = after(delayMs, () => {
+        stop.abort()
+        return Promise.all([tranca.owner('ana').release(), printer('ana').acquire()])
+      })
+      await scene.awaits('all calls', Promise.all([earlier, later]))
+      const rival = await scene.awaits('the rival', codeOf(printer('bia').acquire(1, { waitMs: 0 })))
+      if (rival === 'ok') admitted.push(delayMs)
+    }
+    t.strictSame(admitted, [])
+  },
+)
