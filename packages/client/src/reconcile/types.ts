@@ -1,5 +1,6 @@
 import type { ResultOf } from '../operations.ts'
 import type { Session } from '../session.ts'
+import type { NumberState } from './states.ts'
 
 export type Requester = Pick<Session, 'request' | 'namespace'>
 export type Scope = ResultOf<'sequence.list'>['sequences'][number]['scope']
@@ -38,6 +39,10 @@ export interface DocumentNumber {
    * same series.
    */
   readonly series?: Cell | undefined
+  /** What the tax authority has for this number. Default: `document`. */
+  readonly state?: NumberState | undefined
+  /** The authority's protocol number for a `voided` number. */
+  readonly protocol?: string | undefined
   /** The document's line in the input, for error messages. Default: its position in the list. */
   readonly line?: number
 }

@@ -2,6 +2,7 @@ import { choose, excerpt } from './documents/choice.ts'
 import type { FileReader, ReaderOptions } from './documents/file-reader.ts'
 import { sniff } from './documents/format.ts'
 import type { InvoiceGroup } from './documents/invoice-index.ts'
+import type { RowState } from './documents/row-state.ts'
 import type { Source } from './documents/source.ts'
 import { refusal } from './documents/texts.ts'
 import { QueryOutput, type QueryRow } from './query-output.ts'
@@ -31,7 +32,13 @@ const REPORT_NUMBER =
 const ROWS_EACH = 10_000
 
 type Column = keyof typeof columns.titles | 'sequence'
-export type DocumentRow = QueryRow<Column> & { readonly number: string }
+export type DocumentRow = QueryRow<Column> & {
+  readonly number: string
+  /** The state of the number. A row without one is a document. */
+  readonly state?: RowState
+  /** The authority's protocol number for a `voided` number. */
+  readonly protocol?: string
+}
 
 /** A file, a folder, a pipe or an upload. */
 export interface DocumentInput {
