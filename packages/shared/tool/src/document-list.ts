@@ -56,6 +56,8 @@ export interface DocumentInput {
 export interface DocumentListOptions extends ReaderOptions {
   /** A column `sequence` names the sequence of each row, and has no other meaning. */
   readonly hasSequences?: boolean
+  /** The current time, which decides whether an offline invoice is overdue. The default is the system's clock. */
+  readonly nowMs?: number
 }
 
 /** An application's documents: tables, one for each database, or the XML files of invoices. The content tells the format. */
@@ -169,12 +171,17 @@ export class DocumentList {
     const { chosen, groups, notes } = await this.#reader!.invoices.select(this.#options)
     this.groups = groups
     this.notes.push(...notes)
-    for (const { series, numbers, counter } of chosen) {
-      this.rows += numbers.length
+    for (const { files, numbers, invoices, counter } of chosen) {
+      // The user's count of rows is a count of invoices. A voided range must not make up for missing invoices.
+      this.rows += invoices
       for (let at = 0; at < numbers.length; at += ROWS_EACH)
-        yield numbers
-          .slice(at, at + ROWS_EACH)
-          .map((number) => ({ line: 0, number: String(number), series: String(series), ...counter }))
+        yield numbers.slice(at, at + ROWS_EACH).map((one) => ({
+          ...one,
+          line: 0,
+          number: String(one.number),
+          series: String(files.series),
+          ...counter,
+        }))
     }
   }
 }

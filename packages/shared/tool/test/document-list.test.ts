@@ -31,7 +31,7 @@ const month = {
   '1.pdf': '%PDF-1.4',
   '2.xml': invoice(2),
   '2-canceled.xml': cancellation(2),
-  '3-denied.xml': invoice(3, { status: 302 }),
+  '3-denied.xml': invoice(3, { status: 302, protocol: '135240000000003' }),
   '4-first-try.xml': invoice(4, { status: 0, code: 2 }),
   '4.xml': invoice(4),
   '5-offline.xml': invoice(5, { status: 0 }),
@@ -44,14 +44,14 @@ const month = {
 }
 
 await t.test('invoices give the same numbers loose, zipped and in a folder', async (t) => {
-  const used = '1,2,3,4,5,6'
+  const used = '1,2,3,4,5,6,7'
   const list = listOf([zip(month)])
   t.equal(await numbersOf(list), used)
   t.strictSame(list.notes.map(String), [
-    `Read: CNPJ ${OWN} (Aço & Cia), model 55, series 1: 6 numbers, from 1 to 6.`,
-    'Documents left out: 2 of other issuers, models or series, 2 of homologation, 1 rejected.',
-    'Numbers that count as used although their files have no answer of the tax authority: 1, such as 5.',
-    'Files that are no NF-e, NFC-e or CT-e: 1, such as file0/1.pdf.',
+    `Read: CNPJ ${OWN} (Aço & Cia), model 55, series 1: 7 numbers, from 1 to 7.`,
+    'Numbers among them with no proof of a document: 1 rejected; 1 without an answer.',
+    'Left out: 2 of other issuers, models or series, 2 of homologation.',
+    'Files that are no invoice, event or accepted voiding: 1, such as file0/1.pdf.',
   ])
   t.equal(await read(Object.values(month).reverse()), used)
   const beside = {
@@ -197,7 +197,7 @@ await t.test('one run serves each counter to which a person gives a group', asyn
       found.push(...rows.map(({ branch, number }) => branch + number))
     return found.join()
   }
-  t.equal(await rowsWith({}, ['nf/b', 'nf/a']), 'b1,b2,b3,b4,b5,b6,a70')
+  t.equal(await rowsWith({}, ['nf/b', 'nf/a']), 'b1,b2,b3,b4,b5,b6,b7,a70')
   t.equal(await rowsWith({ [`invoices:${OWN}/55/2`]: 'nf/b' }), 'b70')
   await t.rejects(rowsWith({}), /Which counter.*series 1.*series 2.*nf\/a; nf\/b.*--answer invoices:/)
   await t.rejects(rowsWith({}, ['nf/a', 'nf/a']), /two groups/)

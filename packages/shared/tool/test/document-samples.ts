@@ -3,40 +3,66 @@ import { zipSync } from 'fflate'
 export const OWN = '11222333000181'
 export const SUPPLIER = '12ABC34501DE35'
 
-const usual = { issuer: OWN, to: '', model: 55, series: 1, environment: 1, status: 100, code: 1 }
+const usual = {
+  issuer: OWN,
+  to: '',
+  carrier: '',
+  model: 55,
+  series: 1,
+  environment: 1,
+  status: 100,
+  code: 1,
+  protocol: '',
+  issuing: 1,
+  issuedAt: '2026-11-06T10:00:00-03:00',
+  event: 110111,
+}
 /** `status: 0` is a file without the authority's answer. */
 type Sample = Partial<typeof usual>
 
 const padded = (value: number, width: number): string => String(value).padStart(width, '0')
 
-function keyOf(number: number, { issuer, model, series, code }: typeof usual): string {
-  return `352611${issuer}${model}${padded(series, 3)}${padded(number, 9)}1${padded(code, 8)}0`
+function keyOf(number: number, { issuer, model, series, issuing, code }: typeof usual): string {
+  return `352611${issuer}${model}${padded(series, 3)}${padded(number, 9)}${issuing}${padded(code, 8)}0`
 }
 
 /** Each one refers to another document, whose number must not count. */
 export function invoice(number: number, sample: Sample = {}): string {
   const all = { ...usual, ...sample }
-  const { issuer, to, model, series, environment, status } = all
+  const { issuer, to, carrier, model, series, environment, status, issuing, issuedAt } = all
   const key = keyOf(number, all)
   const [kind, info, field] = model === 57 ? ['CTe', 'infCte', 'nCT'] : ['NFe', 'infNFe', 'nNF']
   const space = kind.toLowerCase()
   const reference = '<NFref><refNF><mod>01</mod><serie>9</serie><nNF>999</nNF></refNF></NFref>'
   const cargo = `<infCTeNorm><infDoc><infNFe><chave>${keyOf(999, usual)}</chave></infNFe></infDoc></infCTeNorm>`
-  const protocol = `<tpAmb>${environment}</tpAmb><ch${kind}>${key}</ch${kind}><cStat>${status}</cStat>`
+  const protocol = `<tpAmb>${environment}</tpAmb><ch${kind}>${key}</ch${kind}><nProt>${all.protocol}</nProt><cStat>${status}</cStat>`
   return `<?xml version="1.0" encoding="UTF-8"?>
 <${space}Proc xmlns="http://www.portalfiscal.inf.br/${space}" versao="4.00"><${kind}><${info} Id="${kind}${key}" versao="4.00">
-<ide><mod>${model}</mod><serie>${series}</serie><${field}>${number}</${field}><tpAmb>${environment}</tpAmb>${model === 57 ? '' : reference}</ide>
+<ide><mod>${model}</mod><serie>${series}</serie><${field}>${number}</${field}><dhEmi>${issuedAt}</dhEmi><tpEmis>${issuing}</tpEmis><tpAmb>${environment}</tpAmb>${model === 57 ? '' : reference}</ide>
 <emit><CNPJ>${issuer}</CNPJ><xNome>Aço &amp; Cia</xNome></emit>
 <dest><CNPJ>${to || `${padded(number, 8)}000100`}</CNPJ></dest>${model === 57 ? cargo : ''}
+${carrier && `<transp><transporta><CNPJ>${carrier}</CNPJ></transporta></transp>`}
 </${info}></${kind}>${status ? `<prot${kind}><infProt>${protocol}</infProt></prot${kind}>` : ''}</${space}Proc>
 `
 }
 
+/** With the option `event`, it is another event than a cancellation. */
 export function cancellation(number: number, sample: Sample = {}): string {
   const all = { ...usual, status: 135, ...sample }
-  const about = `<tpAmb>${all.environment}</tpAmb><chNFe>${keyOf(number, all)}</chNFe><tpEvento>110111</tpEvento>`
+  const about = `<tpAmb>${all.environment}</tpAmb><chNFe>${keyOf(number, all)}</chNFe><dhEvento>${all.issuedAt}</dhEvento><tpEvento>${all.event}</tpEvento>`
   return `<procEventoNFe xmlns="http://www.portalfiscal.inf.br/nfe" versao="1.00"><evento><infEvento>${about}</infEvento></evento>
 <retEvento><infEvento>${about}<cStat>${all.status}</cStat></infEvento></retEvento></procEventoNFe>`
+}
+
+/** As at the authority, only an accepted answer repeats the range of the request. */
+export function voiding(first: number, last: number, sample: Sample = {}): string {
+  const { issuer, model, series, environment, status, protocol } = { ...usual, status: 102, ...sample }
+  const [kind, field] = model === 57 ? ['CTe', 'nCT'] : ['NFe', 'nNF']
+  const range = `<ano>25</ano><CNPJ>${issuer}</CNPJ><mod>${model}</mod><serie>${series}</serie><${field}Ini>${first}</${field}Ini><${field}Fin>${last}</${field}Fin>`
+  const part = (name: string, fields: string) =>
+    `<${name}${kind}><infInut><tpAmb>${environment}</tpAmb>${fields}</infInut></${name}${kind}>`
+  const answer = `<cStat>${status}</cStat>${status === 102 ? range : ''}<nProt>${protocol}</nProt>`
+  return `<ProcInut${kind} xmlns="http://www.portalfiscal.inf.br/${kind.toLowerCase()}">${part('inut', range)}${status ? part('retInut', answer) : ''}</ProcInut${kind}>`
 }
 
 export function zip(files: Readonly<Record<string, string | Buffer>>): Buffer {

@@ -75,7 +75,7 @@ function positionOf(value: string, options: readonly string[]): number {
   throw refusal('notAmong', { value: excerpt(value), options: firstOf(options) })
 }
 
-function firstOf(all: readonly (Sentence | string)[]): (Sentence | string)[] {
+export function firstOf(all: readonly (Sentence | string)[]): (Sentence | string)[] {
   const count = all.length - NAMED_MAX
   return [...all.slice(0, NAMED_MAX), ...(count > 0 ? [say('more', { count })] : [])]
 }

@@ -1,27 +1,28 @@
 import type { Sentence } from '../sentences.ts'
-import { type Assignment, assign, GROUP_PREFIX, type InvoiceCounter, NAMED_MAX } from './assignment.ts'
-import { type Ask, choose, type DocumentChoices, excerpt } from './choice.ts'
-import type { InvoiceRecord } from './invoice-xml.ts'
+import {
+  type Assignment,
+  assign,
+  firstOf,
+  GROUP_PREFIX,
+  type InvoiceCounter,
+  NAMED_MAX,
+} from './assignment.ts'
+import { type Ask, choose, type DocumentChoices } from './choice.ts'
+import { companyOf, InvoiceOwners } from './invoice-owners.ts'
+import { copyOf, InvoiceSeries, type StatedNumber } from './invoice-series.ts'
+import type { InvoiceRecord, VoidingRecord } from './invoice-xml.ts'
 import { checkCount, limits } from './limits.ts'
+import type { RowState } from './row-state.ts'
 import { refusal, say } from './texts.ts'
 
-type State = InvoiceRecord['state']
-
-/** One numbering, as the authority sees it. */
-interface Series extends Pick<InvoiceRecord, 'issuer' | 'model' | 'series' | 'isProduction'> {
-  /** Undefined: the files have only its events or protocols. */
-  issuerName: string | undefined
-  /** Of its newest document. */
-  issuedAt?: string
-  /** By number and key, with a space between them. */
-  readonly states: Map<string, State>
-}
-
-interface Tally extends Series {
-  /** In order. A number is there twice only if the authority has two documents with it. */
-  readonly numbers: readonly number[]
-  readonly unanswered: readonly number[]
-  readonly rejected: number
+/** A series after all files are read. */
+interface Tally {
+  readonly files: InvoiceSeries
+  readonly numbers: readonly StatedNumber[]
+  /** The numbers that have a document although they were voided. */
+  readonly conflicts: readonly number[]
+  /** How many of `numbers` are neither voided nor rejected. */
+  readonly invoices: number
   /** Absent: the one that the whole run is about. */
   readonly counter?: InvoiceCounter
 }
@@ -34,149 +35,158 @@ export interface InvoiceGroup {
   readonly counter?: InvoiceCounter | undefined
 }
 
-type Choosing = DocumentChoices & { readonly ask?: Ask | undefined; readonly assignment?: Assignment }
+type Choosing = DocumentChoices & {
+  readonly ask?: Ask | undefined
+  readonly assignment?: Assignment
+  readonly nowMs?: number | undefined
+}
 
-/** Of two records about one document, the higher one holds. */
-const ranks: Readonly<Record<State, number>> = { unanswered: 0, rejected: 1, taken: 2, registered: 3 }
-
-/** The documents of all invoice files, each one once. */
+/** The numbers of all invoice files, by issuer, model and series. */
 export class InvoiceIndex {
-  readonly #series = new Map<string, Series>()
-  /** The companies that every document names. If there is only one, the files are its own. */
-  #owners: readonly string[] | undefined
+  readonly #series = new Map<string, InvoiceSeries>()
+  readonly #owners = new InvoiceOwners()
+  /** The documents and voidings of homologation, which are only counted. */
+  readonly #homologation = new Set<string>()
   #documents = 0
+  #voided = 0
   #skipped: { count: number; readonly example: string } | undefined
 
-  add({
-    key,
-    issuer,
-    model,
-    series,
-    number,
-    isProduction,
-    state,
-    issuerName = '',
-    issuedAt = '',
-    parties,
-  }: InvoiceRecord): void {
-    const seriesId = `${issuer} ${model} ${series} ${isProduction}`
-    let own = this.#series.get(seriesId)
-    if (own === undefined) {
-      own = { issuer: copyOf(issuer), model, series, isProduction, issuerName: undefined, states: new Map() }
-      checkCount('seriesCount', this.#series.set(copyOf(seriesId), own).size, limits.seriesMax)
+  add(record: InvoiceRecord | VoidingRecord): void {
+    const seriesId = `${record.issuer} ${record.model} ${record.series}`
+    if (!record.isProduction) {
+      const id = record.kind === 'voiding' ? record.first : `${record.number} ${record.key}`
+      this.#homologation.add(copyOf(`${seriesId} ${id}`))
+    } else {
+      const series = this.#series.get(seriesId) ?? new InvoiceSeries(record)
+      if (!this.#series.has(seriesId)) this.#series.set(copyOf(seriesId), series)
+      if (record.kind === 'voiding') this.#voided += series.addVoiding(record)
+      else if (series.add(record)) this.#documents += 1
+      if (record.kind === 'invoice') this.#owners.add(record)
     }
-    const id = copyOf(`${number} ${key}`)
-    const known = own.states.get(id)
-    if (known === undefined) checkCount('documents', ++this.#documents, limits.documentsMax)
-    if (known === undefined || ranks[state] > ranks[known]) own.states.set(id, state)
-    if (parties === undefined || !isProduction) return
-    if (issuedAt > (own.issuedAt ?? '')) own.issuedAt = copyOf(issuedAt)
-    own.issuerName ??= copyOf(excerpt(issuerName))
-    const companies = new Set(parties.map(companyOf))
-    this.#owners = (this.#owners ?? [...companies]).filter((one) => companies.has(one))
+    checkCount('seriesCount', this.#series.size, limits.seriesMax)
+    checkCount('documents', this.#documents + this.#homologation.size, limits.documentsMax)
+    checkCount('voidedCount', this.#voided, limits.voidedMax)
   }
 
-  /** Counts a file that says nothing about an invoice. */
+  /** Counts a file that says nothing about a number. */
   skip(label: string): void {
     this.#skipped ??= { count: 0, example: label }
     this.#skipped.count += 1
   }
 
-  /** The used numbers of the chosen series, and what a person should know of the rest. @throws SentenceError */
+  /** The numbers of the chosen series, and what a person should know of the rest. @throws SentenceError */
   async select(
     choices: Choosing,
   ): Promise<{ chosen: readonly Tally[]; groups: InvoiceGroup[]; notes: Sentence[] }> {
-    const all = [...this.#series.values()].map(tally).sort((a, b) => b.numbers.length - a.numbers.length)
-    const homologation = sum(all, (one) => (one.isProduction ? 0 : one.states.size))
-    const rejected = sum(all, (one) => (one.isProduction ? one.rejected : 0))
-    const used = all.filter((one) => one.isProduction && one.numbers.length > 0)
-    if (used.length === 0)
-      throw refusal('noInvoices', { homologation, rejected, skipped: this.#skipped?.count ?? 0 })
-    const chosen = await this.#choose(used, choices)
-    const unanswered = chosen.flatMap((one) => one.unanswered)
-    const others = sum(used, (one) => one.numbers.length) - sum(chosen, (one) => one.numbers.length)
-    const notes = chosen.map((one) =>
-      one.counter
-        ? say('takenFor', { counter: one.counter.label, series: describe(one) })
-        : say('taken', { series: describe(one) }),
+    const all = this.#tallies(choices.nowMs ?? Date.now())
+    const homologation = this.#homologation.size
+    if (all.length === 0) throw refusal('noInvoices', { homologation, skipped: this.#skipped?.count ?? 0 })
+    const chosen = await this.#choose(all, choices)
+    const read = new Set(chosen.map(({ files }) => files))
+    const unread = all.filter(({ files }) => !read.has(files))
+    const companies = new Set(
+      chosen.flatMap(({ files, counter }) => (counter ? companyOf(files.issuer) : [])),
     )
-    const companies = new Set(chosen.flatMap((one) => (one.counter ? companyOf(one.issuer) : [])))
-    const taken = new Set(chosen.map((one) => one.numbers))
-    const forgotten = used.filter((one) => companies.has(companyOf(one.issuer)) && !taken.has(one.numbers))
+    // A series that has only rejections is not missed, because the authority has none of its numbers.
+    const forgotten = unread.filter(
+      ({ files, numbers }) =>
+        companies.has(companyOf(files.issuer)) && numbers.some(({ state }) => state !== 'rejected'),
+    )
     const groups = [...chosen, ...forgotten.slice(0, NAMED_MAX)].map((one) => ({
       label: labelOf(one),
-      isRead: taken.has(one.numbers),
+      isRead: read.has(one.files),
       counter: one.counter,
     }))
-    if (others + homologation + rejected > 0) notes.push(say('leftOut', { others, homologation, rejected }))
-    if (unanswered.length > 0)
-      notes.push(say('unanswered', { count: unanswered.length, example: unanswered[0] }))
+    const notes = chosen.flatMap(notesOf)
+    const others = unread.reduce((sum, { numbers }) => sum + numbers.length, 0)
+    if (others + homologation > 0) notes.push(say('leftOut', { others, homologation }))
     if (this.#skipped !== undefined) notes.push(say('skipped', this.#skipped))
     return { chosen, groups, notes }
   }
 
-  async #choose(
-    used: readonly Tally[],
-    { cnpj, model, series, ask, assignment }: Choosing,
-  ): Promise<Tally[]> {
+  /** Returns the series with the most invoices first. */
+  #tallies(nowMs: number): Tally[] {
+    const all = [...this.#series.values()]
+    // One invoice without an answer may just be unsent. Several, in series that have no answer at all, show that the
+    // company's ERP keeps only the signed files.
+    const unanswered = new Map<string, number>()
+    for (const files of all.filter(({ hasAnswers }) => !hasAnswers)) {
+      const company = companyOf(files.issuer)
+      unanswered.set(company, (unanswered.get(company) ?? 0) + files.unansweredOnline)
+    }
+    const tallies = all.map((files) => {
+      const isSignedOnly = !files.hasAnswers && unanswered.get(companyOf(files.issuer))! > 1
+      const { numbers, conflicts } = files.states(nowMs, isSignedOnly)
+      const invoices = numbers.length - countOf(numbers, 'voided') - countOf(numbers, 'rejected')
+      return { files, numbers, conflicts, invoices }
+    })
+    return tallies.sort((a, b) => b.invoices - a.invoices)
+  }
+
+  async #choose(all: readonly Tally[], { cnpj, model, series, ask, assignment }: Choosing): Promise<Tally[]> {
     const named = cnpj
       ?.replace(/[-./\s]/g, '')
       .toUpperCase()
       .padStart(14, '0')
-    const owner = this.#owners?.length === 1 ? this.#owners[0] : undefined
-    const isOwn = ({ issuer }: Tally) =>
-      named === undefined ? companyOf(issuer) === owner : issuer === named
-    const mayBeOwn = (one: Tally) =>
-      named === undefined && (owner === undefined || one.issuerName === undefined)
-    const fitting = used
+    const owners = this.#owners.candidates(all)
+    const isOwn = ({ files }: Tally) =>
+      named === undefined ? owners.includes(companyOf(files.issuer)) : files.issuer === named
+    // Events do not name the parties of their invoice. An acknowledgment shows that the invoice is a supplier's.
+    const mayBeOwn = ({ files }: Tally) =>
+      named === undefined &&
+      (owners.length === 0 || (files.issuerName === undefined && !files.isAcknowledged))
+    const fitting = all
       .filter((one) => isOwn(one) || mayBeOwn(one))
       .filter(
-        (one) => Number(model ?? one.model) === one.model && Number(series ?? one.series) === one.series,
+        ({ files }) =>
+          Number(model ?? files.model) === files.model && Number(series ?? files.series) === files.series,
       )
-    const offered = fitting.length > 0 ? fitting : used
+    const offered = fitting.length > 0 ? fitting : all
     const counters = await assignment?.counters()
     if (assignment && counters) return assign(offered.map(asGroup), counters, assignment)
-    if (fitting.length === 1 && isOwn(fitting[0]!)) return fitting
+    // A series with only voidings or rejections is no reason to ask if exactly one series has invoices.
+    const withInvoices = fitting.filter(({ invoices }) => invoices > 0)
+    const likely = withInvoices.length > 0 ? withInvoices : fitting
+    if (likely.length === 1 && isOwn(likely[0]!)) return likely
     return [await choose(ask, 'series', offered, describe)]
   }
 }
 
-/** A document that is sent again, as in contingency, keeps its number and gets another key. */
-function tally(series: Series): Tally {
-  const found: Record<State, number[]> = { unanswered: [], rejected: [], taken: [], registered: [] }
-  for (const [id, state] of series.states) found[state].push(Number.parseInt(id, 10))
-  const seen = new Set(found.registered)
-  const fresh = (state: State) => found[state].filter((number) => !seen.has(number) && seen.add(number))
-  const [taken, unanswered, rejected] = [fresh('taken'), fresh('unanswered'), fresh('rejected')]
-  const numbers = [...found.registered, ...taken, ...unanswered].sort((a, b) => a - b)
-  return { ...series, numbers, unanswered, rejected: rejected.length }
+function notesOf(one: Tally): Sentence[] {
+  const { numbers, conflicts, counter } = one
+  const series = describe(one)
+  const notes = [counter ? say('takenFor', { counter: counter.label, series }) : say('taken', { series })]
+  const counts = (['voided', 'rejected', 'unanswered', 'offline'] as const).flatMap((state) => {
+    const count = countOf(numbers, state)
+    return count > 0 ? say(`${state}Numbers`, { count }) : []
+  })
+  if (counts.length > 0) notes.push(say('noDocuments', { counts }))
+  const signed = countOf(numbers, 'signed')
+  if (signed > 0) notes.push(say('signedOnly', { count: signed }))
+  if (conflicts.length > 0) notes.push(say('voidedDocuments', { numbers: firstOf(conflicts.map(String)) }))
+  return notes
 }
 
 function asGroup(one: Tally): Tally & { id: string; text: Sentence } {
-  return { ...one, id: `${GROUP_PREFIX}${one.issuer}/${one.model}/${one.series}`, text: describe(one) }
+  const { issuer, model, series } = one.files
+  return { ...one, id: `${GROUP_PREFIX}${issuer}/${model}/${series}`, text: describe(one) }
 }
 
-function describe({ issuer, issuerName, model, series, numbers }: Tally): Sentence {
+function describe({ files: { issuer, issuerName, model, series }, numbers }: Tally): Sentence {
   return say('oneSeries', {
     issuer: issuerName ? `${issuer} (${issuerName})` : issuer,
     model,
     series,
     count: numbers.length,
-    first: numbers[0],
-    last: numbers.at(-1),
+    first: numbers[0]!.number,
+    last: numbers.at(-1)!.number,
   })
 }
 
-function labelOf({ issuer, issuerName, model, series, numbers, issuedAt }: Tally): string {
-  const numbering = `CNPJ ${issuer}, mod. ${model}, ser. ${series}, nº ${numbers.at(-1)}`
+function labelOf({ files: { issuer, issuerName, model, series, issuedAt }, numbers }: Tally): string {
+  const numbering = `CNPJ ${issuer}, mod. ${model}, ser. ${series}, nº ${numbers.at(-1)!.number}`
   return [issuerName, numbering, issuedAt].filter(Boolean).join(', ')
 }
 
-/** All branches of a company share the first eight characters of the CNPJ. */
-const companyOf = (cnpj: string): string => cnpj.slice(0, 8)
-
-/** A slice of a string would keep its whole file in memory. */
-const copyOf = (text: string): string => Buffer.from(text).toString()
-
-const sum = (all: readonly Tally[], count: (one: Tally) => number): number =>
-  all.reduce((total, one) => total + count(one), 0)
+const countOf = (numbers: readonly StatedNumber[], wanted: RowState): number =>
+  numbers.filter(({ state }) => state === wanted).length

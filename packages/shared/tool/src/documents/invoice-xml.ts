@@ -1,49 +1,71 @@
-// The layouts of NF-e, NFC-e and CT-e, of their protocols and of their events.
+// The layouts of NF-e, NFC-e and CT-e, of their protocols and events, and of voidings (*inutilização*).
 
 import { excerpt } from './choice.ts'
+import { dueMsOf, type Proof, proofOf } from './invoice-status.ts'
 import { refusal } from './texts.ts'
 import { parseXml } from './xml.ts'
 
-/** What a document, a protocol or an event says about one document. */
-export interface InvoiceRecord {
-  /** The access key. A document that is not signed yet may have none. */
-  readonly key: string
-  /** A CNPJ, or a CPF with three zeros before it, as in the key. */
+interface Numbering {
+  /** A CNPJ, or a CPF with three zeros before it, as in the access key. */
   readonly issuer: string
   readonly model: number
   readonly series: number
-  readonly number: number
   readonly isProduction: boolean
-  /** `registered`: the authority has it, as authorized, canceled or denied. `taken`: it has the number, under any key. */
-  readonly state: 'unanswered' | 'rejected' | 'taken' | 'registered'
-  /** Only the document itself has these three. */
+}
+
+/** What an invoice, a protocol or an event says about one document. */
+export interface InvoiceRecord extends Numbering {
+  /** A `protocol` is the authority's answer to an invoice. An `acknowledgment` is an event that the recipient sends. */
+  readonly kind: 'invoice' | 'protocol' | 'event' | 'acknowledgment'
+  /** The access key. A document that is not signed yet may have none. */
+  readonly key: string
+  readonly number: number
+  readonly proof: Proof
+  /** The deadline for sending an invoice that was issued in contingency. */
+  readonly dueMs?: number | undefined
+  /** Only an `invoice` has this field and the following ones. */
   readonly issuedAt?: string | undefined
   readonly issuerName?: string | undefined
   readonly parties?: readonly string[]
+  /** The carrier that an NF-e names. It is not among `parties`. */
+  readonly carrier?: string | undefined
+  /** How many NF-e a CT-e carries, and at least 1. */
+  readonly cargo?: number
+}
+
+/** A range that the authority has voided. It has no year, because a voiding holds in all years (NT 2011.004). */
+export interface VoidingRecord extends Numbering {
+  readonly kind: 'voiding'
+  readonly first: number
+  readonly last: number
+  readonly protocol: string | undefined
 }
 
 type Fields = ReadonlyMap<string, string>
 
 /** Elsewhere, `infNFe` only refers to a document, such as the cargo of a CT-e. */
 const DOCUMENT = /^(?:NFe\/infNFe|CTe(?:OS|Simp)?\/infCte)$/
-const ANSWERS = new Set(['infProt', 'infEvento', 'infCanc'])
-const PARTY = /^(?:emit|dest|rem|exped|receb|toma|ide\/toma4|transp\/transporta)\/(?:CNPJ|CPF|idEstrangeiro)$/
+const ANSWERS = new Set(['infProt', 'infEvento', 'infCanc', 'infInut'])
+const PARTY = /^(?:emit|dest|rem|exped|receb|toma|ide\/toma4)\/(?:CNPJ|CPF|idEstrangeiro)$/
 const FIELD_DEPTH_MAX = 3
-/** cUF and AAMM; CNPJ; mod; serie; nNF; tpEmis, cNF and cDV. */
-const KEY = /^\d{6}([\dA-Z]{12}\d\d)(\d\d)(\d{3})(\d{9})\d{10}$/
-/** Values of `cStat`: the successes, and the denials. */
-const REGISTERED = /^(?:1\d\d|30[123])$/
-/** Rejections because the number is already authorized, denied or canceled. */
-const TAKEN = /^(?:204|205|218|539)$/
+/** cUF and AAMM; CNPJ; mod; serie; nNF; tpEmis; cNF and cDV. */
+const KEY = /^\d{6}([\dA-Z]{12}\d\d)(\d\d)(\d{3})(\d{9})(\d)\d{9}$/
+/** The values of `tpEvento` with which a recipient confirms or disowns an invoice. */
+const ACKNOWLEDGMENT = /^2102\d\d$/
+/** The values of `tpEvento` that announce an NF-e or a CT-e which will be sent later. */
+const EPEC = /^(?:110140|110113)$/
 
-/** Empty: it is another kind of XML. @throws SentenceError */
-export function invoiceRecords(bytes: Uint8Array): InvoiceRecord[] {
-  const records: InvoiceRecord[] = []
-  let current: { readonly depth: number; readonly fields: Map<string, string> } | undefined
+/** Empty: the file says nothing about a number. @throws SentenceError */
+export function invoiceRecords(bytes: Uint8Array): (InvoiceRecord | VoidingRecord)[] {
+  const records: (InvoiceRecord | VoidingRecord | undefined)[] = []
+  let current: { readonly depth: number; readonly fields: Map<string, string>; cargo: number } | undefined
+  /** The request for a voiding that stands before its answer. A rejection need not repeat the range. */
+  let request: Fields = new Map()
   parseXml(bytes, {
     open(path, attributes) {
       if (current === undefined && (ANSWERS.has(path.at(-1)!) || DOCUMENT.test(path.slice(-2).join('/'))))
-        current = { depth: path.length, fields: new Map([['@Id', attributes().Id ?? '']]) }
+        current = { depth: path.length, fields: new Map([['@Id', attributes().Id ?? '']]), cargo: 0 }
+      else if (current !== undefined && path.at(-1) === 'infNFe') current.cargo += 1
     },
     text(path, text) {
       // The items, `det`, are most of a file.
@@ -59,54 +81,95 @@ export function invoiceRecords(bytes: Uint8Array): InvoiceRecord[] {
     close(path) {
       if (path.length !== current?.depth) return
       const element = path.at(-1)!
-      const record = (ANSWERS.has(element) ? answerRecord : documentRecord)(element, current.fields)
-      if (record !== undefined) records.push(record)
+      const { fields, cargo } = current
       current = undefined
+      if (!ANSWERS.has(element)) records.push(documentRecord(element, fields, cargo))
+      else if (element !== 'infInut') records.push(answerRecord(element, fields))
+      else if (!fields.has('cStat')) request = fields
+      else {
+        records.push(voidingRecord(new Map([...request, ...[...fields].filter(([, text]) => text !== '')])))
+        request = new Map()
+      }
     },
   })
-  return records
+  return records.filter((record) => record !== undefined)
 }
 
-function documentRecord(element: string, fields: Fields): InvoiceRecord {
-  const issuer = fields.has('emit/CPF')
-    ? field(fields, 'emit/CPF', /^\d{11}$/, '12345678909')
-    : field(fields, 'emit/CNPJ', /^[\dA-Z]{12}\d\d$/, '11222333000181')
+function documentRecord(element: string, fields: Fields, cargo: number): InvoiceRecord {
+  const carrier = fields.get('transp/transporta/CNPJ') ?? fields.get('transp/transporta/CPF')
   return {
+    kind: 'invoice',
     key: fields.get('@Id')!.slice(-44),
-    issuer: issuer.padStart(14, '0'),
+    issuer: issuerOf(fields, 'emit/'),
     model: Number(field(fields, 'ide/mod', /^\d\d$/, '55')),
     series: Number(field(fields, 'ide/serie', /^\d{1,3}$/, '1')),
     number: Number(field(fields, element === 'infNFe' ? 'ide/nNF' : 'ide/nCT', /^\d{1,9}$/, '4711')),
     isProduction: field(fields, 'ide/tpAmb', /^[12]$/, '1') === '1',
-    state: 'unanswered',
+    proof: 'unanswered',
+    dueMs: dueMsOf(fields.get('ide/tpEmis'), fields.get('ide/dhEmi')),
     issuedAt: /^\d{4}-\d\d-\d\dT\d\d:\d\d/.exec(fields.get('ide/dhEmi') ?? '')?.[0].replace('T', ' '),
     issuerName: fields.get('emit/xNome'),
     parties: [...fields].filter(([name]) => PARTY.test(name)).map(([, id]) => id.padStart(14, '0')),
+    carrier: carrier?.padStart(14, '0'),
+    cargo: element === 'infCte' ? Math.max(cargo, 1) : 0,
   }
 }
 
 function answerRecord(element: string, fields: Fields): InvoiceRecord | undefined {
   const name = ['chNFe', 'chCTe'].find((one) => fields.has(one))
-  const state = stateOf(fields.get('cStat'))
+  const hasProtocol = protocolOf(fields) !== undefined
+  const proof = proofOf(fields.get('cStat'), { hasProtocol, isOneNumber: true, isVoiding: false })
   // A rejected event, such as a late cancellation, says nothing about its document.
-  if (name === undefined || (state === 'rejected' && element !== 'infProt')) return undefined
+  if (name === undefined || (proof === 'rejected' && element !== 'infProt')) return undefined
   const key = field(fields, name, KEY, '35261111222333000181550010000047111000000010')
-  const [, issuer, model, series, number] = KEY.exec(key)!
+  const [, issuer, model, series, number, issuing] = KEY.exec(key)!
+  const event = fields.get('tpEvento') ?? ''
+  const isEpec = EPEC.test(event)
   return {
+    kind: element === 'infProt' ? 'protocol' : ACKNOWLEDGMENT.test(event) ? 'acknowledgment' : 'event',
     key,
     issuer: issuer!,
     model: Number(model),
     series: Number(series),
     number: Number(number),
     isProduction: field(fields, 'tpAmb', /^[12]$/, '1') === '1',
-    state,
+    proof: isEpec ? 'unanswered' : proof,
+    dueMs: isEpec ? dueMsOf(issuing, fields.get('dhEvento') ?? fields.get('dhRegEvento')) : undefined,
   }
 }
 
-function stateOf(status: string | undefined): InvoiceRecord['state'] {
-  if (status === undefined) return 'unanswered'
-  if (REGISTERED.test(status)) return 'registered'
-  return TAKEN.test(status) ? 'taken' : 'rejected'
+/** Returns undefined unless the answer proves that a known range is voided. */
+function voidingRecord(fields: Fields): VoidingRecord | undefined {
+  const [from, to] = fields.has('nCTIni') ? ['nCTIni', 'nCTFin'] : ['nNFIni', 'nNFFin']
+  const protocol = protocolOf(fields)
+  const answer = { hasProtocol: protocol !== undefined, isOneNumber: fields.get(from) === fields.get(to) }
+  if (!fields.has(from) || proofOf(fields.get('cStat'), { ...answer, isVoiding: true }) !== 'voided')
+    return undefined
+  const first = Number(field(fields, from, /^\d{1,9}$/, '4711'))
+  const last = Number(field(fields, to, /^\d{1,9}$/, String(first)))
+  if (last < first) throw refusal('field', { field: to, value: String(last), example: String(first) })
+  return {
+    kind: 'voiding',
+    issuer: issuerOf(fields, ''),
+    model: Number(field(fields, 'mod', /^\d\d$/, '55')),
+    series: Number(field(fields, 'serie', /^\d{1,3}$/, '1')),
+    isProduction: field(fields, 'tpAmb', /^[12]$/, '1') === '1',
+    first,
+    last,
+    protocol,
+  }
+}
+
+function issuerOf(fields: Fields, prefix: string): string {
+  return fields.has(`${prefix}CPF`)
+    ? field(fields, `${prefix}CPF`, /^\d{11}$/, '12345678909').padStart(14, '0')
+    : field(fields, `${prefix}CNPJ`, /^[\dA-Z]{12}\d\d$/, '11222333000181')
+}
+
+/** An `nProt` that is empty or has only zeros is no protocol number. */
+function protocolOf(fields: Fields): string | undefined {
+  const protocol = fields.get('nProt') ?? ''
+  return /^\d{1,20}$/.test(protocol) && Number(protocol) > 0 ? protocol : undefined
 }
 
 function field(fields: Fields, name: string, form: RegExp, example: string): string {

@@ -6,6 +6,8 @@ export const limits = {
   /** In all folders and archives of one list. */
   filesMax: 500_000,
   documentsMax: 500_000,
+  /** The numbers in all voided ranges. */
+  voidedMax: 500_000,
   seriesMax: 50_000,
   unpackedSizeMax: 8_192 * MIB,
   /** Of an archive that must be in memory: one from a pipe, or inside another. */
@@ -25,7 +27,7 @@ export function checkUnpacked(size: number, max: number): void {
 }
 
 export function checkCount(
-  things: 'files' | 'documents' | 'seriesCount' | 'cells',
+  things: 'files' | 'documents' | 'voidedCount' | 'seriesCount' | 'cells',
   count: number,
   max: number,
 ): void {

@@ -5,7 +5,7 @@ const sentences = catalog(
     empty: 'there is no document with a number to compare: did the query fail?',
     mixed: 'a table and invoice files would count the same document twice: give only one of the two kinds',
     noInvoices:
-      'no file is an NF-e, NFC-e or CT-e that counts (homologation: {homologation}, rejected: {rejected}, other files: {skipped}). Give a table as CSV or .xlsx, outside of any folder or zip',
+      'no file is an NF-e, NFC-e or CT-e that counts (homologation: {homologation}, other files: {skipped}). Give a table as CSV or .xlsx, outside of any folder or zip',
     damagedXml: 'the XML is damaged or cut off: get this file again, or remove it',
     doctype: 'the XML has a DOCTYPE, which no invoice or workbook has: remove this file',
     field: "the field {field} is '{value}', expected a value such as {example}",
@@ -16,6 +16,7 @@ const sentences = catalog(
     tooMany: 'there are more than {max} {things}: give fewer periods',
     files: 'files',
     documents: 'documents',
+    voidedCount: 'voided numbers',
     seriesCount: 'series',
     cells: 'cells',
     tooDeep: 'this is nested more than {max} levels deep',
@@ -36,11 +37,17 @@ const sentences = catalog(
     oneSeries:
       'CNPJ {issuer}, model {model}, series {series}: {count} {count:number|numbers}, from {first} to {last}',
     taken: 'Read: {series}.',
-    leftOut:
-      'Documents left out: {others} of other issuers, models or series, {homologation} of homologation, {rejected} rejected.',
-    unanswered:
-      'Numbers that count as used although their files have no answer of the tax authority: {count}, such as {example}.',
-    skipped: 'Files that are no NF-e, NFC-e or CT-e: {count}, such as {example}.',
+    leftOut: 'Left out: {others} of other issuers, models or series, {homologation} of homologation.',
+    noDocuments: 'Numbers among them with no proof of a document: {counts:clauses}.',
+    voidedNumbers: '{count} voided',
+    rejectedNumbers: '{count} rejected',
+    unansweredNumbers: '{count} without an answer',
+    offlineNumbers: '{count} issued offline and not yet due',
+    signedOnly:
+      'No invoice of this series has an answer of the tax authority in these files. The comparison accepts {count} signed {count:invoice|invoices}, and cannot see whether one was rejected or never sent. To check that, give the files with their protocols.',
+    voidedDocuments:
+      'These numbers were voided, but also have a document: {numbers:clauses}. They count as documents. Settle each one with the tax authority.',
+    skipped: 'Files that are no invoice, event or accepted voiding: {count}, such as {example}.',
     progress: '{count} files read ...',
   },
   {
@@ -48,7 +55,7 @@ const sentences = catalog(
     mixed:
       'uma tabela e arquivos de notas contariam o mesmo documento duas vezes: informe só um dos dois tipos',
     noInvoices:
-      'nenhum arquivo é uma NF-e, NFC-e ou CT-e que conte (homologação: {homologation}, rejeitados: {rejected}, outros arquivos: {skipped}). Informe uma tabela como CSV ou .xlsx, fora de pasta ou zip',
+      'nenhum arquivo é uma NF-e, NFC-e ou CT-e que conte (homologação: {homologation}, outros arquivos: {skipped}). Informe uma tabela como CSV ou .xlsx, fora de pasta ou zip',
     damagedXml: 'o XML está danificado ou incompleto: obtenha este arquivo de novo, ou remova-o',
     doctype: 'o XML tem um DOCTYPE, que nenhuma nota ou planilha tem: remova este arquivo',
     field: "o campo {field} é '{value}', esperava-se um valor como {example}",
@@ -59,6 +66,7 @@ const sentences = catalog(
     tooMany: 'há mais de {max} {things}: informe menos períodos',
     files: 'arquivos',
     documents: 'documentos',
+    voidedCount: 'números inutilizados',
     seriesCount: 'séries',
     cells: 'células',
     tooDeep: 'há mais de {max} níveis, um dentro do outro',
@@ -80,10 +88,17 @@ const sentences = catalog(
       'CNPJ {issuer}, modelo {model}, série {series}: {count} {count:número|números}, de {first} a {last}',
     taken: 'Lido: {series}.',
     leftOut:
-      'Documentos deixados de fora: {others} de outros emitentes, modelos ou séries, {homologation} de homologação, {rejected} com rejeição.',
-    unanswered:
-      'Números que contam como usados, embora seus arquivos não tenham resposta da SEFAZ: {count}, como {example}.',
-    skipped: 'Arquivos que não são NF-e, NFC-e nem CT-e: {count}, como {example}.',
+      'Deixados de fora: {others} de outros emitentes, modelos ou séries, {homologation} de homologação.',
+    noDocuments: 'Entre eles, sem prova de documento: {counts:clauses}.',
+    voidedNumbers: '{count} {count:inutilizado|inutilizados}',
+    rejectedNumbers: '{count} com rejeição',
+    unansweredNumbers: '{count} sem resposta',
+    offlineNumbers: '{count} em contingência e ainda no prazo',
+    signedOnly:
+      'Nenhuma nota desta série tem resposta da SEFAZ nestes arquivos. A comparação aceita {count} {count:nota assinada|notas assinadas}, e não vê se alguma foi rejeitada ou nunca enviada. Para conferir isso, informe os arquivos com os protocolos.',
+    voidedDocuments:
+      'Estes números foram inutilizados, mas também têm documento: {numbers:clauses}. Eles contam como documentos. Regularize cada um com a SEFAZ.',
+    skipped: 'Arquivos que não são nota, evento nem inutilização homologada: {count}, como {example}.',
     progress: '{count} arquivos lidos ...',
   },
 )

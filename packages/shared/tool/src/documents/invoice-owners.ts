@@ -1,0 +1,59 @@
+import type { InvoiceSeries, StatedNumber } from './invoice-series.ts'
+import type { InvoiceRecord } from './invoice-xml.ts'
+
+/** A series with its numbers, in order. */
+interface Numbered {
+  readonly files: InvoiceSeries
+  readonly numbers: readonly StatedNumber[]
+  /** How many of `numbers` are neither voided nor rejected. */
+  readonly invoices: number
+}
+
+/** All branches of a company share the first eight characters of the CNPJ. */
+export const companyOf = (cnpj: string): string => cnpj.slice(0, 8)
+
+/** Finds out which company the invoice files belong to. Its folder may also hold the invoices of others. */
+export class InvoiceOwners {
+  /** The companies that every invoice names. */
+  #named: readonly string[] | undefined
+  /** The companies that every invoice names in another role than as its carrier. */
+  #trading: readonly string[] | undefined
+
+  add({ parties = [], carrier }: InvoiceRecord): void {
+    this.#named = common(this.#named, carrier === undefined ? parties : [...parties, carrier])
+    this.#trading = common(this.#trading, parties)
+  }
+
+  /** Returns the companies that the files may belong to, or none if the files do not tell. */
+  candidates(all: readonly Numbered[]): string[] {
+    const issuers = (some: readonly Numbered[]) => new Set(some.map(({ files }) => companyOf(files.issuer)))
+    // Without any invoice, the voidings tell the owner, because only an issuer has such files.
+    const named = this.#named ?? [...issuers(all.filter(({ files }) => files.hasVoidings))]
+    const issuing = issuers(all)
+    // A carrier that is named on all invoices can own the files only if it has issued some of them.
+    const owners = named.filter((company) => this.#trading?.includes(company) || issuing.has(company))
+    if (owners.length !== 1) return []
+    return [...new Set([...owners, ...likelyCarriers(all)])]
+  }
+}
+
+/**
+ * Returns the companies whose CT-e look like those in a carrier's own folder. There, their numbers are mostly consecutive,
+ * and the other invoices are their cargo. A customer gets scattered numbers from its carrier, or CT-e for few of its invoices.
+ */
+function likelyCarriers(all: readonly Numbered[]): string[] {
+  const total = all.reduce((sum, { invoices }) => sum + invoices, 0)
+  const carriers = new Map<string, { cargo: number; others: number }>()
+  for (const { files, numbers, invoices } of all) {
+    const isConsecutive = numbers.length * 2 > numbers.at(-1)!.number - numbers[0]!.number
+    if (files.cargo === 0 || !isConsecutive) continue
+    const { cargo, others } = carriers.get(companyOf(files.issuer)) ?? { cargo: 0, others: total }
+    carriers.set(companyOf(files.issuer), { cargo: cargo + files.cargo, others: others - invoices })
+  }
+  return [...carriers].filter(([, { cargo, others }]) => cargo * 2 >= others).map(([company]) => company)
+}
+
+function common(known: readonly string[] | undefined, parties: readonly string[]): string[] {
+  const companies = new Set(parties.map(companyOf))
+  return (known ?? [...companies]).filter((company) => companies.has(company))
+}

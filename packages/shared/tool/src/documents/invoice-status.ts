@@ -1,0 +1,81 @@
+// What the tax authority's status codes (`cStat`) prove, and how long an offline invoice may wait for an answer.
+
+/**
+ * What one file proves about a number:
+ * - `registered`: the authority has this document, as authorized, canceled or denied.
+ * - `taken`: the authority has a document with this number, perhaps under another access key.
+ * - `voided`: the authority has accepted that the number will never be used (*inutilização*).
+ * - `rejected`: the authority has refused this document.
+ * - `unanswered`: nothing.
+ */
+export type Proof = 'registered' | 'taken' | 'voided' | 'rejected' | 'unanswered'
+
+/** The facts of an answer that its status code may depend on. */
+interface Answer {
+  readonly hasProtocol: boolean
+  /** False for a request to void several numbers. */
+  readonly isOneNumber: boolean
+}
+
+/** The codes of NF-e, NFC-e and CT-e. docs/sequences.md has the same table. */
+const statuses: readonly { codes: readonly number[]; proves: Proof; onlyIf?: keyof Answer }[] = [
+  // The document is authorized: as usual, with an alert, or late.
+  { codes: [100, 120, 150], proves: 'registered' },
+  // The document is canceled.
+  { codes: [101, 151, 155], proves: 'registered' },
+  // An event is linked to the document. Only CT-e has 134.
+  { codes: [134, 135], proves: 'registered' },
+  // The document is denied. Without a protocol number, these codes are rejections, as for NF-e since September 2024.
+  // Only CT-e had denials with 304 to 306.
+  { codes: [110, 301, 302, 303, 304, 305, 306], proves: 'registered', onlyIf: 'hasProtocol' },
+  // The document is rejected because its number is already authorized, denied or canceled.
+  { codes: [204, 205, 218, 539], proves: 'taken' },
+  // The range is voided (102), the same range was voided before (563), or the document's number is voided (206).
+  { codes: [102, 563, 206], proves: 'voided' },
+  // A number of the range was voided before. The answer does not say which one.
+  { codes: [256], proves: 'voided', onlyIf: 'isOneNumber' },
+]
+
+/** The other codes below this one report on a batch, the service or an event without a document, such as 105 and 136. */
+const FIRST_REJECTION = 200
+/** These codes mean a voiding only in the answer to a request for one. In other answers, CT-e gives them other meanings. */
+const VOIDING_ONLY = new Set([102, 256, 563])
+
+export function proofOf(status: string | undefined, answer: Answer & { readonly isVoiding: boolean }): Proof {
+  const code = Number(status)
+  const row = statuses.find(({ codes }) => codes.includes(code))
+  if (row === undefined || (VOIDING_ONLY.has(code) && !answer.isVoiding))
+    return code >= FIRST_REJECTION ? 'rejected' : 'unanswered'
+  return row.onlyIf === undefined || answer[row.onlyIf] ? row.proves : 'rejected'
+}
+
+const HOUR_MS = 3_600_000
+/** The values of `tpEmis` for security forms (2 and 5) and for EPEC (4). */
+const WITHIN_A_WEEK = new Set(['2', '4', '5'])
+const OFFLINE_NFCE = '9'
+/** An offline NFC-e is due by the end of the next working day. The second weekday allows for a holiday. */
+const NFCE_WEEKDAYS = 2
+const BRASILIA = '-03:00'
+
+/**
+ * Returns the time by which an invoice that was issued in contingency must reach the authority, or undefined for any
+ * other invoice.
+ *
+ * @param kind the invoice's `tpEmis`
+ * @param issuedAt such as `2026-11-30T10:20:30-03:00`
+ */
+export function dueMsOf(kind: string | undefined, issuedAt = ''): number | undefined {
+  if (kind !== OFFLINE_NFCE && !WITHIN_A_WEEK.has(kind ?? '')) return undefined
+  const [, date, time, zone = BRASILIA] = /^(.{10})T(.{8})([+-]\d\d:\d\d|Z)?$/.exec(issuedAt) ?? []
+  const issuedMs = Date.parse(`${date}T${time}${zone}`)
+  if (date === undefined || Number.isNaN(issuedMs)) return undefined
+  if (kind !== OFFLINE_NFCE) return issuedMs + 168 * HOUR_MS
+  const weekday = new Date(date).getUTCDay()
+  let days = 0
+  for (let left = NFCE_WEEKDAYS; left > 0; ) {
+    days += 1
+    const isWeekend = [0, 6].includes((weekday + days) % 7)
+    if (!isWeekend) left -= 1
+  }
+  return Date.parse(`${date}T00:00:00${zone}`) + (days + 1) * 24 * HOUR_MS
+}
