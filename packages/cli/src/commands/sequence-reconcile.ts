@@ -10,6 +10,7 @@ import { complaint, Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
+import { declareAdvice } from '../numbering/command-lines.ts'
 import { choicesOf, DocumentFiles } from '../numbering/documents.ts'
 import { countOf } from '../numbering/missing.ts'
 import { ownRows } from '../numbering/own-rows.ts'
@@ -18,6 +19,9 @@ import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 import { type ReconcileFlags, settle } from './sequence-settle.ts'
+
+/** The findings that `--settle` cannot end. */
+const NEED_PERSON: ReadonlySet<string> = new Set(['twice', 'conflict', 'rejected', 'unanswered'])
 
 /** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
 export function addReconcile(kit: Kit, sequence: Command): void {
@@ -138,7 +142,10 @@ function show(context: Context, result: Reconciliation, limit: number): void {
       .map((one) => [...placeOf(one), one.from, one.to, one.documents, one.differences]),
   )
   const findings = [
-    ...differences.map((one) => ({ ...one, word: one.isRepaired ? 'repaired' : one.kind }) as const),
+    ...differences.map((one) => {
+      const repaired = one.kind === 'voided' ? 'recorded' : 'repaired'
+      return { ...one, word: one.isRepaired ? repaired : one.kind } as const
+    }),
     ...doubts.map((one) => {
       const unused = one.document === DATABASE_BEHIND ? 'doubtBehind' : 'doubtUnused'
       const word = one.isRepaired ? one.verdict! : one.isOnDocument ? 'doubtUsed' : unused
@@ -159,17 +166,27 @@ function show(context: Context, result: Reconciliation, limit: number): void {
     countOf(differences.filter(({ kind }) => kind === 'lost')) ===
     countOf(result.missingRows.filter(({ state }) => state === 'lost'))
   for (const word of new Set(findings.map((one) => one.word))) {
-    if (word === 'repaired' || word === 'confirm' || word === 'rollback') continue
+    if (word === 'repaired' || word === 'recorded' || word === 'confirm' || word === 'rollback') continue
     if (word === 'lost' && isLossKnown) continue
     out.line('')
     paragraph(`reconcile.do.${word}`)
   }
+  // `sequence declare` leaves a number alone that a gap record marks as used. `--settle` makes that number a gap.
+  const declarable = differences.slice(0, limit).filter(({ gap }) => gap === undefined)
+  out.raw(
+    declareAdvice(
+      context,
+      context.namespace,
+      declarable.map((one) => ({ ...one, name, code: one.kind })),
+    ),
+  )
   for (const state of ['onDocument', 'undecided', 'lost', 'held'] as const) {
     const count = countOf(result.missingRows.filter((one) => one.state === state))
     if (count > 0) out.raw(`\n${wrapped(texts.get(`reconcile.rows.${state}`, { count }))}`)
   }
   out.line('')
-  if (findings.some(({ isRepaired, word }) => !isRepaired && word !== 'twice')) paragraph('reconcile.settle')
+  if (findings.some((one) => !one.isRepaired && (!NEED_PERSON.has(one.word) || 'gap' in one)))
+    paragraph('reconcile.settle')
   if (counters.some((one) => !one.knowsFirst)) paragraph('reconcile.firstUnknown')
   for (const field of ['foreign', 'inFlight', 'unchecked'] as const) {
     if (sum(field) > 0) paragraph(`reconcile.${field}`, { count: sum(field) })

@@ -12,6 +12,7 @@ import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 import { answerKeyOf, questionIdOf } from './bound-answers.ts'
+import { commandLines, declareAdvice } from './command-lines.ts'
 import { STDIN } from './query-files.ts'
 import { wrapped } from './wrapped.ts'
 
@@ -129,6 +130,7 @@ export class SettleDialog {
     else {
       this.section('settle.notes', plan.notes)
       this.section('settle.open', open)
+      this.#write(declareAdvice(this.#context, namespace, open.slice(0, this.#limit)))
     }
     if (plan.isListWrong) {
       for (const { id } of plan.questions.slice(0, 1))
@@ -175,14 +177,7 @@ export class SettleDialog {
   command(key: TextKey, words: readonly string[]): void {
     this.#write('\n')
     this.say(key)
-    const lines = ['  tranca sequence reconcile']
-    // The two shells of Windows continue a line in different ways.
-    const canContinue = process.platform !== 'win32'
-    for (const word of words.map(printable)) {
-      if (canContinue && `${lines.at(-1)} ${word} \\`.length > LINE_WIDTH) lines.push('   ')
-      lines[lines.length - 1] += ` ${word}`
-    }
-    this.#write(`${lines.join(' \\\n')}\n`)
+    this.#write(commandLines('tranca sequence reconcile', words))
     if (words.includes(STDIN)) this.say('settle.pipeAgain')
   }
 

@@ -9,7 +9,7 @@ export const numberTablesEn = {
   'column.unused': 'UNUSED',
   'held.badAnswer': "--answer: '{text}', expected latest=yes or latest=no",
   'held.unconfirmed':
-    "Still held, because a table may have gone back too. LAST is the largest known number. Is this the last one, also at the tax authority, and counting canceled documents? If so, run the command again with --answer latest=yes. To give a larger one, run 'tranca sequence reconcile --settle'.",
+    "Still held, because a table may have gone back too. LAST is the largest known number. Is this the last one, also at the tax authority, and counting canceled documents and voided numbers? If so, run the command again with --answer latest=yes. To give a larger one, run 'tranca sequence reconcile --settle'.",
   'held.advice': '\nTo release them, run: tranca sequence reconcile --settle{namespace:options}',
   'held.exported':
     'These values are only what the cluster remembers. Replace each one with the largest number in the ERP before you use the file. Add a line for each counter that began after the backup.',
@@ -59,7 +59,7 @@ export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, stri
   'column.unused': 'SEM USO',
   'held.badAnswer': "--answer: '{text}', esperava-se latest=yes ou latest=no",
   'held.unconfirmed':
-    "Ainda retidos, porque uma tabela também pode ter voltado no tempo. ÚLTIMO é o maior número conhecido. Este é o último, também na Sefaz, e contando os documentos cancelados? Se for, repita o comando com --answer latest=yes. Para informar um maior, execute 'tranca sequence reconcile --settle'.",
+    "Ainda retidos, porque uma tabela também pode ter voltado no tempo. ÚLTIMO é o maior número conhecido. Este é o último, também na Sefaz, e contando os documentos cancelados e os números inutilizados? Se for, repita o comando com --answer latest=yes. Para informar um maior, execute 'tranca sequence reconcile --settle'.",
   'held.advice': '\nPara liberá-los, execute: tranca sequence reconcile --settle{namespace:options}',
   'held.exported':
     'Estes valores são só o que o cluster lembra. Troque cada um pelo maior número do ERP antes de usar o arquivo. Acrescente uma linha para cada contador que começou depois do backup.',

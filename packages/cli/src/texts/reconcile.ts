@@ -88,6 +88,11 @@ export const reconcileEn = {
   'reconcile.is.inGap': 'on a document, but a gap',
   'reconcile.is.neverIssued': 'never issued here',
   'reconcile.is.missing': 'missing, no gap record',
+  'reconcile.is.voided': 'voided, not recorded',
+  'reconcile.is.rejected': 'invoice rejected',
+  'reconcile.is.unanswered': 'invoice without an answer',
+  'reconcile.is.conflict': 'on a document, but voided',
+  'reconcile.is.recorded': 'now recorded as voided',
   'reconcile.is.doubtUsed': 'in doubt, on a document',
   'reconcile.is.doubtUnused': 'in doubt, no document',
   'reconcile.is.doubtBehind': 'database went back',
@@ -105,6 +110,16 @@ export const reconcileEn = {
   'reconcile.do.neverIssued':
     'Never issued here: a second counter or a person fills this column, or an emergency is not reported yet. Stop that counter. If the cluster was restored, it has only forgotten these numbers.',
   'reconcile.do.missing': 'Missing, no gap record: no document will get this number.',
+  'reconcile.do.voided':
+    'Voided, not recorded: no document may get this number. --settle records it as a gap, with the protocol from the list. --repair does that too, but may need the rights of an administrator.',
+  'reconcile.do.rejected':
+    'Invoice rejected: the tax authority has no document with this number. Correct the invoice and send it again, or declare the number as unused.',
+  'reconcile.do.unanswered':
+    "Invoice without an answer: look it up at the tax authority. If it is authorized, add the authority's answer to the files. If not, send the invoice, or declare the number as unused.",
+  'reconcile.do.conflict':
+    'On a document, but voided: ask the tax authority which of the two is valid, and remove the other from the list.',
+  'reconcile.declare': 'If an invoice will never be sent, this makes its number a gap to declare:',
+  'reconcile.declareReason': 'the invoice was never authorized',
   'reconcile.do.doubtUsed':
     'In doubt, on a document: --repair confirms it, unless the document was sent. For that one, ask its receiver.',
   'reconcile.do.doubtUnused':
@@ -229,6 +244,11 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.is.inGap': 'em documento, mas lacuna',
   'reconcile.is.neverIssued': 'nunca emitido aqui',
   'reconcile.is.missing': 'falta, sem registro',
+  'reconcile.is.voided': 'inutilizado, sem registro',
+  'reconcile.is.rejected': 'nota rejeitada',
+  'reconcile.is.unanswered': 'nota sem resposta',
+  'reconcile.is.conflict': 'em documento, mas inutilizado',
+  'reconcile.is.recorded': 'agora consta como inutilizado',
   'reconcile.is.doubtUsed': 'em dúvida, em documento',
   'reconcile.is.doubtUnused': 'em dúvida, sem documento',
   'reconcile.is.doubtBehind': 'o banco voltou no tempo',
@@ -246,6 +266,17 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.do.neverIssued':
     'Nunca emitido aqui: um segundo contador ou uma pessoa preenche esta coluna, ou uma emergência ainda não foi informada. Desligue esse contador. Se o cluster foi restaurado, ele apenas esqueceu esses números.',
   'reconcile.do.missing': 'Falta, sem registro: nenhum documento receberá este número.',
+  'reconcile.do.voided':
+    'Inutilizado, sem registro: nenhum documento pode receber este número. --settle o registra como lacuna, com o protocolo da lista. --repair também faz isso, mas pode exigir direitos de administrador.',
+  'reconcile.do.rejected':
+    'Nota rejeitada: a Sefaz não tem documento com este número. Corrija a nota e transmita-a de novo, ou inutilize o número.',
+  'reconcile.do.unanswered':
+    'Nota sem resposta: consulte-a na Sefaz. Se foi autorizada, junte a resposta da Sefaz aos arquivos. Se não, transmita a nota ou inutilize o número.',
+  'reconcile.do.conflict':
+    'Em documento, mas inutilizado: consulte na Sefaz qual dos dois vale e tire o outro da lista.',
+  'reconcile.declare':
+    'Se uma nota nunca será transmitida, isto transforma o número em lacuna, para inutilizar:',
+  'reconcile.declareReason': 'a nota nunca foi autorizada',
   'reconcile.do.doubtUsed':
     'Em dúvida, em documento: --repair o confirma, a menos que o documento tenha sido enviado. Nesse caso, consulte o destinatário.',
   'reconcile.do.doubtUnused':

@@ -2,6 +2,8 @@ import { successor } from '@tranca/protocol'
 import { advance, countBetween, reaches } from '@tranca/protocol/internal'
 import type { ResultOf } from '../operations.ts'
 import type { Spec } from './cells.ts'
+import { hasDocument, type Pile, positionOf } from './pile.ts'
+import { type Mark, meanings, type NumberState } from './states.ts'
 import { type Difference, REPAIR_OWNER } from './types.ts'
 
 // This file compares the state of one counter with the numbers on the ERP's documents. It sends no requests to the
@@ -43,7 +45,7 @@ export interface Rules {
   readonly isEarlier: boolean
 }
 
-export type Fault = Pick<Difference, 'kind' | 'from' | 'to' | 'count' | 'gap'>
+export type Fault = Pick<Difference, 'kind' | 'from' | 'to' | 'count' | 'gap' | 'protocol'>
 
 export interface Compared {
   readonly range: Range | undefined
@@ -52,6 +54,8 @@ export interface Compared {
    * numbers.
    */
   readonly faults: readonly Fault[]
+  /** How many numbers of the list were compared, whatever their state. */
+  readonly listed: number
   readonly documents: number
   readonly inFlight: number
   readonly foreign: number
@@ -66,55 +70,49 @@ const JUMPS_OVER_DOCUMENTS_MAX = 2
 /** The owner name in the gap records that the cluster writes for numbers that were issued in emergency mode. */
 const EMERGENCY = 'emergency'
 
-/**
- * Compares the state of one counter with the numbers on the ERP's documents, and returns the differences.
- *
- * @param values the numbers on the documents, sorted
- */
-export function compare(values: readonly string[], state: CounterState, rules: Rules): Compared {
-  return new Comparison(values, state, rules).result()
+/** Compares the state of one counter with the numbers on the ERP's documents, and returns the differences. */
+export function compare(pile: Pile, state: CounterState, rules: Rules): Compared {
+  return new Comparison(pile, state, rules).result()
 }
 
-/** A range of consecutive numbers in which either every number is on a document, or no number is. */
+/** A range of consecutive numbers in which either every number is in the document list, or no number is. */
 export interface ComparedRange extends Range {
   readonly count: number
-  readonly isOnDocument: boolean
+  readonly isListed: boolean
 }
 
 /**
- * Returns a function that splits a range of issued numbers into the parts that are on documents and the parts that are
- * not.
+ * Returns a function that splits a range of issued numbers into the parts that are in the document list, with any
+ * state, and the parts that are not.
  */
 export function divider(
   values: readonly string[],
   rules: Rules,
 ): (part: Range, within: Range) => ComparedRange[] {
-  const comparison = new Comparison(values, { runs: [], gaps: [], elsewhere: [] }, rules)
+  const comparison = new Comparison({ values }, { runs: [], gaps: [], elsewhere: [] }, rules)
   return (part, within) => comparison.divide(part, within)
 }
 
-/** Returns the index of the first of the sorted `values` that is not smaller than `value`, by binary search. */
-function positionOf(values: readonly string[], value: string): number {
-  let [low, high] = [0, values.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (values[middle]! < value) low = middle + 1
-    else high = middle
-  }
-  return low
+/**
+ * Returns true if a gap record needs no change for numbers that the tax authority has voided. Without a protocol, a gap
+ * cannot be `accepted`, so `filed` is enough.
+ */
+export function isRecordedAsVoided({ kind, filing }: Gap, { protocol }: Pick<Mark, 'protocol'>): boolean {
+  const state = filing?.state
+  return kind === 'unauthorized' || state === 'accepted' || (state === 'filed' && protocol === undefined)
 }
 
-export const includes = (values: readonly string[], value: string): boolean =>
-  values[positionOf(values, value)] === value
-
 interface Visitor {
-  onDocument?(value: string): void
-  /** Called for each range of consecutive numbers that are on no document. */
+  onDocument?(value: string, state: NumberState): void
+  /** Called for each number that is in the list, but is neither on a document nor voided. */
+  onUnsent?(value: string, state: NumberState): void
+  /** Called for each range of consecutive numbers that are not in the list. */
   onHole?(from: string, to: string, count: number): void
 }
 
 class Comparison {
   readonly #values: readonly string[]
+  readonly #pile: Pile
   readonly #state: CounterState
   readonly #rules: Rules
   readonly #digits: Spec['digits']
@@ -122,10 +120,12 @@ class Comparison {
   #inFlight = 0
   #foreign = 0
 
-  constructor(values: readonly string[], state: CounterState, rules: Rules) {
+  constructor(pile: Pile, state: CounterState, rules: Rules) {
+    const { values } = pile
     const { from = '', to } = rules
     const isAll = from === '' && to === undefined
     this.#values = isAll ? values : values.filter((value) => from <= value && value <= (to ?? value))
+    this.#pile = { ...pile, values: this.#values }
     this.#state = state
     this.#rules = rules
     this.#digits = rules.spec.digits
@@ -138,14 +138,24 @@ class Comparison {
     const begin = larger(first ?? from ?? this.#smallestKnown(), from ?? '')
     const end = last === undefined || to === undefined || last < to ? last : to
     this.#findTwice()
+    for (const value of this.#pile.conflicts ?? [])
+      if (hasDocument(this.#pile, value)) this.#add('conflict', value)
+    const voided: string[] = []
+    let documents = 0
     for (const [at, value] of values.entries()) {
+      const state = this.#stateOf(value)
+      const { isDocument } = meanings[state]
+      if (isDocument) documents += 1
       const isAbove = last === undefined || value > last
+      if (state === 'voided' && !isAbove && value >= begin && spec.kind === 'gapless') voided.push(value)
       if ((!isAbove && value >= begin) || value === values[at - 1]) continue
       const isExpected =
         !isAbove || isEarlier || elsewhere.some((one) => one.from <= value && value <= one.to)
-      if (isExpected) this.#foreign += 1
+      if (isExpected) this.#foreign += Number(isDocument)
+      else if (state === 'voided') voided.push(value)
       else this.#add('neverIssued', value)
     }
+    this.#checkVoided(voided)
     const range = end !== undefined && begin <= end ? { from: begin, to: end } : undefined
     if (range !== undefined) {
       const runs = this.#checkRuns(range)
@@ -155,7 +165,8 @@ class Comparison {
     return {
       range,
       faults: this.#faults,
-      documents: values.length,
+      listed: values.length,
+      documents,
       inFlight: this.#inFlight,
       foreign: this.#foreign,
     }
@@ -164,13 +175,13 @@ class Comparison {
   divide(part: Range, within: Range): ComparedRange[] {
     const parts: { -readonly [F in keyof ComparedRange]: ComparedRange[F] }[] = []
     this.#walk(part, within, {
-      onHole: (from, to, count) => parts.push({ from, to, count, isOnDocument: false }),
+      onHole: (from, to, count) => parts.push({ from, to, count, isListed: false }),
       onDocument(value) {
         const before = parts.at(-1)
-        if (before?.isOnDocument) {
+        if (before?.isListed) {
           before.to = value
           before.count += 1
-        } else parts.push({ from: value, to: value, count: 1, isOnDocument: true })
+        } else parts.push({ from: value, to: value, count: 1, isListed: true })
       },
     })
     return parts
@@ -187,6 +198,32 @@ class Comparison {
     return runs.reduce((least, { from }) => (from < least ? from : least), smallest < last ? smallest : last)
   }
 
+  /** Returns the state of a number that is in the list. */
+  #stateOf(value: string): NumberState {
+    return this.#pile.marks?.get(value)?.state ?? 'document'
+  }
+
+  /** Reports each of the ascending voided numbers that no gap record shows as voided. */
+  #checkVoided(voided: readonly string[]): void {
+    const gaps = this.#state.gaps.toSorted(byFrom)
+    let at = 0
+    for (const value of voided) {
+      while (at < gaps.length && gaps[at]!.to < value) at += 1
+      const gap = gaps[at]
+      const { protocol } = this.#pile.marks!.get(value)!
+      const known = protocol === undefined ? {} : { protocol }
+      if (gap === undefined || gap.from > value || !isRecordedAsVoided(gap, known))
+        this.#add('voided', value, value, 1, known)
+    }
+  }
+
+  /** Reports a number whose invoice is rejected or unanswered. An invoice that was issued offline is no fault. */
+  #addUnsent(value: string, state: NumberState, gap?: Gap): void {
+    const { finding } = meanings[state]
+    if (finding !== undefined && this.#rules.spec.kind === 'gapless')
+      this.#add(finding, value, value, 1, gap && { gap: gap.id })
+  }
+
   #findTwice(): void {
     const values = this.#values
     for (const [at, value] of values.entries()) {
@@ -201,23 +238,34 @@ class Comparison {
   #checkRuns(range: Range): readonly Range[] {
     const { readMs, graceMs } = this.#rules
     const { runs } = this.#state
-    const values = this.#values
+    const pile = this.#pile
     // The id of the latest confirmed reservation whose number is on a document. It dates the document list: the list
     // was read after that reservation was made, so it must include every number that was confirmed before then.
     const latestId = runs.reduce(
       (latest, { state, from, id = 0 }) =>
-        state === 'confirmed' && id > latest && includes(values, from) ? id : latest,
+        state === 'confirmed' && id > latest && hasDocument(pile, from) ? id : latest,
       0,
     )
     const open = runs.filter(({ state, from, atMs = 0, laterId = Number.POSITIVE_INFINITY }) => {
       if (state !== 'confirmed') return true
       const isDue = atMs <= readMs - graceMs || (atMs <= readMs && laterId <= latestId)
-      return !isDue && !includes(values, from)
+      return !isDue && !hasDocument(pile, from)
     })
     const inFlight = this.#tooNew()
     const visitors: Record<Run['state'], Visitor> = {
-      free: { onDocument: (value) => this.#add('free', value) },
-      stranded: { onHole: (from, to, count) => this.#add('missing', from, to, count) },
+      free: {
+        onDocument: (value) => this.#add('free', value),
+        onUnsent: (value, state) => {
+          if (meanings[state].ifFree === 'used') this.#add('free', value)
+          else if (meanings[state].ifFree === 'gap') this.#addUnsent(value, state)
+        },
+      },
+      stranded: {
+        onHole: (from, to, count) => this.#add('missing', from, to, count),
+        onUnsent: (value, state) => {
+          if (meanings[state].ifFree !== 'used') this.#add('missing', value)
+        },
+      },
       reserved: inFlight,
       inDoubt: inFlight,
       confirmed: inFlight,
@@ -229,8 +277,9 @@ class Comparison {
   #checkGaps(range: Range): void {
     const { mustFile, readMs, graceMs } = this.#rules
     const { gaps, elsewhere } = this.#state
-    const hasDocument = ({ from, to }: Range) => (this.#values[positionOf(this.#values, from)] ?? '~') <= to
-    const jumps = gaps.filter((gap) => gap.kind === 'jump' && gap.filing === undefined && hasDocument(gap))
+    const jumps = gaps.filter(
+      (gap) => gap.kind === 'jump' && gap.filing === undefined && this.#hasDocumentIn(gap),
+    )
     const foreign: Visitor = {
       onDocument: () => {
         this.#foreign += 1
@@ -239,7 +288,10 @@ class Comparison {
     for (const gap of gaps.toSorted(byFrom)) {
       const state = gap.filing?.state
       const fault = (kind: 'inGap' | 'neverIssued'): Visitor => ({
-        onDocument: (value) => this.#add(kind, value, value, 1, kind === 'inGap' ? gap.id : undefined),
+        onDocument: (value, listed) => {
+          if (kind === 'neverIssued') this.#add(kind, value)
+          else if (meanings[listed].takesGapBack) this.#add(kind, value, value, 1, { gap: gap.id })
+        },
       })
       let visitor = fault('inGap')
       if (state === 'used' && gap.owner === EMERGENCY) {
@@ -260,8 +312,17 @@ class Comparison {
       else if (state === undefined && gap.kind === 'jump' && !mustFile) {
         visitor = jumps.length > JUMPS_OVER_DOCUMENTS_MAX ? fault('neverIssued') : foreign
       }
+      if (state === 'used')
+        visitor = { ...visitor, onUnsent: (value, listed) => this.#addUnsent(value, listed, gap) }
       this.#walk(gap, range, visitor)
     }
+  }
+
+  #hasDocumentIn({ from, to }: Range): boolean {
+    const values = this.#values
+    for (let at = positionOf(values, from); at < values.length && values[at]! <= to; at += 1)
+      if (meanings[this.#stateOf(values[at]!)].isDocument) return true
+    return false
   }
 
   /**
@@ -284,18 +345,24 @@ class Comparison {
       onHole: (_from, _to, count) => {
         this.#inFlight += count
       },
+      onUnsent: () => {
+        this.#inFlight += 1
+      },
     }
   }
 
   #confirmed(): Visitor {
-    return { onHole: (from, to, count) => this.#add('lost', from, to, count) }
+    return {
+      onHole: (from, to, count) => this.#add('lost', from, to, count),
+      onUnsent: (value, state) => this.#addUnsent(value, state),
+    }
   }
 
   /**
-   * Visits the numbers that are in both `part` and `range`, in ascending order. Calls `onDocument` for each number that
-   * is on a document, and `onHole` for each stretch of numbers that are not.
+   * Visits the numbers that are in both `part` and `range`, in ascending order. It passes over voided numbers, which
+   * `#checkVoided` checks.
    */
-  #walk(part: Range, range: Range, { onDocument, onHole }: Visitor): void {
+  #walk(part: Range, range: Range, { onDocument, onUnsent, onHole }: Visitor): void {
     const values = this.#values
     const digits = this.#digits
     const to = part.to < range.to ? part.to : range.to
@@ -312,7 +379,9 @@ class Comparison {
         continue
       }
       if (value !== next) hole(next, this.#before(next, value))
-      onDocument?.(value)
+      const state = this.#stateOf(value)
+      if (meanings[state].isDocument) onDocument?.(value, state)
+      else if (state !== 'voided') onUnsent?.(value, state)
       next = successor(value, digits)
     }
     if (next !== undefined && next <= to) hole(next, to)
@@ -328,12 +397,19 @@ class Comparison {
     )!
   }
 
-  #add(kind: Fault['kind'], from: string, to = from, count = 1, gap?: number): void {
+  #add(
+    kind: Fault['kind'],
+    from: string,
+    to = from,
+    count = 1,
+    more: Pick<Fault, 'gap' | 'protocol'> = {},
+  ): void {
     const before = this.#faults.at(-1)
-    if (before?.kind === kind && before.gap === gap && successor(before.to, this.#digits) === from) {
+    const isAlike = before?.kind === kind && before.gap === more.gap && before.protocol === more.protocol
+    if (isAlike && successor(before.to, this.#digits) === from) {
       before.to = to
       before.count += count
-    } else this.#faults.push({ kind, from, to, count, ...(gap !== undefined && { gap }) })
+    } else this.#faults.push({ kind, from, to, count, ...more })
   }
 }
 

@@ -7,6 +7,7 @@ const problems = {
   number: "line {line}: '{value}' is no number of this sequence, expected one like {expected}",
   period: "line {line}: '{value}' is no period, expected one like {expected}",
   code: "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
+  state: "line {line}: '{value}' is no state of a number, expected one of {expected}",
   ambiguous: "line {line}: the {field} '{value}' may be any of {expected}",
   field: 'the documents have no {field}, and the sequence has several: {expected}',
   series:
@@ -22,6 +23,11 @@ const problems = {
     'the documents were read before the oldest confirmation that the cluster remembers: read them again',
   tooMany: 'there are more than {expected} {field}: compare one company, branch or period at a time',
 } as const
+
+const QUOTED_MAX = 40
+
+/** Returns the beginning of a value from the input, for an error message. */
+export const quoted = (value: unknown): string => String(value).slice(0, QUOTED_MAX)
 
 /**
  * The error for documents that cannot be compared with their sequence. A comparison that throws it has made no repair,

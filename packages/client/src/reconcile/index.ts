@@ -1,5 +1,6 @@
 export { ReconcileError } from './error.ts'
 export { reconcile } from './reconcile.ts'
+export type { NumberState } from './states.ts'
 export type {
   Difference,
   DocumentNumber,

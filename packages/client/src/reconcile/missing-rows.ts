@@ -57,17 +57,17 @@ export class MissingNumbers {
     const divide = divider(values, rules)
     const parts = missing
       .flatMap((one) => divide(one, range).map((part) => ({ ...one, ...part })))
-      // Leave out the numbers that are in doubt and on a document. They need no special handling for their missing
+      // Leave out the numbers that are in doubt and in the list. They need no special handling for their missing
       // rows, because a repair confirms them like other numbers in doubt.
-      .filter(({ inDoubt, isOnDocument }) => !(inDoubt && isOnDocument))
+      .filter(({ inDoubt, isListed }) => !(inDoubt && isListed))
     const isFresh = ageMs <= AGE_MAX_MS && missing.every(({ sinceMs }) => sinceMs <= rules.readMs)
-    const found = isFresh ? parts.filter(({ isOnDocument }) => isOnDocument) : []
+    const found = isFresh ? parts.filter(({ isListed }) => isListed) : []
     const isReported =
       (await reportDocumented(this.#session, { name: missing[0]!.name, scope }, found)) !== undefined
     const lost = faults.filter(({ kind }) => kind === 'lost')
-    const stateOf = ({ from, to, inDoubt, isOnDocument }: (typeof parts)[number]): MissingRows['state'] => {
+    const stateOf = ({ from, to, inDoubt, isListed }: (typeof parts)[number]): MissingRows['state'] => {
       if (!isFresh) return 'undecided'
-      if (isOnDocument) return isReported ? 'onDocument' : 'undecided'
+      if (isListed) return isReported ? 'onDocument' : 'undecided'
       if (inDoubt) return 'held'
       return lost.some((one) => one.from <= from && to <= one.to) ? 'lost' : 'undecided'
     }

@@ -4,6 +4,7 @@ import { collect } from '../lists.ts'
 import type { ResultOf } from '../operations.ts'
 import { type Compared, type CounterState, compare, type Gap, type Rules, type Run } from './compare.ts'
 import { ReconcileError } from './error.ts'
+import type { Pile } from './pile.ts'
 import type { Requester, Scope } from './types.ts'
 
 export type Counter = ResultOf<'sequence.list'>['sequences'][number]
@@ -92,7 +93,7 @@ export class ClusterReader {
 
   async compare(
     scope: Scope,
-    values: readonly string[],
+    pile: Pile,
     elsewhere: CounterState['elsewhere'],
     rules: Rules,
   ): Promise<Outcome> {
@@ -102,7 +103,7 @@ export class ClusterReader {
     // them is a number that the counter has certainly issued, so the comparison can start there.
     if (!knowsFirst) state = await this.state(scope, 0)
     const { gaps, forgottenMs } = state
-    const compared = compare(values, { ...state, elsewhere }, rules)
+    const compared = compare(pile, { ...state, elsewhere }, rules)
     const isForgotten = forgottenMs > rules.readMs
     if (isForgotten && compared.faults.some(({ kind }) => kind === 'lost')) throw new ReconcileError('tooOld')
     return { ...compared, gaps, knowsFirst, unchecked: 0 }
@@ -114,13 +115,16 @@ export class ClusterReader {
    */
   async compareByLookups(
     scope: Scope,
-    values: readonly string[],
+    pile: Pile,
     elsewhere: CounterState['elsewhere'],
     rules: Rules,
   ): Promise<Outcome> {
     const { last, free, next } = await this.#session.request({ op: 'sequence.get', ...this.#about, scope })
     const state = { last, runs: [], gaps: await this.#gaps(scope), elsewhere }
-    const holes = compare(values, state, rules).faults.filter(({ kind }) => kind === 'lost')
+    const { values } = pile
+    const holes = compare(pile, state, rules).faults.filter(({ kind }) =>
+      ['lost', 'rejected', 'unanswered'].includes(kind),
+    )
     const asked = new Set(free > 0 ? [next] : [])
     for (const { from, to } of holes.reverse()) {
       let value: string | undefined = from
@@ -142,7 +146,7 @@ export class ClusterReader {
     runs.sort((a, b) => (a.from < b.from ? -1 : 1))
     const unchecked = values.length > LOOKUPS_MAX ? unnamed() : 0
     return {
-      ...compare(values, { ...state, runs, gaps }, rules),
+      ...compare(pile, { ...state, runs, gaps }, rules),
       gaps,
       knowsFirst: last === undefined || rules.from !== undefined,
       unchecked,

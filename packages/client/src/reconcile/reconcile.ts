@@ -1,7 +1,8 @@
 import { wallNow } from '../real-time.ts'
-import { type Fault, includes, type Rules } from './compare.ts'
+import type { Fault, Rules } from './compare.ts'
 import { ReconcileError } from './error.ts'
 import { MissingNumbers } from './missing-rows.ts'
+import { hasDocument, stateOf } from './pile.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
 import { attempt, CounterRepair } from './release.ts'
@@ -20,12 +21,20 @@ import {
   type Requester,
   type Scope,
 } from './types.ts'
+import { VoidedNumbers } from './voided.ts'
 
 const GRACE_MS = 5_000
 const LISTED_MAX = 10_000
 const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
 
-type Repairs = (scope: Scope) => CounterRepair
+/** The refusals for which a repair leaves a voided number to `--settle`. A daily job may lack administrator rights. */
+const BEYOND_REPAIR = ['denied', 'levelTooLow', 'unknownOperation']
+
+interface Repairs {
+  counter(scope: Scope): CounterRepair
+  /** Records voided numbers as gaps, and returns the faults that this has ended. */
+  voided(scope: Scope, faults: readonly Fault[]): Promise<readonly Fault[]>
+}
 
 /**
  * Compares a sequence with the numbers on the application's documents, and records the result in the cluster for
@@ -68,22 +77,29 @@ export async function reconcile(
   const compared: (CounterDocuments & Outcome)[] = []
   const missingRows: MissingRows[][] = []
   for (const key of [...sorter.piles.keys()].sort()) {
-    const { scope, values } = sorter.piles.get(key)!
+    const pile = sorter.piles.get(key)!
+    const { scope } = pile
     const rules: Rules = { spec, mustFile, from, to, readMs, graceMs, isEarlier: isEarlier(scope) }
     const elsewhere = (ranges.get(key) ?? []).filter(({ site }) => site !== undefined)
     const how = clusterMs === undefined ? 'compareByLookups' : 'compare'
-    compared.push({ scope, values, ...(await reader[how](scope, values.sort(), elsewhere, rules)) })
+    compared.push({ ...pile, ...(await reader[how](scope, pile, elsewhere, rules)) })
     missingRows.push(await missing.judge(compared.at(-1)!, rules, ageMs))
   }
   const isAllClosed = compared.length === 0 && sorter.closed > 0
-  if (!isAllClosed && compared.every(({ documents }) => documents === 0)) {
+  if (!isAllClosed && compared.every(({ listed }) => listed === 0)) {
     const count = sorter.documents + sorter.others + sorter.closed
     throw count === 0 ? new ReconcileError('empty') : new ReconcileError('outside', { count })
   }
 
-  const repairs =
+  const repairs: Repairs | undefined =
     options.repair === true
-      ? (scope: Scope) => new CounterRepair(session, { name, scope, spec }, AUTHOR)
+      ? {
+          counter: (scope) => new CounterRepair(session, { name, scope, spec }, AUTHOR),
+          voided: async (scope, faults) =>
+            faults.length === 0 || clusterMs === undefined
+              ? []
+              : new VoidedNumbers(session, { name, scope, spec }, REPAIR_OWNER).record(faults, BEYOND_REPAIR),
+        }
       : undefined
   const doubts = await judgeDoubts(
     reader,
@@ -178,16 +194,19 @@ async function judgeDoubts(
       value > counter.range.to
     )
       continue
-    const isOnDocument = includes(counter.values, value)
+    const state = stateOf(counter, value)
+    // A voided number in doubt is reported and repaired as a difference.
+    if (state === 'voided') continue
+    const isOnDocument = hasDocument(counter, value)
     const hasLoss =
       behind.has(key) ||
       counter.faults.some(({ kind }) => kind === 'lost') ||
       hasLossSince(sinceMs, counter.gaps)
-    const verdict = verdictOf(doubt, isOnDocument, counter.documents > 0 && !hasLoss)
+    const verdict = verdictOf(doubt, isOnDocument, state === undefined && counter.documents > 0 && !hasLoss)
     const isRepaired =
       verdict !== undefined &&
       repairs !== undefined &&
-      (await attempt(repairs(scope).endDoubt(doubt, isOnDocument)))
+      (await attempt(repairs.counter(scope).endDoubt(doubt, isOnDocument)))
     doubts.push({ id, scope, value, document, isOnDocument, ...(verdict && { verdict }), isRepaired })
   }
   return doubts
@@ -212,8 +231,14 @@ async function listDifferences(
   } of compared) {
     let differences = 0
     const open: Fault[] = []
+    const repaired = new Set<Fault>()
+    if (repairs !== undefined) {
+      for (const fault of faults) if (await repairs.counter(scope).repair(fault, gaps)) repaired.add(fault)
+      const voided = faults.filter(({ kind }) => kind === 'voided')
+      for (const fault of await repairs.voided(scope, voided)) repaired.add(fault)
+    }
     for (const fault of faults) {
-      const isRepaired = repairs !== undefined && (await repairs(scope).repair(fault, gaps))
+      const isRepaired = repaired.has(fault)
       if (!isRepaired) {
         differences = Math.min(differences + fault.count, Number.MAX_SAFE_INTEGER)
         open.push(fault)

@@ -7,8 +7,10 @@ import {
   splitPeriodPrefix,
 } from '@tranca/protocol/internal'
 import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
-import { ReconcileError } from './error.ts'
-import { copyOf, documentsMax } from './memory.ts'
+import { quoted, ReconcileError } from './error.ts'
+import { copyOf, documentsMax, MARK_WEIGHT } from './memory.ts'
+import { MarkedRows, type Pile } from './pile.ts'
+import { markOf } from './states.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 
 /**
@@ -18,11 +20,10 @@ import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 const AMENDMENT = /-\d{1,2}$/
 export const PERIOD = /^\d{4}(-\d\d){0,2}$/
 const COUNTERS_MAX = 100_000
-const QUOTED_MAX = 40
 const NAMED_MAX = 5
 const periodExamples = { never: '', year: '2026', month: '2026-11', day: '2026-11-21' } as const
 
-export interface CounterDocuments {
+export interface CounterDocuments extends Pile {
   readonly scope: Scope
   readonly values: string[]
 }
@@ -84,6 +85,9 @@ export class Sorter {
    * means that the counter is not compared, and `closed` that its period is closed.
    */
   readonly #found = new Map<string, CounterDocuments | null | 'closed'>()
+  readonly #marked = new Map<CounterDocuments, MarkedRows>()
+  /** The memory that the kept numbers take, counted in plain documents. */
+  #weight = 0
   #position = 0
 
   /** @param scopes the company, branch and period of every counter of the sequence */
@@ -156,17 +160,28 @@ export class Sorter {
       this.#firstAmendment ??= error()
       return
     }
-    if (++this.documents > this.#documentsMax)
-      throw new ReconcileError('tooMany', { field: 'documents', expected: this.#documentsMax })
-    pile.values.push(copyOf(value))
+    const mark = markOf(document, line)
+    this.documents += 1
+    this.#weight += mark.state === 'document' ? 1 : MARK_WEIGHT
+    if (this.#weight > this.#documentsMax)
+      throw new ReconcileError('tooMany', { field: 'documents', expected: this.documents - 1 })
+    if (mark.state === 'document') pile.values.push(copyOf(value))
+    else {
+      if (!this.#marked.has(pile)) this.#marked.set(pile, new MarkedRows())
+      this.#marked.get(pile)!.add(copyOf(value), mark)
+    }
   }
 
   /**
-   * Throws if every document number has a suffix such as `-1`, because the suffix is then part of the number format and
-   * does not mark amendments. Call it after the last document.
+   * Completes and sorts the piles. Call it once, after the last document. It throws if every document number has a
+   * suffix such as `-1`, because the suffix is then part of the number format and does not mark amendments.
    */
   finish(): void {
     if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment
+    for (const pile of this.piles.values()) {
+      pile.values.sort()
+      Object.assign(pile, this.#marked.get(pile)?.mergeInto(pile.values))
+    }
   }
 
   /** Parses the option `from` or `to` as a number of the sequence. Returns undefined if the option is not set. */
@@ -325,8 +340,4 @@ function distinct(scopes: readonly Scope[], field: keyof Scope): string[] {
 function textOf(cell: DocumentNumber['period']): string | undefined {
   if (cell instanceof Date) return textOfDate(cell)
   return cell === undefined ? undefined : String(cell ?? '').trim()
-}
-
-function quoted(text: string | undefined): string {
-  return String(text).slice(0, QUOTED_MAX)
 }

@@ -1,3 +1,7 @@
+import { limits } from '@tranca/protocol'
+import { quoted, ReconcileError } from './error.ts'
+import { copyOf } from './memory.ts'
+
 /**
  * What the tax authority is known to have for a number:
  * - `document`: an authorized or canceled document, or one that was denied with a protocol.
@@ -8,3 +12,55 @@
  * - `signed`: unknown, because the ERP keeps signed invoices without any answers.
  */
 export type NumberState = 'document' | 'voided' | 'rejected' | 'unanswered' | 'offline' | 'signed'
+
+/** What follows from the state of a number. Every state counts for the counter's last number. */
+export interface Meaning {
+  /** True if the number passes as used: it confirms a number in doubt, and counts as used after a restore. */
+  readonly isDocument: boolean
+  /** True if the number proves that a gap record with this number is wrong. */
+  readonly takesGapBack: boolean
+  /** What must become of the number if it is free in the cluster. After a restore, `reissued` becomes a gap too. */
+  readonly ifFree: 'used' | 'gap' | 'reissued'
+  /** The kind of difference that is reported until a gap record accounts for the number. */
+  readonly finding?: 'voided' | 'unanswered' | 'rejected'
+}
+
+/** The meaning of each state. If several rows have the same number, the state that comes first here wins. */
+export const meanings: Readonly<Record<NumberState, Meaning>> = {
+  document: { isDocument: true, takesGapBack: true, ifFree: 'used' },
+  voided: { isDocument: false, takesGapBack: false, ifFree: 'gap', finding: 'voided' },
+  signed: { isDocument: true, takesGapBack: false, ifFree: 'used' },
+  offline: { isDocument: false, takesGapBack: false, ifFree: 'used' },
+  unanswered: { isDocument: false, takesGapBack: false, ifFree: 'gap', finding: 'unanswered' },
+  rejected: { isDocument: false, takesGapBack: false, ifFree: 'reissued', finding: 'rejected' },
+}
+
+export const numberStates = Object.keys(meanings) as readonly NumberState[]
+
+/** The state of one number, with the authority's protocol number if the number is voided. */
+export interface Mark {
+  readonly state: NumberState
+  readonly protocol?: string
+}
+
+/**
+ * Returns the state and protocol of a row of the ERP's document list.
+ *
+ * @throws ReconcileError if the state is unknown, or the protocol is not a short printable text
+ */
+export function markOf(row: { readonly state?: unknown; readonly protocol?: unknown }, line: number): Mark {
+  const state = numberStates.find((one) => one === (row.state ?? 'document'))
+  if (state === undefined)
+    throw new ReconcileError('state', { line, value: quoted(row.state), expected: numberStates.join(', ') })
+  if (state !== 'voided') return { state }
+  const given = row.protocol ?? ''
+  if (typeof given !== 'string' || /\p{Cc}/u.test(given) || Buffer.byteLength(given) > limits.nameSizeMax)
+    throw new ReconcileError('code', {
+      line,
+      field: 'protocol',
+      value: quoted(given),
+      expected: limits.nameSizeMax,
+    })
+  const protocol = copyOf(given.trim())
+  return protocol === '' ? { state } : { state, protocol }
+}

@@ -102,7 +102,18 @@ export interface ReconcileOptions {
   readonly repair?: boolean | undefined
 }
 
-export const differenceKinds = ['twice', 'lost', 'free', 'inGap', 'neverIssued', 'missing'] as const
+export const differenceKinds = [
+  'twice',
+  'lost',
+  'free',
+  'inGap',
+  'neverIssued',
+  'missing',
+  'voided',
+  'rejected',
+  'unanswered',
+  'conflict',
+] as const
 
 /** A range of consecutive numbers of one counter that differ from the ERP's documents in the same way. */
 export interface Difference {
@@ -114,14 +125,24 @@ export interface Difference {
    * - `inGap`: the number is on a document, but is recorded as unused.
    * - `neverIssued`: the number is on a document, but this sequence did not issue it.
    * - `missing`: the number is on no document and in no gap record, and no document will get it.
+   *
+   * The other kinds occur only if the documents have a `state`:
+   * - `voided`: the tax authority has voided the number, and the sequence has not recorded that.
+   * - `rejected`, `unanswered`: the number is in no gap to declare, and its invoice is not authorized.
+   * - `conflict`: the number is on a document, and is also voided.
    */
   readonly kind: (typeof differenceKinds)[number]
   readonly scope: Scope
   readonly from: string
   readonly to: string
   readonly count: number
-  /** The id of the gap record that contains the numbers. It is present only for the kind `inGap`. */
+  /**
+   * The id of the gap record that contains the numbers. It is present for the kind `inGap`, and for `rejected` and
+   * `unanswered` numbers that are recorded as used.
+   */
   readonly gap?: number
+  /** The authority's protocol number for the kind `voided`, if the documents have it. */
+  readonly protocol?: string
   readonly isRepaired: boolean
 }
 

@@ -5,6 +5,7 @@ import { reportDocumented } from '../missing-rows.ts'
 import { single } from '../ranges.ts'
 import { type Author, attempt, CounterRepair, passing } from '../release.ts'
 import type { Requester } from '../types.ts'
+import { VoidedNumbers } from '../voided.ts'
 import { keyOf } from './names.ts'
 import type { CounterFacts, SettlementFacts, Step } from './types.ts'
 
@@ -23,7 +24,15 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
   const release = new CounterRepair(work.session, work.counter, work.author)
   const done: Step[] = []
   const used: Range[] = []
+  const voidings = steps.filter(isVoiding)
   for (const [at, step] of steps.entries()) {
+    if (isVoiding(step)) {
+      // The steps for a counter's voided numbers are consecutive, and are all executed with the first of them.
+      if (step !== voidings[0]) continue
+      const voided = new VoidedNumbers(work.session, work.counter, work.author.owner)
+      for (const recorded of await voided.record(voidings)) done.push(recorded)
+      continue
+    }
     if (step.code === 'used') {
       used.push(step)
       if (steps[at + 1]?.code !== 'used') await release.markUsed(used.splice(0), work.counter.file?.emergency)
@@ -31,6 +40,10 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
     done.push(step)
   }
   return done
+}
+
+function isVoiding(step: Step): step is Extract<Step, { code: 'voidedAccepted' | 'voidedFiled' }> {
+  return step.code === 'voidedAccepted' || step.code === 'voidedFiled'
 }
 
 /**

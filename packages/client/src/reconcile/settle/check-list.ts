@@ -80,7 +80,7 @@ export function coverageOf(
   const { since = '', sequences, isInvoices } = draft.facts.documents!
   if (facts.scope.period !== '' && facts.scope.period < since) return { from: END, gone: [] }
   const { from = '' } = sequences.get(facts.name)!
-  const inUse = [...view.faults('lost'), ...view.onNoDocument(view.rows)]
+  const inUse = [...view.faults('lost'), ...view.notInList(view.rows)]
   const explained = [
     ...view.lacked.filter(({ isLoss }) => isLoss),
     ...facts.gaps.filter(({ kind, filing }) => kind === 'declared' && filing?.state !== 'used'),
@@ -88,7 +88,8 @@ export function coverageOf(
   const absent = startingAt(without(inUse, explained, digits), from)
   const named = overlap(absent, namedAsGone(draft, view), digits)
   const rest = without(absent, named, digits)
-  const smallest = values[0] ?? END
+  // A voided number does not show where the list begins, because numbers are often voided a month after their use.
+  const smallest = values.find((value) => view.stateOf(value) !== 'voided') ?? values[0] ?? END
   const oldest = rest.filter(({ to }) => to < smallest)
   const endsEarly = values.length === 0 || values.at(-1)! < (view.answered ?? '')
   if (isInvoices && (endsEarly || rest.length > oldest.length || draft.answerTo('complete') === 'no')) {

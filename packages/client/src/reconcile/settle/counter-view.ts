@@ -1,7 +1,9 @@
 import { valueIn } from '../cells.ts'
-import { type Compared, compare, divider, includes, type Range } from '../compare.ts'
-import { joined, single, sizeOf, without } from '../ranges.ts'
+import { type Compared, compare, divider, type Range } from '../compare.ts'
+import { hasDocument, type Pile, stateOf } from '../pile.ts'
+import { joined, rangesOf, single, sizeOf, without } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
+import { type Meaning, meanings, type NumberState } from '../states.ts'
 import type { Draft, MissingRange } from './draft.ts'
 import { type CounterName, isSelected, keyOf } from './names.ts'
 import type { CounterFacts, SortedDocuments } from './types.ts'
@@ -39,6 +41,7 @@ export class CounterView {
   readonly invoices: string | undefined
   /** The counter's last number as a person has entered it, or undefined if there is no valid answer. */
   readonly answered: string | undefined
+  /** The counter's sorted numbers in the document list, whatever their state. */
   readonly values: readonly string[]
   /**
    * The counter's numbers that have a row in a table `tranca_numbers`, as found by clients or in exported files of
@@ -72,6 +75,7 @@ export class CounterView {
    */
   readonly isRecovering: boolean
   readonly compared: Compared | undefined
+  readonly #pile: Pile
   readonly #divide: ReturnType<typeof divider>
 
   constructor(draft: Draft, facts: CounterFacts) {
@@ -82,7 +86,8 @@ export class CounterView {
     this.facts = facts
     this.about = { name, scope }
     this.digits = spec.digits
-    this.values = pile?.values ?? []
+    this.#pile = pile ?? { values: [] }
+    this.values = this.#pile.values
     this.rows = joined(
       [...tables, file].flatMap((one) => one?.used ?? []),
       spec.digits,
@@ -124,7 +129,7 @@ export class CounterView {
     const drawing = tables.flatMap(({ database, oldest }) =>
       oldest === undefined ? [] : [{ database, oldest }],
     )
-    const absent = drawing.filter(({ oldest }) => this.onDocuments([oldest]).length === 0)
+    const absent = drawing.filter(({ oldest }) => this.inList([oldest]).length === 0)
     this.absentDatabase = absent.length < drawing.length ? absent[0]?.database : undefined
     this.isRecovering = evidence.isClosed && !draft.hasGoneBack
     this.usesTable = drawing.length + this.rows.length > 0
@@ -139,7 +144,7 @@ export class CounterView {
       ({ state, from, atMs = 0 }) => state !== 'confirmed' || from >= lostFrom || atMs > rules.readMs,
     )
     this.compared = compare(
-      this.values,
+      this.#pile,
       { ...facts, runs },
       { ...rules, graceMs: this.#graceMs(documents, draft.incidentMs) },
     )
@@ -154,16 +159,33 @@ export class CounterView {
     return this.absentDatabase === undefined ? Math.max(0, Math.min(graceMs, readMs - incidentMs)) : 0
   }
 
-  has(value: string): boolean {
-    return includes(this.values, value)
+  hasDocument(value: string): boolean {
+    return hasDocument(this.#pile, value)
+  }
+
+  /** Returns the state of a number, or undefined if the document list does not have the number. */
+  stateOf(value: string): NumberState | undefined {
+    return stateOf(this.#pile, value)
+  }
+
+  /** Returns the listed numbers whose state is not `document`, and whose meaning passes `test`. */
+  numbersWith(test: (meaning: Meaning) => boolean): Range[] {
+    const values: string[] = []
+    for (const [value, { state }] of this.#pile.marks ?? []) if (test(meanings[state])) values.push(value)
+    return rangesOf(values.sort(), this.digits)
   }
 
   onDocuments(ranges: readonly Range[]): Range[] {
-    return this.#parts(ranges).filter(({ isOnDocument }) => isOnDocument)
+    const others = this.numbersWith(({ isDocument }) => !isDocument)
+    return without(this.inList(ranges), others, this.digits)
   }
 
-  onNoDocument(ranges: readonly Range[]): Range[] {
-    return this.#parts(ranges).filter(({ isOnDocument }) => !isOnDocument)
+  inList(ranges: readonly Range[]): Range[] {
+    return this.#parts(ranges).filter(({ isListed }) => isListed)
+  }
+
+  notInList(ranges: readonly Range[]): Range[] {
+    return this.#parts(ranges).filter(({ isListed }) => !isListed)
   }
 
   #parts(ranges: readonly Range[]) {

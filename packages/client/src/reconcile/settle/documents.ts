@@ -197,6 +197,5 @@ function sorted(sorter: Sorter): SequenceDocuments {
   if (documents === 0 && others > 0) throw new ReconcileError('outside', { count: others })
   const from = sorter.bound('from')
   if (from !== undefined && piles.size > 1) throw new ReconcileError('range', { value: piles.size })
-  for (const { values } of piles.values()) values.sort()
   return { piles, from }
 }

@@ -1,6 +1,7 @@
 import { limits } from '@tranca/protocol'
 import { OPEN_AT_START_MAX } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
+import { markOf, meanings } from '../states.ts'
 import type { DocumentNumber } from '../types.ts'
 import type { Floor, ListedFloor, Selection } from './types.ts'
 
@@ -63,7 +64,11 @@ export class FloorFinder {
     const key = scopeKey(scope)
     const magnitude = magnitudeOf(value)
     const { smallest = magnitude, count = 0n } = this.#seen.get(key) ?? {}
-    this.#seen.set(key, { smallest: magnitude < smallest ? magnitude : smallest, count: count + 1n })
+    const { isDocument } = meanings[markOf(document, document.line ?? 0).state]
+    this.#seen.set(key, {
+      smallest: magnitude < smallest ? magnitude : smallest,
+      count: count + BigInt(isDocument),
+    })
     if (magnitude > magnitudeOf(this.#floors.get(key)?.value ?? ''))
       this.#floors.set(key, { name: this.#name, scope, value })
     const fits = [value, ...Object.values(scope)].every(

@@ -1,5 +1,5 @@
 import { EVIDENCE_LEVEL } from '../../levels.ts'
-import type { Gap, Range } from '../compare.ts'
+import type { Gap } from '../compare.ts'
 import { overlap, without } from '../ranges.ts'
 import { type Coverage, causeOf, coverageOf, END, startingAt } from './check-list.ts'
 import type { CounterView } from './counter-view.ts'
@@ -7,7 +7,9 @@ import type { Draft } from './draft.ts'
 import { branchKeyOf } from './names.ts'
 import { planDoubts } from './plan-doubts.ts'
 import { type Move, type Neighbors, planLast } from './plan-last.ts'
+import { freeToDeclare, planVoided, reportUnsent, wronglyUsed } from './plan-states.ts'
 import type { Step } from './types.ts'
+import { reportUnresolved } from './unresolved.ts'
 
 /**
  * The reason in a gap record that the cluster writes when a client reports a committed number that the cluster lost in
@@ -25,12 +27,15 @@ export function planCounter(
   view: CounterView,
   neighbors: Neighbors & { readonly listed: readonly CounterView[] },
 ): void {
+  reportUnsent(draft, view)
   const coverage = view.isListed ? coverageOf(draft, view, neighbors.listed) : undefined
   const move = planLast(draft, view, neighbors)
   planDoubts(draft, view, coverage)
   add(draft, view.lines('usedFree', view.faults('free')))
   add(draft, view.lines('gapFree', startingAt(view.faults('missing'), coverage?.from ?? END)))
+  add(draft, view.lines('gapFree', freeToDeclare(draft, view)))
   add(draft, move.before)
+  planVoided(draft, view, move)
   if (!move.staysHeld) planUnknown(draft, view, move, coverage)
   if (coverage === undefined) {
     draft.open.push(...view.summary('lost', view.lacked))
@@ -60,7 +65,11 @@ function planUnknown(
 ): void {
   const { facts, digits, rows } = view
   if (facts.spec.kind === 'fast') return
-  const unknown = [...view.unknown, ...(facts.isHeld ? skipped : [])]
+  const unknown = without(
+    [...view.unknown, ...(facts.isHeld ? skipped : []), ...wronglyUsed(view)],
+    view.faults('voided'),
+    digits,
+  )
   const jumps = [
     ...facts.gaps.filter(
       ({ kind, reason, filing }) =>
@@ -68,12 +77,16 @@ function planUnknown(
     ),
     ...skipped,
   ]
-  const inTables = without(overlap([...unknown, ...jumps], rows, digits), coverage?.gone ?? [], digits)
+  // A row in `tranca_numbers` shows only that the ERP has stored an invoice, and not that the tax authority has it.
+  const disproved = [...(coverage?.gone ?? []), ...view.numbersWith(({ finding }) => finding !== undefined)]
+  const inTables = without(overlap([...unknown, ...jumps], rows, digits), disproved, digits)
   const used = [...view.onDocuments([...unknown, ...jumps]), ...inTables]
   add(draft, view.lines('used', without(used, view.faults('inGap'), digits)))
-  const unused = startingAt(without(unknown, used, digits), coverage?.from ?? '')
+  const offline = view.numbersWith(({ isDocument, ifFree }) => !isDocument && ifFree === 'used')
+  draft.open.push(...view.summary('offline', without(overlap(unknown, offline, digits), used, digits)))
+  const unused = startingAt(without(unknown, [...used, ...offline], digits), coverage?.from ?? '')
   if (draft.facts.documents?.isInvoices)
-    draft.open.push(...view.summary('unknownUse', without(unknown, [...used, ...unused], digits)))
+    draft.open.push(...view.summary('unknownUse', without(unknown, [...used, ...offline, ...unused], digits)))
   if (draft.facts.evidence.level < EVIDENCE_LEVEL) draft.notes.push(...view.summary('exportLost', unused))
   else if (coverage === undefined || draft.answerTo('complete') === 'no')
     draft.open.push(...view.summary('unknownUse', unused))
@@ -92,8 +105,8 @@ function planMissing(
 ): void {
   const { lacked, facts, values, digits } = view
   const { documents, evidence } = draft.facts
-  const found = view.onDocuments(lacked)
-  const absent = view.onNoDocument(lacked.filter(({ isLoss }) => isLoss))
+  const found = view.inList(lacked)
+  const absent = view.notInList(lacked.filter(({ isLoss }) => isLoss))
   const lost = startingAt(absent, from)
   const end = lacked.reduce((most, { to }) => (to > most ? to : most), '')
   const later = facts.runs.filter(
@@ -102,7 +115,7 @@ function planMissing(
   // True if the document list is certainly newer than the data loss, because it has a document that was confirmed after
   // the loss. An older list would still show the lost documents.
   const isNewer =
-    draft.incidentMs > 0 && later.some(({ to, atMs = 0 }) => atMs > draft.incidentMs && view.has(to))
+    draft.incidentMs > 0 && later.some(({ to, atMs = 0 }) => atMs > draft.incidentMs && view.hasDocument(to))
   if (found.length > 0 && !isNewer) draft.relyOnList(view.lines('onDocument', found))
   const endsEarly = values.length === 0 || (later.length > 0 && values.at(-1)! <= end)
   if (lost.length > 0 && endsEarly) {
@@ -155,24 +168,12 @@ function planDifferences(draft: Draft, view: CounterView): void {
   const isCopied = mayBeCopied && draft.ask({ code: 'copied', about: view.lines('numbers', twice) })
   if (isCopied === undefined) draft.refusals.push(...view.summary('overlaps', twice))
   if (isCopied === false) reportUnresolved(draft, view, 'twice', twice)
-  draft.resultOf(facts).documents += view.values.length
-  const count = facts.runs.filter(({ state, from }) => state === 'confirmed' && !view.has(from)).length
+  draft.resultOf(facts).documents += compared!.documents
+  const count = facts.runs.filter(
+    ({ state, from }) => state === 'confirmed' && !view.hasDocument(from),
+  ).length
   if (count > 0 && compared!.inFlight > 0)
     draft.notes.push({ code: 'tooNew', ...about, count: compared!.inFlight })
-}
-
-/**
- * Adds differences that the plan cannot correct to its unresolved items. A person must resolve them, and
- * `tranca doctor` keeps reporting them.
- */
-function reportUnresolved(
-  draft: Draft,
-  view: CounterView,
-  code: 'twice' | 'declared' | 'notOurs' | 'needsLevel',
-  ranges: readonly Range[],
-): void {
-  for (const line of view.lines(code, ranges)) draft.open.push(line)
-  draft.resultOf(view.about).count += view.count(ranges)
 }
 
 /**

@@ -1,5 +1,6 @@
 import { single } from '../ranges.ts'
 import { hasLostCommits } from '../read-databases.ts'
+import { meanings } from '../states.ts'
 import { DATABASE_BEHIND, type OldDoubt } from '../types.ts'
 import type { Coverage } from './check-list.ts'
 import type { CounterView } from './counter-view.ts'
@@ -71,11 +72,14 @@ export function hasLossSince(sinceMs: number, gaps: CounterFacts['gaps']): boole
 export function planDoubts(draft: Draft, view: CounterView, coverage: Coverage | undefined): void {
   for (const doubt of view.facts.doubts) {
     const { id, value, document, sinceMs } = doubt
+    const state = view.stateOf(value)
+    // A voided number gets its gap from `planVoided`.
+    if (state === 'voided') continue
     const isAbsent =
       coverage !== undefined &&
       value >= coverage.from &&
       sinceMs <= draft.facts.documents!.readMs &&
-      !view.has(value)
+      (state === undefined || meanings[state].ifFree !== 'used')
     const code = fateOf(draft, view, doubt, { isAbsent, hasGone: (coverage?.gone.length ?? 0) > 0 })
     if (code === 'doubt' || code === 'sent') draft.open.push({ code, ...view.about, value, document })
     else if (code !== undefined) draft.steps.push({ code, ...view.about, value, id })
@@ -95,7 +99,7 @@ function fateOf(
     if (!isOld && !isAbandoned) return undefined
     const isAccepted = draft.ask({ code: 'accepted', id: `accepted:${id}`, ...view.about, value, document })
     if (isAccepted === undefined) return 'sent'
-    return isAccepted || view.has(value) ? 'confirm' : 'gapDoubt'
+    return isAccepted || view.hasDocument(value) ? 'confirm' : 'gapDoubt'
   }
   const hasRow = view.facts.file?.used.some(({ from, to }) => from <= value && value <= to)
   if (hasRow && (database !== undefined || document === COMMIT_UNPROVEN)) return 'confirm'
@@ -105,11 +109,13 @@ function fateOf(
     if (!isOld && (isAttended || !isAbandoned)) return undefined
   }
   const shown = view.lines('numbers', [single(value)])
-  if (view.has(value)) {
+  if (view.hasDocument(value)) {
     if (document === DATABASE_BEHIND && !documents?.isInvoices) draft.relyOnList(shown)
     return 'confirm'
   }
+  // A number that an invoice of the list has is never freed, because the ERP may still send that invoice.
   const hasLoss =
+    view.stateOf(value) !== undefined ||
     hasGone ||
     view.facts.isHeld ||
     view.lacked.length > 0 ||

@@ -66,7 +66,11 @@ export function vouchedDatabases(draft: Draft): Set<number> {
 export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors): Move {
   const { facts, about } = view
   const { last, isHeld } = facts
-  const beyond = view.faults('neverIssued').filter(({ from }) => from > (last ?? ''))
+  const beyond = without(
+    [...view.faults('neverIssued'), ...view.faults('voided')],
+    last === undefined ? [] : [{ from: '', to: last }],
+    view.digits,
+  )
   const stored = largest(last, view.rows.at(-1)?.to, beyond.at(-1)?.to)
   checkDocumentsBeyondLast(draft, view, beyond, neighbors.siblings)
   const isStopped = isHeld || (last === undefined && facts.claim !== undefined)

@@ -159,7 +159,7 @@ export function planDatabase(draft: Draft, found: Database, views: ReadonlyMap<s
   // documents, or has said that they no longer exist. Also true if there is no such database.
   const isVouched =
     !second?.drawn.length ||
-    second.drawn.some((one) => views.get(keyOf(one))?.onDocuments([one]).length) ||
+    second.drawn.some((one) => views.get(keyOf(one))?.inList([one]).length) ||
     second.drawn.some((one) => draft.answerTo(draft.idOf('gone', one)) !== undefined) ||
     draft.answerTo('gone') === 'yes'
   const code = second === undefined ? 'changedTable' : 'secondDatabase'

@@ -146,6 +146,7 @@ export interface Line<Code extends string = string> extends Partial<Range> {
   readonly database?: number
   readonly client?: string
   readonly document?: string
+  readonly protocol?: string
   readonly atMs?: number
 }
 
@@ -164,6 +165,7 @@ export type Step = Line &
     | (OfCounter & { readonly code: 'release' | 'raise' | 'endClaim'; readonly value: string })
     | (OfCounter & { readonly code: 'dismiss'; readonly value: string; readonly database: number })
     | (OfCounter & Range & { readonly code: 'used' | 'usedFree' | 'found' | 'gap' | 'gapFree' })
+    | (OfCounter & Range & { readonly code: 'voidedAccepted' | 'voidedFiled' })
     | (OfCounter & {
         readonly code: 'confirm' | 'free' | 'gapDoubt'
         readonly value: string
@@ -227,6 +229,10 @@ export type OpenItem = Line<
   | 'closed'
   | 'notRead'
   | 'needsLevel'
+  | 'rejected'
+  | 'unanswered'
+  | 'offline'
+  | 'conflict'
 >
 
 /** A remark for the user in a correction plan. It does not prevent the numbers from counting as corrected. */

@@ -20,7 +20,8 @@ export const numbersEn: typeof numbersPtBr = {
   },
   sources: { cluster: 'Backup', tables: 'Database', clients: 'ERP servers' },
   last: {
-    question: 'Is this the last one, also at the tax authority, and counting canceled documents?',
+    question:
+      'Is this the last one, also at the tax authority, and counting canceled documents and voided numbers?',
     hint: 'Each counter goes on after the number in its field. If you know a larger one, type it. A counter with an empty field stays stopped.',
     known: (value: string, invoices?: string) =>
       `The largest known number is ${value}.${invoices ? ` Its files end with: ${invoices}` : ''}`,

@@ -19,7 +19,8 @@ export const numbersPtBr = {
   },
   sources: { cluster: 'Backup', tables: 'Banco de dados', clients: 'Servidores do ERP' },
   last: {
-    question: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
+    question:
+      'Este é o último, também na Sefaz, e contando os documentos cancelados e os números inutilizados?',
     hint: 'Cada contador continua depois do número que está no campo dele. Se você conhece um maior, digite-o. Um contador com o campo vazio continua parado.',
     known: (value: string, invoices?: string) =>
       `O maior número conhecido é ${value}.${invoices ? ` Os arquivos dele terminam em: ${invoices}` : ''}`,

@@ -12,6 +12,7 @@ const { say } = catalog(
     period:
       "line {line}: '{value}' is no period, expected one like {expected}, a day, or a moment whose time zone is an offset",
     code: "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
+    state: "line {line}: '{value}' is no state of a number, expected one of {expected}",
     ambiguous: "line {line}: {field} '{value}' may be any of {expected}",
     field:
       'The column "{field}" is missing, and the sequence has several: {expected}. Give a column this title, or give --{field}.',
@@ -41,6 +42,7 @@ const { say } = catalog(
     period:
       "linha {line}: '{value}' não é um período, esperava-se algo como {expected}, um dia, ou um instante com o fuso em horas, como -03:00",
     code: "linha {line}: '{value}' não serve para {field}, esperavam-se até {expected} caracteres imprimíveis",
+    state: "linha {line}: '{value}' não é uma situação de número, esperava-se uma de {expected}",
     ambiguous: "linha {line}: {field} '{value}' pode ser qualquer um de {expected}",
     field:
       'Falta a coluna "{field}", e a sequência tem mais de um valor: {expected}. Dê esse título a uma coluna ou informe --{field}.',

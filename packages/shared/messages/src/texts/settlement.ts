@@ -16,6 +16,8 @@ const { say } = catalog(
     gap: '{counter}: make {numbers} a gap, to declare as unused.',
     gapFree: '{counter}: make the free {numbers} a gap, to declare as unused.',
     gapDoubt: '{counter}: make {value}, which is in doubt, a gap to declare as unused.',
+    voidedAccepted: '{counter}: record the voided {numbers} as an accepted gap, with protocol {protocol}.',
+    voidedFiled: '{counter}: record the voided {numbers} as a filed gap. The list has no protocol for it.',
     confirm: '{counter}: confirm {value}, which is in doubt.',
     free: '{counter}: give {value} to the next document.',
     record: '{counter}: record the result of this comparison (differences: {count}).',
@@ -85,6 +87,14 @@ const { say } = catalog(
     notRead:
       'These invoices have no counter: {document}. If Tranca numbers them, let the ERP ask for their next number, and repeat this: their counter is then offered. If it does not, repeat this without files.',
     closed: 'No new sequence, branch or period can begin yet.',
+    rejected:
+      "{counter}: the tax authority has rejected {numbers}. Correct the invoice and send it again, or void the number. Then repeat this with the authority's answer.",
+    unanswered:
+      "{counter}: no answer of the tax authority is known for {numbers}. Look the invoice up there. If it is missing, send it or void the number. Then repeat this with the authority's answer.",
+    offline:
+      "{counter}: invoices within {numbers} were issued offline. Send them, and repeat this with the authority's answers. Do not void their numbers.",
+    conflict:
+      '{counter}: the list has both a document and a voiding for {numbers}. Ask the tax authority which one is valid, and remove the other from the list.',
     needsLevel: '{counter}: to make {numbers} a gap needs feature level 7.',
 
     mayHaveLost:
@@ -103,7 +113,8 @@ const { say } = catalog(
     absent:
       'Have you looked these numbers up in the ERP and at the tax authority, and found no document, not even a canceled one?',
     complete: 'Was the list made just now, from all databases of the ERP, and with the canceled documents?',
-    latest: 'Is this the last one, also at the tax authority, and counting canceled documents?',
+    latest:
+      'Is this the last one, also at the tax authority, and counting canceled documents and voided numbers?',
     archived: 'Are the documents with these numbers archived, or left out on purpose?',
     gone: 'Are you sure that no database and no archive has documents with these numbers, so that they become gaps?',
     goneNumbers:
@@ -121,7 +132,7 @@ const { say } = catalog(
     accepted: "{counter}: has the receiver accepted the document '{document}' with the number {value}?",
     claim:
       '{counter}: the ERP reports {value}, far beyond all other numbers. Has a real document had that number?',
-    last: '{counter}: what is the last number, also at the tax authority, and counting canceled documents (0 for none)?',
+    last: '{counter}: what is the last number, also at the tax authority, and counting canceled documents and voided numbers (0 for none)?',
 
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: documents have {numbers}',
@@ -144,6 +155,10 @@ const { say } = catalog(
     gap: '{counter}: transformar {numbers} em lacuna, para inutilizar.',
     gapFree: '{counter}: transformar {numbers}, hoje livre, em lacuna, para inutilizar.',
     gapDoubt: '{counter}: transformar {value}, que está em dúvida, em lacuna, para inutilizar.',
+    voidedAccepted:
+      '{counter}: registrar a inutilização de {numbers} como lacuna aceita, com o protocolo {protocol}.',
+    voidedFiled:
+      '{counter}: registrar a inutilização de {numbers} como lacuna enviada. A lista não traz o protocolo.',
     confirm: '{counter}: confirmar {value}, que está em dúvida.',
     free: '{counter}: dar {value} ao próximo documento.',
     record: '{counter}: registrar o resultado desta comparação (diferenças: {count}).',
@@ -213,6 +228,14 @@ const { say } = catalog(
     notRead:
       'Estas notas estão sem contador: {document}. Se o Tranca as numera, deixe o ERP pedir o próximo número delas e repita isto: o contador então aparece. Se não, repita isto sem arquivos.',
     closed: 'Ainda não pode começar nenhuma sequência, filial ou período novo.',
+    rejected:
+      '{counter}: a Sefaz rejeitou {numbers}. Corrija a nota e transmita-a de novo, ou inutilize o número. Depois, repita isto com a resposta da Sefaz.',
+    unanswered:
+      '{counter}: não se conhece a resposta da Sefaz para {numbers}. Consulte a nota lá. Se ela não consta, transmita-a ou inutilize o número. Depois, repita isto com a resposta da Sefaz.',
+    offline:
+      '{counter}: há notas emitidas em contingência na faixa {numbers}. Transmita-as e repita isto com as respostas da Sefaz. Não inutilize esses números.',
+    conflict:
+      '{counter}: a lista tem um documento e também uma inutilização para {numbers}. Consulte na Sefaz qual dos dois vale e tire o outro da lista.',
     needsLevel: '{counter}: transformar {numbers} em lacuna exige o nível de recursos 7.',
 
     mayHaveLost:
@@ -230,7 +253,8 @@ const { say } = catalog(
 
     absent: 'Você procurou estes números no ERP e na Sefaz, e não achou nenhum documento, nem cancelado?',
     complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',
-    latest: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
+    latest:
+      'Este é o último, também na Sefaz, e contando os documentos cancelados e os números inutilizados?',
     archived: 'Os documentos com estes números foram arquivados, ou deixados de fora de propósito?',
     gone: 'Tem certeza de que nenhum banco e nenhum arquivo morto tem documentos com estes números, de modo que eles virem lacunas?',
     goneNumbers:
@@ -248,7 +272,7 @@ const { say } = catalog(
     accepted: "{counter}: o destinatário aceitou o documento '{document}' com o número {value}?",
     claim:
       '{counter}: o ERP informa {value}, muito além de todos os outros números. Algum documento real teve esse número?',
-    last: '{counter}: qual é o último número, também na Sefaz, e contando os documentos cancelados (0 se nenhum)?',
+    last: '{counter}: qual é o último número, também na Sefaz, e contando os documentos cancelados e os números inutilizados (0 se nenhum)?',
 
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: há documentos com {numbers}',
@@ -272,13 +296,24 @@ export interface SettlementLine {
   readonly database?: number
   readonly client?: string
   readonly document?: string
+  readonly protocol?: string
   readonly atMs?: number
 }
 
 /** The words of a step, refusal, open item, note or question. */
 export function settlementText(line: SettlementLine): Sentence {
-  const { code, name, scope, from, to, count, value, database, client, document, atMs = 0 } = line
+  const { code, name, scope, from, to, count, value, database, client, document, protocol, atMs = 0 } = line
   const counter = [name, scope?.company, scope?.branch, scope?.period].filter(Boolean).join('/')
   const numbers = from === to ? from : `${from}..${to} (${count})`
-  return say(code, { counter, numbers, count, value, database, client, document, moment: formatMoment(atMs) })
+  return say(code, {
+    counter,
+    numbers,
+    count,
+    value,
+    database,
+    client,
+    document,
+    protocol,
+    moment: formatMoment(atMs),
+  })
 }

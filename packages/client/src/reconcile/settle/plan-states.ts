@@ -1,0 +1,60 @@
+import { EVIDENCE_LEVEL } from '../../levels.ts'
+import type { Range } from '../compare.ts'
+import { overlap, without } from '../ranges.ts'
+import type { CounterView } from './counter-view.ts'
+import type { Draft } from './draft.ts'
+import type { Move } from './plan-last.ts'
+import { reportUnresolved } from './unresolved.ts'
+
+// This file plans what follows for the numbers that are in the document list, but are not on a document. The table in
+// `../states.ts` decides that.
+
+/**
+ * Returns the free numbers that become gaps because a rejected or unanswered invoice has them. A rejected invoice's
+ * number may be issued again after an ordinary rollback. But after a restore, the cluster may only have forgotten that
+ * it issued the number again, and the ERP may still send that invoice.
+ */
+export function freeToDeclare({ facts: { evidence } }: Draft, view: CounterView): Range[] {
+  const { runs, isHeld } = view.facts
+  const isRestored = isHeld || evidence.isClosed
+  const unsent = view.numbersWith(
+    ({ finding, ifFree }) =>
+      finding !== 'voided' && (ifFree === 'gap' || (isRestored && ifFree === 'reissued')),
+  )
+  return overlap(
+    unsent,
+    runs.filter(({ state }) => state === 'free'),
+    view.digits,
+  )
+}
+
+/** Returns the numbers of rejected or unanswered invoices that a gap record marks as used. */
+export function wronglyUsed(view: CounterView): Range[] {
+  return [...view.faults('rejected'), ...view.faults('unanswered')].filter(({ gap }) => gap !== undefined)
+}
+
+/** Plans the steps that record voided numbers as gaps. They must follow the step that moves the counter. */
+export function planVoided(draft: Draft, view: CounterView, { skipped }: Move): void {
+  const { facts, digits } = view
+  if (facts.spec.kind === 'fast') return
+  const reached = facts.last === undefined ? skipped : [{ from: '', to: facts.last }, ...skipped]
+  for (const fault of view.faults('voided')) {
+    const { protocol } = fault
+    const ranges = overlap([fault], reached, digits)
+    // Below feature level 7, the cluster cannot split a gap record.
+    const recorded =
+      draft.facts.evidence.level < EVIDENCE_LEVEL ? overlap(ranges, [...facts.gaps, ...skipped], digits) : []
+    reportUnresolved(draft, view, 'needsLevel', recorded)
+    const code = protocol === undefined ? 'voidedFiled' : 'voidedAccepted'
+    for (const line of view.lines(code, without(ranges, recorded, digits)))
+      draft.steps.push({ ...line, ...(protocol !== undefined && { protocol }) })
+  }
+}
+
+/** Reports the numbers that only a person can settle with the tax authority. */
+export function reportUnsent(draft: Draft, view: CounterView): void {
+  const planned = [...freeToDeclare(draft, view), ...wronglyUsed(view)]
+  for (const kind of ['rejected', 'unanswered'] as const)
+    reportUnresolved(draft, view, kind, without(view.faults(kind), planned, view.digits))
+  reportUnresolved(draft, view, 'conflict', view.faults('conflict'))
+}

@@ -1,0 +1,226 @@
+// What each state of a number means in the daily proof, in a repair and in a settlement.
+import { type DocumentNumber, type NumberState, RefusedError, reconcile } from '@tranca/client'
+import type { Requester } from '@tranca/client/internal'
+import t from 'tap'
+import { Company, type Document, SURE } from './settlement-kit.ts'
+
+type Row = Document & Pick<DocumentNumber, 'state' | 'protocol'>
+
+const ABOUT = { owner: 'u', name: 'nf', scope: { company: '01', branch: '', period: '' } }
+const REASON = 'declared by the clerk'
+const valueOfNumber = (number: number) => String(number).padStart(6, '0')
+
+/** Returns rows for words such as `1-3`, `4:rejected` and `5-6:voided:P1`. */
+function rows(words: string): Row[] {
+  return words.split(' ').flatMap((word) => {
+    const [range, state, protocol] = word.split(':') as [string, NumberState?, string?]
+    const [from = 0, to = from] = range.split('-').map(Number)
+    return Array.from({ length: to - from + 1 }, (_, at) => {
+      const number = valueOfNumber(from + at)
+      return { sequence: 'nf', company: '01', period: '', database: undefined, number, state, protocol }
+    })
+  })
+}
+
+const span = ({ from, to }: { from: string; to: string }) =>
+  from === to ? `${Number(from)}` : `${Number(from)}-${Number(to)}`
+
+async function proof(erp: Company, words: string, repair = false, session: Requester = erp.clerk) {
+  erp.pass(20_000)
+  const { differences } = await reconcile(session, 'nf', () => rows(words), { repair, graceMs: 0 })
+  return differences.map((one) => `${one.kind} ${span(one)}${one.isRepaired ? ' repaired' : ''}`)
+}
+
+const gapRecords = (erp: Company) => erp.send({ op: 'sequence.gaps', namespace: 'erp', name: 'nf' }).gaps
+
+const gaps = (erp: Company) =>
+  gapRecords(erp)
+    .toSorted((a, b) => a.from.localeCompare(b.from))
+    .map((gap) => `${span(gap)} ${gap.filing?.state ?? 'open'} ${gap.filing?.protocol ?? ''}`.trim())
+
+function declare(erp: Company, from: number, to: number, ...states: string[]): void {
+  const range = { from: valueOfNumber(from), to: valueOfNumber(to) }
+  erp.send({ op: 'sequence.declareLost', ...ABOUT, ...range, reason: REASON })
+  const ids = gapRecords(erp).map(({ id }) => id)
+  for (const state of states)
+    erp.send({ op: 'sequence.file', ...ABOUT, gaps: ids, state, protocol: state === 'accepted' ? 'P0' : '' })
+}
+
+/** Returns a company that has confirmed the numbers 1 and 2, and has then done `more`. */
+function company(more: (erp: Company) => unknown): Company {
+  const erp = new Company()
+  erp.post('nf', 2)
+  more(erp)
+  return erp
+}
+
+const confirmed = (erp: Company) => erp.post('nf')
+const free = (erp: Company) => erp.reserve('nf').end('sequence.rollback')
+const inDoubt = (erp: Company) => erp.reserve('nf').end('sequence.depart', { document: 'transactionLost' })
+const inGap =
+  (...states: string[]) =>
+  (erp: Company) => {
+    confirmed(erp)
+    declare(erp, 3, 3, ...states)
+  }
+
+const withoutAdministrator = (erp: Company): Requester => ({
+  namespace: 'erp',
+  request: (request, options) =>
+    request.op === 'sequence.declareLost'
+      ? Promise.reject(new RefusedError(request.op, 'denied', {}))
+      : erp.clerk.request(request, options),
+})
+
+t.test('a voided number becomes an accepted gap from any state, also after an interruption', async (t) => {
+  const list = '1-2 3:voided:P1'
+  const ways = {
+    repair: (erp: Company) => proof(erp, list, true),
+    settle: (erp: Company) => erp.settle(rows(list), { ours: 'yes' }),
+  }
+  const cases = {
+    ...{ confirmed, free, inDoubt, above: () => {} },
+    ...{ open: inGap(), exported: inGap('exported'), filed: inGap('filed'), used: inGap('used') },
+  }
+  for (const [name, prepare] of Object.entries(cases)) {
+    for (const [way, run] of Object.entries(ways)) {
+      const results = new Set<string>()
+      for (let changes = 0; changes < 5; changes += 1) {
+        const erp = company(prepare)
+        const before = gaps(erp)
+        const found = await proof(erp, list)
+        const isUnchanged = gaps(erp).join() === before.join()
+        erp.changesLeft = changes
+        await run(erp).catch((error: Error) => results.add(error.message))
+        erp.changesLeft = Number.POSITIVE_INFINITY
+        await run(erp)
+        results.add([found, isUnchanged, gaps(erp), await proof(erp, list), erp.post('nf')].join('|'))
+      }
+      t.strictSame([...results], ['interrupted', 'voided 3|true|3 accepted P1||4'], `${name}, ${way}`)
+    }
+  }
+})
+
+t.test('a reserved number that is voided is not issued again after its rollback', async (t) => {
+  const erp = company(() => {})
+  const reserved = erp.reserve('nf')
+  t.strictSame(await proof(erp, '1-2 3:voided:P1', true), ['voided 3'])
+  reserved.end('sequence.rollback')
+  t.equal(erp.post('nf'), 4)
+  t.strictSame(await proof(erp, '1-2 3:voided:P1 4', true), ['voided 3 repaired'])
+})
+
+t.test('a voiding without a protocol is a filed gap, until a list brings the protocol', async (t) => {
+  const erp = company(free)
+  t.strictSame(await proof(erp, '1-2 3:voided', true), ['voided 3 repaired'])
+  t.strictSame([gaps(erp), await proof(erp, '1-2 3:voided')], [['3 filed'], []])
+  await proof(erp, '1-2 3:voided 3:voided:P1 3:rejected', true)
+  t.strictSame(gaps(erp), ['3 accepted P1'])
+})
+
+t.test('a gap that is voided only in part is split', async (t) => {
+  const list = '1-2 4:voided:P1 6-7:voided:P2 8'
+  for (const [states, rest] of [
+    [[], 'open'],
+    [['filed'], 'reopened'],
+  ] as const) {
+    const erp = company((one) => one.post('nf', 6))
+    declare(erp, 3, 6, ...states)
+    const before = gaps(erp)
+    t.strictSame(await proof(erp, list, true, withoutAdministrator(erp)), ['voided 4', 'voided 6-7'])
+    t.strictSame(gaps(erp), before, 'a client changes nothing')
+    t.strictSame(await proof(erp, list, true), ['voided 4 repaired', 'voided 6-7 repaired'])
+    t.strictSame(gaps(erp), [`3 ${rest}`, '4 accepted P1', `5 ${rest}`, '6 accepted P2', '7 accepted P2'])
+  }
+})
+
+t.test('only a person lets a counter jump to a voided range further ahead', async (t) => {
+  const erp = company(() => {})
+  const list = '1-2 5-6:voided:P1'
+  t.strictSame(await proof(erp, list, true), ['voided 5-6'])
+  t.strictSame((await erp.settle(rows(list))).asks, ['ours'])
+  await erp.settle(rows(list), { ours: 'yes' })
+  t.strictSame([gaps(erp), erp.post('nf')], [['3-4 open', '5-6 accepted P1'], 7])
+})
+
+t.test('a fast sequence only moves past its voided numbers', async (t) => {
+  const erp = new Company()
+  const list = '1 2:voided:P1 3:rejected 4:voided:P2'
+  erp.post('nf', 3, { kind: 'fast' })
+  t.strictSame(await proof(erp, list, true), ['voided 4 repaired'])
+  t.strictSame([await proof(erp, list), erp.post('nf', 1, { kind: 'fast' })], [[], 5])
+})
+
+t.test('what a repair finds for the other states', async (t) => {
+  const table: [(erp: Company) => unknown, ...string[]][] = [
+    // The columns are the states rejected, unanswered, offline and signed.
+    [confirmed, 'rejected 3', 'unanswered 3', '', ''],
+    [free, '', 'unanswered 3', 'free 3 repaired', 'free 3 repaired'],
+    [inGap(), '', '', '', ''],
+    [inGap('filed', 'accepted'), '', '', '', ''],
+    [inGap('used'), 'rejected 3', 'unanswered 3', '', ''],
+    [() => {}, 'neverIssued 3', 'neverIssued 3', 'neverIssued 3', 'neverIssued 3'],
+  ]
+  for (const [prepare, ...wanted] of table) {
+    const found: string[] = []
+    for (const state of ['rejected', 'unanswered', 'offline', 'signed'])
+      found.push((await proof(company(prepare), `1-2 3:${state}`, true)).join())
+    t.strictSame(found, wanted)
+  }
+})
+
+t.test('only a document takes a gap back, and only it or a signed invoice ends a doubt', async (t) => {
+  for (const state of ['document', 'signed', 'offline', 'unanswered', 'rejected']) {
+    const list = `1-2 3:${state}`
+    const erp = company(inGap())
+    await erp.settle(rows(list), SURE)
+    t.strictSame(gaps(erp), state === 'document' ? [] : ['3 open'], state)
+    const doubting = company(inDoubt)
+    await proof(doubting, list, true)
+    t.equal(
+      doubting.send({ op: 'sequence.lookup', namespace: 'erp', ...ABOUT, value: '000003' }).state,
+      state === 'document' || state === 'signed' ? 'confirmed' : 'inDoubt',
+    )
+  }
+})
+
+t.test(
+  'a settlement leaves a confirmed rejected invoice to a person, and corrects a false use',
+  async (t) => {
+    const list = rows('1-2 3:rejected')
+    const erp = company(confirmed)
+    erp.pass(60_000)
+    for (const _ of ['first', 'second']) t.strictSame((await erp.settle(list)).left, ['rejected nf 3-3'])
+    declare(erp, 3, 3)
+    t.strictSame((await erp.settle(list)).left, [])
+    t.strictSame((await company(inGap('used')).settle(list, SURE)).done, ['gap nf 3-3'])
+    t.strictSame((await company(free).settle(list, SURE)).done, [])
+    t.strictSame((await company(free).settle(rows('1-2 3:unanswered'), SURE)).done, ['gapFree nf 3-3'])
+  },
+)
+
+t.test('after a restore, every state counts for the last number', async (t) => {
+  const erp = company(free)
+  const restore = erp.backUpCluster()
+  erp.pass(1_000)
+  restore()
+  const list = rows('1-2 3:rejected 4:signed 5:offline 6:unanswered 7:voided:P1 8:rejected')
+  t.strictSame((await erp.settle(list, SURE)).left, ['offline nf 5-5'])
+  t.strictSame(gaps(erp), ['3 open', '4 used', '5 open', '6 open', '7 accepted P1', '8 open'])
+  t.equal(erp.post('nf'), 9)
+})
+
+t.test('several rows of one number', async (t) => {
+  const erp = company(confirmed)
+  t.strictSame(await proof(erp, '1:rejected 1-3 2:unanswered 3:signed'), [])
+  t.strictSame(await proof(erp, '1-3 3:voided:P1', true), ['conflict 3'])
+  t.strictSame((await erp.settle(rows('1-3 3:voided:P1'))).left, ['conflict nf 3-3'])
+  t.strictSame(await proof(erp, '1-3:signed 2:signed'), ['twice 2'])
+  t.strictSame(await proof(erp, '1-2 3:rejected 3:unanswered 3:rejected'), ['unanswered 3'])
+})
+
+t.test('a wrong state or protocol is an error that names its line', async (t) => {
+  const erp = company(() => {})
+  await t.rejects(proof(erp, '1 2:void'), /line 2: 'void' is no state of a number, expected one of document,/)
+  await t.rejects(proof(erp, `1 2:voided:${'9'.repeat(2_000)}`), /line 2: '9+' is no protocol/)
+})
