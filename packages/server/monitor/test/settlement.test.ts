@@ -73,6 +73,11 @@ await t.test('a list that cannot be read is named with its line, and all stays h
   t.strictSame((await openKinds()).slice(0, 3), ['held', 'held', 'held'])
 })
 
+await t.test('a file of another format is refused with its name and what it is', async (t) => {
+  const id = await upload(admin, [Buffer.from('%PDF-1.4')])
+  t.match(await admin('plan', { id }), { status: 422, detail: /^list-0\.txt: this is a PDF/ })
+})
+
 await t.test('the files of invoices lead straight to the question for the last number', async (t) => {
   const files = [invoice(2, 70), ...[1, 2, 3, 4, 5].map((number) => invoice(1, number))]
   const id = await upload(admin, files, { name: 'nf', branch: '0102', series: '1' })

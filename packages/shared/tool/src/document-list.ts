@@ -5,6 +5,7 @@ import type { InvoiceGroup } from './documents/invoice-index.ts'
 import type { RowState } from './documents/row-state.ts'
 import type { Source } from './documents/source.ts'
 import { refusal } from './documents/texts.ts'
+import { asRefusal } from './documents/unexpected.ts'
 import { QueryOutput, type QueryRow } from './query-output.ts'
 import type { Sentence } from './sentences.ts'
 
@@ -95,13 +96,20 @@ export class DocumentList {
     let tables = 0
     for (const [at, input] of this.#inputs.entries()) {
       this.label = input.label
-      if (input.isFolder) await (await this.#fileReader()).readFolder(input.path!)
-      else if (yield* this.#readFile(input)) tables += 1
+      try {
+        if (input.isFolder) await (await this.#fileReader()).readFolder(input.path!)
+        else if (yield* this.#readFile(input)) tables += 1
+      } catch (error) {
+        throw asRefusal(error)
+      }
       this.label = input.label
-      if (tables > 0 && tables <= at) throw refusal('mixed')
+      if (tables > 0 && tables <= at) throw this.#reader?.unreadRefusal() ?? refusal('mixed')
     }
+    const unread = this.#reader?.unreadRefusal()
+    if (unread !== undefined) throw unread
     this.isInvoices = tables < this.files
     if (this.isInvoices) yield* this.#invoiceRows()
+    this.notes.push(...(this.#reader?.notes ?? []))
   }
 
   /** Returns whether it is a table. The rows of invoices are known only after the last file. */
@@ -112,7 +120,7 @@ export class DocumentList {
     isPipe,
     path,
   }: DocumentInput): AsyncGenerator<readonly DocumentRow[], boolean> {
-    const { format, chunks, close } = await sniff(stream)
+    const { format, chunks, close } = await sniff(stream, label)
     try {
       const table =
         format === 'other'

@@ -1,21 +1,28 @@
 import { opendirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import type { Sentence } from '../sentences.ts'
+import type { Sentence, SentenceError } from '../sentences.ts'
 import { printable } from '../table.ts'
 import type { Assignment } from './assignment.ts'
 import type { Ask, DocumentChoices } from './choice.ts'
-import { type Format, formatOf, HEAD_SIZE } from './format.ts'
+import { type ForeignFormat, type Format, formatOf, HEAD_SIZE } from './format.ts'
 import { InvoiceIndex } from './invoice-index.ts'
 import { invoiceRecords } from './invoice-xml.ts'
 import { checkCount, checkDepth, checkUnpacked, limits } from './limits.ts'
+import { chooseSheet } from './sheet.ts'
 import { collected, inMemory, type Source, wholeOf, withFile } from './source.ts'
-import { say } from './texts.ts'
+import { refusal, say } from './texts.ts'
+import { WORKBOOK_PART, xlsxSheets } from './workbook.ts'
+import { sheets2003 } from './workbook-2003.ts'
 import { zipEntries } from './zip.ts'
 
 const PROGRESS_FILES = 5_000
 /** macOS keeps the attributes of `a.xml` in `._a.xml`. */
 const XML_NAME = /(?:^|[/\\])(?!\._)[^/\\]*\.xml$/i
+/** Loose files of these formats are left out if there are invoices too, as when a script names all files of a folder. */
+const MAY_ACCOMPANY_INVOICES: ReadonlySet<ForeignFormat> = new Set(['pdf', 'ods', 'xlsb'])
+
+type UnreadFormat = 'xlsx' | 'workbook2003' | ForeignFormat
 
 export interface ReaderOptions extends DocumentChoices {
   readonly ask?: Ask | undefined
@@ -31,6 +38,10 @@ export class FileReader {
   #found = 0
   #read = 0
   #unpackedSize = 0
+  #hasInvoices = false
+  #otherArchiveCount = 0
+  /** The foreign file that a message names: the first archive in a folder or zip, or else the first loose file. */
+  #unread: { readonly label: string; readonly format: ForeignFormat } | undefined
 
   /** @param onFile names the file that the next error is about */
   constructor(options: ReaderOptions, onFile: (label: string) => void) {
@@ -45,9 +56,17 @@ export class FileReader {
     from: string | Source | AsyncIterable<Uint8Array>,
   ): Promise<AsyncIterable<Uint8Array> | undefined> {
     const read = async (source: Source) => {
-      if ((await this.#readAny(label, source, 0)) !== 'workbook') return undefined
-      const { sheetAsCsv } = await import('./workbook.ts')
-      return sheetAsCsv(source, this.#options.sheet, this.#options.ask)
+      const kind = await this.#readAny(label, source, 0)
+      if (kind === undefined) return undefined
+      if (kind === 'xlsx' || kind === 'workbook2003') {
+        const sheets = await (kind === 'xlsx' ? xlsxSheets(source) : sheets2003(source, label))
+        return (await chooseSheet(sheets, this.#options.sheet, this.#options.ask)).csv()
+      }
+      if (kind === 'binaryOffice' && (await isEncrypted(source))) throw refusal('encryptedWorkbook')
+      if (!MAY_ACCOMPANY_INVOICES.has(kind)) throw refusal(kind)
+      this.invoices.skip(printable(label))
+      this.#unread ??= { label, format: kind }
+      return undefined
     }
     if (typeof from === 'string') return withFile(from, read)
     if ('size' in from) return read(from)
@@ -61,6 +80,19 @@ export class FileReader {
       this.#onFile(path)
       if (isFile) await withFile(path, (source) => this.#readInner(path, source, 0))
     }
+  }
+
+  /** If no invoice was found, an unread file is the likely cause, and this returns the refusal of that file. */
+  unreadRefusal(): SentenceError | undefined {
+    if (this.#hasInvoices || this.#unread === undefined) return undefined
+    this.#onFile(this.#unread.label)
+    return refusal(this.#unread.format)
+  }
+
+  /** Warnings about archives in a folder or zip that could not be opened. */
+  get notes(): Sentence[] {
+    const count = this.#otherArchiveCount
+    return count === 0 ? [] : [say('unreadArchives', { count, example: printable(this.#unread!.label) })]
   }
 
   async *#filesIn(folder: string, depth: number): AsyncGenerator<{ path: string; isFile: boolean }> {
@@ -77,38 +109,51 @@ export class FileReader {
 
   /** A table beside invoices is a report about them, and would count them twice. */
   async #readInner(label: string, source: Source, depth: number): Promise<void> {
-    if ((await this.#readAny(label, source, depth)) === 'workbook') this.invoices.skip(printable(label))
+    const kind = await this.#readAny(label, source, depth)
+    if (kind === undefined) return
+    this.invoices.skip(printable(label))
+    if (kind === 'otherArchive' && ++this.#otherArchiveCount === 1) this.#unread = { label, format: kind }
   }
 
-  async #readAny(label: string, source: Source, depth: number): Promise<'workbook' | undefined> {
+  /** Reads an invoice or a zip of invoices. Returns the format of a workbook or a foreign file, which it leaves unread. */
+  async #readAny(label: string, source: Source, depth: number): Promise<UnreadFormat | undefined> {
     // The caller's session needs its heartbeats.
     await setImmediate()
     if (++this.#read % PROGRESS_FILES === 0)
       this.#options.onProgress?.(say('progress', { count: this.#read }))
-    const format = formatOf(await source.read(0, HEAD_SIZE))
+    const format = formatOf(await source.read(0, HEAD_SIZE), label)
     if (format === 'zip') return this.#readArchive(label, source, depth + 1)
+    if (format === 'workbook2003') return format
     // A crash leaves the newest invoice empty or cut off, and that one matters most.
     const isXml = format === 'xml' || XML_NAME.test(label)
+    if (!isXml && format !== 'other') return format
     const records = isXml ? invoiceRecords(await wholeOf(source, limits.xmlSizeMax)) : []
     for (const record of records) this.invoices.add(record)
+    this.#hasInvoices ||= records.length > 0
     if (records.length === 0) this.invoices.skip(printable(label))
     return undefined
   }
 
-  async #readArchive(label: string, source: Source, depth: number): Promise<'workbook' | undefined> {
+  async #readArchive(label: string, source: Source, depth: number): Promise<UnreadFormat | undefined> {
     for await (const { name, size } of zipEntries(source)) {
-      if (name === 'xl/workbook.xml') return 'workbook'
+      if (name === WORKBOOK_PART) return 'xlsx'
+      if (name === 'xl/workbook.bin') return 'xlsb'
       this.#unpackedSize += size
       checkUnpacked(this.#unpackedSize, limits.unpackedSizeMax)
       checkCount('files', ++this.#found, limits.filesMax)
     }
     checkDepth(depth, limits.archiveDepthMax)
     for await (const { name, size, read } of zipEntries(source)) {
-      if (name.endsWith('/')) continue
+      if (name.endsWith('/') && size === 0) continue
       this.#onFile(`${label}/${name}`)
       if (XML_NAME.test(name)) checkUnpacked(size, limits.xmlSizeMax)
       await this.#readInner(`${label}/${name}`, inMemory(await read()), depth)
     }
     return undefined
   }
+}
+
+/** Excel keeps an .xlsx file with a password in the container of the old .xls format, in a stream of this name. */
+async function isEncrypted(source: Source): Promise<boolean> {
+  return (await source.read(0, limits.workbookSizeMax)).includes(Buffer.from('EncryptedPackage', 'utf16le'))
 }

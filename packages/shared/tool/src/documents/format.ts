@@ -3,17 +3,43 @@ import { KIB, orderOfUtf16 } from '../saved/text.ts'
 /** Enough to tell the format. */
 export const HEAD_SIZE = 4 * KIB
 
-export type Format = 'zip' | 'xml' | 'pdf' | 'other'
+/** Formats that are recognized only to tell the user what to do. Each is also the code of its refusal. */
+export type ForeignFormat = 'pdf' | 'html' | 'ods' | 'xlsb' | 'binaryOffice' | 'otherArchive'
+/** `other` is read as a table of text. */
+export type Format = 'zip' | 'xml' | 'workbook2003' | 'other' | ForeignFormat
 
-export function formatOf(bytes: Uint8Array): Format {
-  const head = bytes.subarray(0, HEAD_SIZE)
-  const mark = String.fromCharCode(...head.subarray(0, 4))
-  if (mark === 'PK\x03\x04' || mark === 'PK\x05\x06') return 'zip'
-  if (mark === '%PDF') return 'pdf'
+/** The first bytes of each binary format, in hexadecimal. */
+const SIGNATURES: readonly (readonly [RegExp, Format])[] = [
+  [/^504b(?:0304|0506)/, 'zip'],
+  [/^25504446/, 'pdf'],
+  [/^d0cf11e0/, 'binaryOffice'],
+  // These are rar, 7z, gzip, bzip2, xz, Zstandard, and the first part of a split zip.
+  [/^(?:526172211a07|377abcaf|1f8b|425a683.3141|fd377a58|28b52ffd|504b0708)/, 'otherArchive'],
+]
+/** The name of a zip's first entry follows a header of this size. */
+const ZIP_HEADER_SIZE = 30
+/** An OpenDocument file is a zip whose first entry names its type, uncompressed. */
+const ODS_MARK = 'mimetypeapplication/vnd.oasis.opendocument.spreadsheet'
+/** macOS keeps the attributes of `a.zip` in `._a.zip`. */
+const ARCHIVE_NAME =
+  /(?:^|[/\\])(?!\._)[^/\\]*\.(?:(?:zip|7z)(?:\.\d+)?|[rz]\d\d|zipx|rar|tar|t?gz|cab|arj)$/i
+
+/** @param name counts only for an archive without a signature at its start, such as a later part of a split one */
+export function formatOf(bytes: Uint8Array, name: string): Format {
+  const head = Buffer.from(bytes.subarray(0, HEAD_SIZE))
+  const start = head.toString('hex', 0, 6)
+  const signed = SIGNATURES.find(([signature]) => signature.test(start))?.[1]
+  if (signed === 'zip' && head.indexOf(ODS_MARK) === ZIP_HEADER_SIZE) return 'ods'
+  if (signed !== undefined) return signed
   const text = decodeXml(head)
   // A line above the titles of a table may begin with `<` too, and a printed invoice may be a web page.
-  const isXml = text.startsWith('<') && /<\?xml|xmlns|<inf[A-Z]/.test(text) && !/<(?:html|svg)\b/i.test(text)
-  return isXml ? 'xml' : 'other'
+  if (text.startsWith('<')) {
+    if (/<(?:\w+:)?Workbook\s[^<>]*urn:schemas-microsoft-com:office:spreadsheet/.test(text))
+      return 'workbook2003'
+    if (/<\?xml|xmlns|<inf[A-Z]/.test(text) && !/<(?:html|svg)\b/i.test(text)) return 'xml'
+    if (/<(?:html|table|!doctype html)[\s>]/i.test(text)) return 'html'
+  }
+  return ARCHIVE_NAME.test(name) && (text === '' || /[^\P{Cc}\s]/u.test(text)) ? 'otherArchive' : 'other'
 }
 
 /** The fields that count are ASCII, so a wrong accent in a name must not refuse an invoice. */
@@ -25,6 +51,7 @@ export function decodeXml(bytes: Uint8Array): string {
 /** Reads the first bytes of a stream. The returned `chunks` still have them. */
 export async function sniff(
   source: AsyncIterable<Uint8Array>,
+  name: string,
 ): Promise<{ format: Format; chunks: AsyncIterable<Uint8Array>; close(): Promise<unknown> }> {
   const iterator = source[Symbol.asyncIterator]()
   const head: Uint8Array[] = []
@@ -38,5 +65,9 @@ export async function sniff(
     yield* head
     yield* { [Symbol.asyncIterator]: () => iterator }
   }
-  return { format: formatOf(Buffer.concat(head)), chunks: chunks(), close: async () => iterator.return?.() }
+  return {
+    format: formatOf(Buffer.concat(head), name),
+    chunks: chunks(),
+    close: async () => iterator.return?.(),
+  }
 }

@@ -1,7 +1,14 @@
 /** The library has no types. This is the part that xml.ts uses. */
 declare module 'saxen' {
   export class Parser {
-    on(event: 'openTag', handler: (name: string, attributes: () => Record<string, string>) => void): this
+    on(
+      event: 'openTag',
+      handler: (
+        name: string,
+        attributes: () => Record<string, string>,
+        decode: (text: string) => string,
+      ) => void,
+    ): this
     on(event: 'text', handler: (text: string, decode: (text: string) => string) => void): this
     on(event: 'cdata', handler: (text: string) => void): this
     on(event: 'closeTag' | 'attention' | 'error', handler: () => void): this

@@ -11,7 +11,24 @@ const sentences = catalog(
     field: "the field {field} is '{value}', expected a value such as {example}",
     damagedZip: 'the zip is damaged or cut off ({reason}): make it again',
     lockedZip: 'the zip has a password or an unusual compression: unpack it first',
-    damagedWorkbook: 'the workbook cannot be read ({reason}): save it again as .xlsx or CSV',
+    miscountedZip:
+      'the zip has more files than the {count} that it declares, as happens above 65,535 files: unpack it, and give the folder',
+    joinedZip: 'the zip is damaged, or several zips were joined into one file: give each zip as it was made',
+    otherArchive:
+      'this is an archive other than zip (such as .rar, .7z or .gz), or a part of a split or damaged one: unpack it, and give its files',
+    unreadArchives:
+      'Warning: archives that were not read, because each is no whole zip: {count}, such as {example}. If they have invoices, unpack them and compare again.',
+    missingSheet: "the workbook is damaged, its sheet '{sheet}' is missing: save it again as .xlsx or CSV",
+    partTwice: 'the workbook is damaged, it has {part} twice: save it again as .xlsx or CSV',
+    badCell: "the sheet '{sheet}' has a damaged cell: save the workbook again as .xlsx or CSV",
+    pdf: 'this is a PDF: give the XML files of the invoices, or export the report as .xlsx or CSV',
+    html: 'this is a web page (HTML), even if its name ends in .xls: open it in Excel, and save it as .xlsx or CSV',
+    ods: 'this is an OpenDocument spreadsheet (.ods): save it as .xlsx or CSV',
+    xlsb: 'this is a binary Excel workbook (.xlsb): save it as .xlsx or CSV',
+    binaryOffice:
+      'this is a file of Excel 97-2003 (.xls) or of another Office program: save it as .xlsx or CSV',
+    encryptedWorkbook: 'the workbook is encrypted: save it without a password, as .xlsx or CSV',
+    unreadable: 'the file cannot be read ({reason}): get it again, or save it again',
     tooLarge: 'this is more than {max} MiB when unpacked: give fewer periods',
     tooMany: 'there are more than {max} {things}: give fewer periods',
     files: 'files',
@@ -61,7 +78,25 @@ const sentences = catalog(
     field: "o campo {field} é '{value}', esperava-se um valor como {example}",
     damagedZip: 'o zip está danificado ou incompleto ({reason}): gere-o de novo',
     lockedZip: 'o zip tem senha ou uma compressão incomum: descompacte-o antes',
-    damagedWorkbook: 'não é possível ler a planilha ({reason}): salve-a de novo como .xlsx ou CSV',
+    miscountedZip:
+      'o zip tem mais arquivos do que os {count} que declara, como acontece acima de 65.535 arquivos: descompacte-o e informe a pasta',
+    joinedZip:
+      'o zip está danificado, ou vários zips foram unidos em um só arquivo: informe cada zip como foi gerado',
+    otherArchive:
+      'isto é um arquivo compactado que não é zip (como .rar, .7z ou .gz), ou parte de um arquivo dividido ou danificado: descompacte-o e informe o conteúdo',
+    unreadArchives:
+      'Atenção: arquivos compactados que não foram lidos, por não serem um zip completo: {count}, como {example}. Se eles contêm notas, descompacte-os e compare de novo.',
+    missingSheet: "a planilha está danificada, falta a aba '{sheet}': salve-a de novo como .xlsx ou CSV",
+    partTwice: 'a planilha está danificada, contém {part} duas vezes: salve-a de novo como .xlsx ou CSV',
+    badCell: "a aba '{sheet}' tem uma célula danificada: salve a planilha de novo como .xlsx ou CSV",
+    pdf: 'isto é um PDF: informe os XML das notas, ou exporte o relatório como .xlsx ou CSV',
+    html: 'isto é uma página web (HTML), mesmo que o nome termine em .xls: abra-a no Excel e salve-a como .xlsx ou CSV',
+    ods: 'isto é uma planilha OpenDocument (.ods): salve-a como .xlsx ou CSV',
+    xlsb: 'isto é uma planilha binária do Excel (.xlsb): salve-a como .xlsx ou CSV',
+    binaryOffice:
+      'isto é um arquivo do Excel 97-2003 (.xls) ou de outro programa do Office: salve-o como .xlsx ou CSV',
+    encryptedWorkbook: 'a planilha está criptografada: salve-a sem senha, como .xlsx ou CSV',
+    unreadable: 'não é possível ler o arquivo ({reason}): obtenha-o ou salve-o de novo',
     tooLarge: 'o conteúdo descompactado passa de {max} MiB: informe menos períodos',
     tooMany: 'há mais de {max} {things}: informe menos períodos',
     files: 'arquivos',

@@ -1,9 +1,17 @@
 import { crc32, inflateRawSync } from 'node:zlib'
 import yauzl from 'yauzl'
+import { KIB } from '../saved/text.ts'
 import { SentenceError } from '../sentences.ts'
 import { checkCount, checkUnpacked, limits } from './limits.ts'
 import type { Source } from './source.ts'
 import { refusal } from './texts.ts'
+
+const DIRECTORY_ENTRY = Buffer.from('PK\x01\x02')
+const END_RECORD = Buffer.from('PK\x05\x06')
+/** The size of the record that ends an archive, without the archive's comment. */
+const END_RECORD_SIZE = 22
+/** The end record lies within this many bytes after the directory. Only records of zip64 and a signature come between. */
+const TAIL_SIZE = 128 * KIB
 
 export interface ZipEntry {
   /** Only for messages: nothing is written to a disk. */
@@ -29,9 +37,23 @@ export async function* zipEntries(source: Source): AsyncGenerator<ZipEntry> {
       )
       yield { name, size: entry.uncompressedSize, read: () => unpack(source, zip, entry).catch(refuse) }
     }
+    await checkEnd(source, zip)
   } catch (error) {
     refuse(error)
   }
+}
+
+/**
+ * Checks that the counted entries were all. The library trusts the count, which some packers cut to 16 bits. It also
+ * reads only one of two archives that were joined into one file.
+ */
+async function checkEnd(source: Source, zip: yauzl.ZipFile): Promise<void> {
+  const directoryEnd = Number(zip.readEntryCursor)
+  const tail = await source.read(directoryEnd, TAIL_SIZE)
+  if (tail.indexOf(DIRECTORY_ENTRY) === 0) throw refusal('miscountedZip', { count: zip.entryCount })
+  const endAt = tail.indexOf(END_RECORD)
+  if (endAt < 0 || directoryEnd + endAt + END_RECORD_SIZE + zip.comment.length !== source.size)
+    throw refusal('joinedZip')
 }
 
 /** The streams of the library do not check the sum, and cost more than the parsing of a small file. */
@@ -42,7 +64,9 @@ async function unpack(source: Source, zip: yauzl.ZipFile, entry: yauzl.Entry): P
   const { fileDataStart } = await zip.readLocalFileHeaderPromise(entry, { minimal: true })
   const packed = await source.read(fileDataStart, compressedSize)
   const bytes =
-    entry.compressionMethod === 0 ? packed : inflateRawSync(packed, { maxOutputLength: uncompressedSize + 1 })
+    entry.compressionMethod === 0 || compressedSize === 0
+      ? packed
+      : inflateRawSync(packed, { maxOutputLength: uncompressedSize + 1 })
   if (bytes.length !== uncompressedSize || crc32(bytes) !== entry.crc32) throw new Error('CRC-32')
   return bytes
 }

@@ -1,0 +1,81 @@
+import { plainTitle } from '../read-table.ts'
+import { type Ask, choose, excerpt } from './choice.ts'
+import { checkCount, checkUnpacked, limits } from './limits.ts'
+import { refusal } from './texts.ts'
+
+const ROWS_EACH = 100
+
+/** The values of one sheet of a workbook, as text. */
+export class Sheet {
+  readonly name: string
+  /** A sheet without a digit has no document. */
+  hasDigit = false
+  /** Both levels are sparse: an empty row or cell has no element. */
+  readonly #rows: (string[] | undefined)[] = []
+  #columnCount = 0
+  readonly #cellsBefore: number
+
+  /** @param previous the workbook's sheet before this one, because all sheets share one limit of cells */
+  constructor(name: string, previous: Sheet | undefined) {
+    this.name = name
+    this.#cellsBefore = previous === undefined ? 0 : previous.#cellCount(previous.#rows.length)
+  }
+
+  /** Stores the value of a cell. Rows and columns count from 1. @throws SentenceError */
+  set(row: number, column: number, value: string): void {
+    const text = value.trim()
+    if (text === '') return
+    if (![row, column].every((place) => Number.isInteger(place) && place > 0))
+      throw refusal('badCell', { sheet: excerpt(this.name) })
+    this.#columnCount = Math.max(this.#columnCount, column)
+    checkCount('cells', this.#cellCount(Math.max(this.#rows.length, row)), limits.cellsMax)
+    // An array that grows from empty reserves far more memory than a narrow row needs.
+    const cells = this.#rows[row - 1] ?? new Array<string>(this.#columnCount)
+    // A second value for one cell would replace the first, which may be the number of a document.
+    if ((cells[column - 1] ?? text) !== text) throw refusal('badCell', { sheet: excerpt(this.name) })
+    cells[column - 1] = text
+    this.#rows[row - 1] = cells
+    this.hasDigit ||= /\d/.test(text)
+  }
+
+  /** Writes one line for each row, so that a line number in a message is the row number in the sheet. */
+  async *csv(): AsyncGenerator<Uint8Array> {
+    let size = 0
+    const quoted = (text = '') => {
+      // Many cells may share one long text.
+      size += text.length
+      checkUnpacked(size, limits.workbookSizeMax)
+      return `"${text.replace(/[\r\n]+/g, ' ').replaceAll('"', '""')}"`
+    }
+    const lineOf = (cells: readonly string[] | undefined) =>
+      cells ? `${Array.from({ length: this.#columnCount }, (_, at) => quoted(cells[at])).join(';')}\n` : '\n'
+    for (let at = 0; at < this.#rows.length; at += ROWS_EACH)
+      yield Buffer.from(Array.from(this.#rows.slice(at, at + ROWS_EACH), lineOf).join(''))
+  }
+
+  #cellCount(rowCount: number): number {
+    return this.#cellsBefore + rowCount * this.#columnCount
+  }
+}
+
+/** Finds the sheet with the documents, and asks if several may have them. @throws SentenceError */
+export async function chooseSheet(
+  sheets: readonly Sheet[],
+  wanted: string | undefined,
+  ask: Ask | undefined,
+): Promise<Sheet> {
+  const filled = sheets.filter(({ hasDigit }) => hasDigit)
+  if (filled.length === 0) throw refusal('empty')
+  const fitting = filled.filter(({ name }) => plainTitle(wanted ?? name) === plainTitle(name))
+  return fitting.length === 1 ? fitting[0]! : choose(ask, 'sheet', filled, ({ name }) => excerpt(name))
+}
+
+/** The text of a numeric cell. A spreadsheet keeps only 15 digits, so a longer number must not look exact. */
+export function numberText(stored: string): string {
+  const number = Number(stored)
+  if (stored.trim() === '' || !Number.isFinite(number)) return stored
+  return number >= 1e15 ? number.toExponential() : String(number)
+}
+
+/** Shortens an ISO 8601 date or time of day. A date in a sheet has no time zone. */
+export const dateText = (iso: string): string => iso.trim().slice(0, 19).replace('T00:00:00', '')
