@@ -10,8 +10,9 @@ import { complaint, Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
+import { choicesOf, codesIn } from '../numbering/column-choices.ts'
 import { declareAdvice } from '../numbering/command-lines.ts'
-import { choicesOf, DocumentFiles } from '../numbering/documents.ts'
+import { DocumentFiles } from '../numbering/documents.ts'
 import { countOf } from '../numbering/missing.ts'
 import { ownRows } from '../numbering/own-rows.ts'
 import { wrapped } from '../numbering/wrapped.ts'
@@ -47,6 +48,13 @@ export function addReconcile(kit: Kit, sequence: Command): void {
         ['--cnpj <id>', 'option.reconcileCnpj'],
         ['--model <model>', 'option.reconcileModel'],
         ['--column <title>', 'option.reconcileColumn'],
+        ['--series-column <title>', 'option.reconcileSeriesColumn'],
+        ['--model-column <title>', 'option.reconcileModelColumn'],
+        ['--company-column <title>', 'option.reconcileCompanyColumn'],
+        ['--branch-column <title>', 'option.reconcileBranchColumn'],
+        ['--status-column <title>', 'option.reconcileStatusColumn'],
+        ['--item-column <title>', 'option.reconcileItemColumn'],
+        ['--status <word=state>', 'option.reconcileStatus'],
         ['--sheet <name>', 'option.reconcileSheet'],
         ['--since <period>', 'option.reconcileSince'],
         ['--from <number>', 'option.reconcileFrom'],
@@ -71,7 +79,7 @@ export function addReconcile(kit: Kit, sequence: Command): void {
     run,
   )
   for (const option of command.options.filter(
-    ({ long }) => long === '--number-prefix' || long === '--answer',
+    ({ long }) => long === '--number-prefix' || long === '--answer' || long === '--status',
   ))
     option.argParser((value, earlier: readonly string[] = []) => [...earlier, value])
 }
@@ -94,9 +102,16 @@ async function run(
     throw usage(
       reconcileProblem({ problem: 'tooMany', values: { field: 'documents', expected: documentsMax() } }),
     )
-  const input = new DocumentFiles(context, files, choicesOf(options))
+  let requester: Requester
+  const input = new DocumentFiles(context, files, {
+    ...choicesOf(context, options),
+    name,
+    isChanging: repair,
+    knownCodes: () => codesIn(requester),
+  })
   const graceMs = options.grace === undefined ? input.graceMs : parseDuration(options.grace)
   async function* documents(session: Requester, own: string) {
+    requester = session
     for await (const some of ownRows(session, input, own)) for (const row of some) yield row
     if (rows !== undefined && !hasRows(input, rows)) {
       const { totals } = input

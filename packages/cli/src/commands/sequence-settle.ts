@@ -23,10 +23,11 @@ import type { Context } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { refuseGiven } from '../given-options.ts'
+import { flagOf, refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { questionIdOf } from '../numbering/bound-answers.ts'
-import { choicesOf, DocumentFiles, pickEach } from '../numbering/documents.ts'
+import { COLUMN_FLAGS, choicesOf, codesIn, type FileFlags, flagsFor } from '../numbering/column-choices.ts'
+import { DocumentFiles, pickEach } from '../numbering/documents.ts'
 import { STDIN } from '../numbering/query-files.ts'
 import { readerIn } from '../numbering/reader.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
@@ -34,16 +35,11 @@ import { wholeNumber } from '../numbers.ts'
 import { rowLimit } from '../pages.ts'
 import type { ScopeOptions } from './sequence-options.ts'
 
-export interface ReconcileFlags extends ScopeOptions {
+export interface ReconcileFlags extends ScopeOptions, FileFlags {
   readonly since?: string
   readonly from?: string
   readonly to?: string
   readonly forget?: boolean
-  readonly series?: string
-  readonly cnpj?: string
-  readonly model?: string
-  readonly column?: string
-  readonly sheet?: string
   readonly numberPrefix?: readonly string[]
   readonly grace?: string
   readonly rows?: string
@@ -85,7 +81,9 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
   const picked: string[] = []
-  const { all, isPiped } = await context.withAdmin((admin) => gather(context, admin, options, args, picked))
+  const { all, isPiped, chosen } = await context.withAdmin((admin) =>
+    gather(context, admin, options, args, picked),
+  )
   // A command that names its input fails without it, and cannot be taken for one that has no list.
   const words = [...args.map(shellWord), ...(isPiped ? [STDIN] : [])]
   for (const facts of all) {
@@ -95,7 +93,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     const { plan, answers, typed } = await dialog.plan(facts, given)
     const again = (asked: readonly string[]): string[] => {
       const answer = (options.answer ?? []).filter((text) => !asked.includes(idOf(text)))
-      return [...words, ...flagsOf({ ...options, namespace, answer })]
+      return [...words, ...flagsOf({ ...options, ...chosen, namespace, answer })]
     }
     showPlan(dialog, plan)
     let outcome: Outcome = { ...plan, done: [] }
@@ -170,6 +168,8 @@ function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): strin
     'cnpj',
     'model',
     'column',
+    ...COLUMN_FLAGS,
+    'status',
     'sheet',
     'since',
     'from',
@@ -181,7 +181,7 @@ function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): strin
   const flags = [
     ['-n', namespace],
     ['--number-prefix', numberPrefix],
-    ...plain.map((flag) => [`--${flag}`, options[flag]] as const),
+    ...plain.map((flag) => [flagOf(flag), options[flag]] as const),
   ] as const
   return [
     '--settle',
@@ -193,7 +193,8 @@ function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): strin
  * A list is that of one namespace. Without a list, all namespaces count unless `--namespace` names one.
  *
  * @param picked gets the counters that the person gives to invoices, as values of `--answer`
- * @returns `isPiped`: the list came from standard input, and no argument says so
+ * @returns `isPiped`: the list came from standard input, and no argument says so. `chosen`: the person's answers
+ *   about the columns, as options
  */
 async function gather(
   context: Context,
@@ -201,7 +202,7 @@ async function gather(
   options: ReconcileFlags,
   args: readonly string[],
   picked: string[],
-): Promise<{ all: SettlementFacts[]; isPiped: boolean }> {
+): Promise<{ all: SettlementFacts[]; isPiped: boolean; chosen?: FileFlags }> {
   const { company, branch, period, series, since, from, numberPrefix: prefix, grace } = options
   const namespaces =
     options.namespace === undefined ? await listNamespaces(admin, context.namespace) : [context.namespace]
@@ -251,7 +252,10 @@ async function gather(
       return chosen
     }
     const input = new DocumentFiles(context, files, {
-      ...choicesOf(options),
+      ...choicesOf(context, options),
+      name,
+      isChanging: true,
+      knownCodes: () => codesIn(session),
       hasSequences: true,
       assignment: {
         namespace: session.namespace,
@@ -267,11 +271,24 @@ async function gather(
     const [unknown] = documents.sequences.size === 0 ? documents.unknown : []
     if (unknown !== undefined && (await homesOf(unknown.name)).length > 0) await mustBeHere(unknown.name)
     const facts = await gatherWhenCounted(session, { documents }).catch(input.explain)
-    return { all: [facts], isPiped: files.length === 0 }
+    return { all: [facts], isPiped: files.length === 0, chosen: flagsFor(input.answers, options) }
   }
   refuseGiven(
     options,
-    ['series', 'cnpj', 'model', 'column', 'sheet', 'since', 'from', 'numberPrefix', 'grace', 'rows'],
+    [
+      'series',
+      'cnpj',
+      'model',
+      'column',
+      ...COLUMN_FLAGS,
+      'status',
+      'sheet',
+      'since',
+      'from',
+      'numberPrefix',
+      'grace',
+      'rows',
+    ],
     'onlyWith',
     '[files...]',
   )

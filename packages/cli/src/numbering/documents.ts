@@ -6,6 +6,7 @@ import { DocumentList, type DocumentListOptions, type DocumentRow } from '@tranc
 import type { Sentence } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
+import { changeColumn } from './column-choices.ts'
 import { type Input, openInput, unreadable } from './query-files.ts'
 import { wrapped } from './wrapped.ts'
 
@@ -35,6 +36,15 @@ export class DocumentFiles extends DocumentList {
     })
     super(inputs, {
       ask: (question, choices) => pick(context, question, choices),
+      review: async (table) => {
+        if (table.isPlain) return undefined
+        print(context, table.summary)
+        // The reader asks about such a doubt first. A pipe belongs to a script, which must not wait without a cause.
+        const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
+        const mayAsk = context.io.ask !== undefined && !('ask' in options && options.ask === undefined)
+        if (!options.isChanging || hasDoubt || !mayAsk) return undefined
+        return changeColumn(table, (question, choices) => pick(context, question, choices))
+      },
       onProgress: (progress) => {
         if (context.out.form !== 'json') print(context, progress)
       },
@@ -77,6 +87,7 @@ export class DocumentFiles extends DocumentList {
     for (const note of this.notes) print(this.#context, note)
     if (this.unused.size > 0)
       out.warn('say.columnsUnused', { titles: printable([...this.unused].join(', ')) })
+    for (const warning of this.warnings) print(this.#context, warning)
   }
 
   /** Throws the error again, in the user's language if it is about these documents. */
@@ -87,16 +98,11 @@ export class DocumentFiles extends DocumentList {
   }
 }
 
-/** The options of a command that say how its files are read. */
-export function choicesOf({ cnpj, model, series, column, sheet }: DocumentListOptions): DocumentListOptions {
-  return { cnpj, model, series, column, sheet }
-}
-
 function print({ io, texts }: Context, sentence: Sentence): void {
   io.stderr.write(wrapped(texts.phrase(sentence)))
 }
 
-/** Undefined: there is no terminal, or the person has typed no number. */
+/** Returns the chosen position, -1 for an answer that is no number, and undefined without an answer or a terminal. */
 async function pick(
   context: Context,
   question: Sentence,
@@ -109,7 +115,8 @@ async function pick(
   for (const [at, choice] of choices.entries())
     io.stderr.write(wrapped(`${at + 1}) ${typeof choice === 'string' ? choice : texts.phrase(choice)}`))
   const typed = (await ask(`[1-${choices.length}] `)).trim()
-  return /^\d+$/.test(typed) ? Number(typed) - 1 : undefined
+  if (typed === '') return undefined
+  return /^\d+$/.test(typed) ? Number(typed) - 1 : -1
 }
 
 /** The counter that a person names for each group. Without a terminal, there is none. */

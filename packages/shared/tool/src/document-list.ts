@@ -1,45 +1,18 @@
-import { choose, excerpt } from './documents/choice.ts'
-import type { FileReader, ReaderOptions } from './documents/file-reader.ts'
+import { type TableOptions, uselessOptions } from './columns/options.ts'
+import type { ColumnChoices, TableColumns, WordState } from './columns/roles.ts'
+import type { DocumentRow } from './columns/rows.ts'
+import { Tables } from './columns/tables.ts'
+import type { FileReader } from './documents/file-reader.ts'
 import { sniff } from './documents/format.ts'
 import type { InvoiceGroup } from './documents/invoice-index.ts'
-import type { RowState } from './documents/row-state.ts'
 import type { Source } from './documents/source.ts'
 import { refusal } from './documents/texts.ts'
 import { asRefusal } from './documents/unexpected.ts'
-import { QueryOutput, type QueryRow } from './query-output.ts'
 import type { Sentence } from './sentences.ts'
 
-const columns = {
-  titles: {
-    number:
-      /^(?:number|numero|num|nro?\.?|n[º°]|serial_no|(?:invoice|document|doc)[ _](?:number|no)|numero[ _](?:d[ao][ _])?(?:nota|nf|documento)|[a-z][a-z0-9]{1,2}_(?:num|doc))$/,
-    company: /^(?:cod\.?[ _]?)?(?:company|empresa)(?:_id)?$/,
-    branch: /^(?:cod\.?[ _]?|[a-z][a-z0-9]{1,2}_)?(?:branch|filial)(?:_id)?$/,
-    period: /^(?:period|periodo|year|ano)$/,
-    series:
-      /^(?:(?:invoice|document|doc|[a-z][a-z0-9]{1,2})[ _])?series?(?:[ _](?:d[ao][ _])?(?:nota|nfe?|documento))?$/,
-  },
-  main: 'number',
-  mainTitle: 'number',
-  otherMainTitles: /^[a-z][a-z0-9]{1,2}_(?:cod|codigo|nfiscal)$/,
-  wholeTitles: ['number', 'numero', 'company', 'empresa', 'branch', 'filial', 'period', 'series'],
-  isValue: (text: string) => /\d/.test(text) && !/^[a-z]\w*_[a-z]\w*$/i.test(text),
-} as const
-
-const SEQUENCE = /^(?:sequence|sequencia)$/
-/** `Nota Fiscal`, `Nº NF`, `nNF`, `Núm. do Documento` and the like. */
-const REPORT_NUMBER =
-  /^(?:(?:numero|num|nro?|n\.?[º°o]?)[. _]*(?:d[aeo][ _])?)?(?:(?:nota|doc|docto|documento)\.?(?:[ _]?fiscal)?|n\.?f|(?:nfc?|ct)(?:-?e)?|invoice|document)\.?(?:[ _](?:numero|number|n[º°o]\.?|#))?$|^(?:num\.|n\.[º°])$/
 const ROWS_EACH = 10_000
 
-type Column = keyof typeof columns.titles | 'sequence'
-export type DocumentRow = QueryRow<Column> & {
-  readonly number: string
-  /** The state of the number. A row without one is a document. */
-  readonly state?: RowState
-  /** The authority's protocol number for a `voided` number. */
-  readonly protocol?: string
-}
+export type { DocumentRow }
 
 /** A file, a folder, a pipe or an upload. */
 export interface DocumentInput {
@@ -54,9 +27,7 @@ export interface DocumentInput {
   readonly isFolder?: boolean
 }
 
-export interface DocumentListOptions extends ReaderOptions {
-  /** A column `sequence` names the sequence of each row, and has no other meaning. */
-  readonly hasSequences?: boolean
+export interface DocumentListOptions extends TableOptions {
   /** The current time, which decides whether an offline invoice is overdue. The default is the system's clock. */
   readonly nowMs?: number
 }
@@ -80,15 +51,34 @@ export class DocumentList {
   readonly unused = new Set<string>()
   /** Which invoices were read, and what was left out. */
   readonly notes: Sentence[] = []
+  /** Doubts about columns, unknown statuses, and options without an effect. They are known after `read`. */
+  readonly warnings: Sentence[] = []
   readonly files: number
   readonly #inputs: readonly DocumentInput[]
   readonly #options: DocumentListOptions
+  readonly #tables: Tables
+  #hasWorkbook = false
   #reader: FileReader | undefined
 
   constructor(inputs: readonly DocumentInput[], options: DocumentListOptions = {}) {
     this.files = inputs.length
     this.#inputs = inputs
     this.#options = options
+    this.#tables = new Tables(options)
+  }
+
+  /** How the tables were read, once for each set of titles. */
+  get tables(): TableColumns[] {
+    return this.#tables.all.map(({ columns }) => columns)
+  }
+
+  /** What a person has answered about the tables during `read`, as options for another run. */
+  get answers(): { columns: ColumnChoices; statuses: Record<string, WordState> } {
+    const { all, words } = this.#tables
+    return {
+      columns: Object.assign({}, ...all.map(({ answers }) => answers)),
+      statuses: Object.fromEntries(words.answers),
+    }
   }
 
   /** @throws SentenceError, FileError */
@@ -108,6 +98,10 @@ export class DocumentList {
     const unread = this.#reader?.unreadRefusal()
     if (unread !== undefined) throw unread
     this.isInvoices = tables < this.files
+    this.warnings.push(
+      ...uselessOptions(this.#options, { isInvoices: this.isInvoices, hasWorkbook: this.#hasWorkbook }),
+      ...(await this.#tables.close()),
+    )
     if (this.isInvoices) yield* this.#invoiceRows()
     this.notes.push(...(this.#reader?.notes ?? []))
   }
@@ -127,6 +121,7 @@ export class DocumentList {
           ? chunks
           : await (await this.#fileReader()).readFile(label, format, path ?? source ?? chunks)
       if (table === undefined) return false
+      this.#hasWorkbook ||= format !== 'other'
       const hasEnd = yield* this.#tableRows(table, label, isPipe)
       // A workbook has no such end, and a cell with an error reads like an empty one.
       this.isComplete &&= hasEnd
@@ -151,23 +146,11 @@ export class DocumentList {
     label: string,
     isPipe: boolean,
   ): AsyncGenerator<readonly DocumentRow[], boolean> {
-    const { hasSequences, column, ask } = this.#options
-    const output = new QueryOutput<Column>({
-      ...columns,
-      titles: { ...columns.titles, sequence: SEQUENCE },
-      wholeTitles: [...columns.wholeTitles, 'sequence'],
-      ...(!hasSequences && { unsure: 'sequence' }),
-      report: {
-        mainTitles: REPORT_NUMBER,
-        chosenTitle: column,
-        choose: (titles) => choose(ask, 'column', titles, excerpt),
-      },
-    })
-    yield* output.read(chunks, label, isPipe) as AsyncGenerator<readonly DocumentRow[]>
+    const { output, table } = yield* this.#tables.read(chunks, label, isPipe)
     if (output.rows === 0 && !output.isComplete) throw refusal('empty')
-    for (const title of output.unused) this.unused.add(title)
+    for (const title of table?.unused ?? []) this.unused.add(title)
     // A query names the sequence in each of its rows, so there an empty row is none of them.
-    const added = output.has('sequence') && !output.isComplete ? output.emptyRows : 0
+    const added = table?.has('sequence') && !output.isComplete ? output.emptyRows : 0
     this.rows += output.rows - added
     this.emptyRows += output.emptyRows - added
     if (output.totalsLine !== undefined) this.totals = { label, line: output.totalsLine }

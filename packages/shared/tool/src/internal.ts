@@ -1,5 +1,7 @@
 // Only for the other packages of this project.
 
+export { type ColumnChoices, ROLES, type TableColumns, WORD_STATES, type WordState } from './columns/roles.ts'
+export { say as columnText } from './columns/texts.ts'
 export {
   type DocumentInput,
   DocumentList,

@@ -1,5 +1,7 @@
 // The lines that query tools print around their rows, in English and Portuguese.
 
+import { asTyped } from './read-table.ts'
+
 /** `(3 rows)` of psql, `(3 rows affected)` of sqlcmd, `3 rows in set (0.01 sec)` of mysql, and `3 rows selected.` of SQL*Plus. */
 export const FOOTER =
   /^\((\d+) (?:rows?|linhas?|registros?|filas?)\b[^()]*(?:\(s\)[^()]*)*\)$|^(\d+) (?:rows? (?:in set|selected)|linhas? selecionadas?)\b/
@@ -19,6 +21,7 @@ const STATUS =
 const REMARK = /^\p{Lu}\p{Ll}* [\p{L} ]+\.$/u
 const BOX = /[\u2500-\u257f]/g
 const TAB_SIZE = 8
+const NULL = /^(?:NULL|\\N|\(null\))$/i
 
 /** Such a line is no row, wherever it stands. */
 export const isStatus = (text: string): boolean => STATUS.test(text) || REMARK.test(text)
@@ -42,4 +45,10 @@ export function withoutTabs(line: string): string {
 export function unquoted(cell: string): string {
   const text = cell.trim()
   return text[0] === '=' || text[0] === "'" ? text.replace(/^="(.*)"$|^'(.*)'$/, '$1$2') : text
+}
+
+/** Returns the value of a cell as it was typed. NULL is an empty text. */
+export function cellValue(cell: string): string {
+  const text = asTyped(unquoted(cell))
+  return NULL.test(text) ? '' : text
 }

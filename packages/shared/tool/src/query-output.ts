@@ -1,5 +1,7 @@
+import { Headings, type HeadingValues } from './columns/headings.ts'
 import { parseRows } from './csv.ts'
 import {
+  cellValue,
   FAILURE,
   FOOTER,
   isStatus,
@@ -71,11 +73,9 @@ export interface QueryColumns<Column extends string> {
   readonly otherMainTitles?: RegExp
   /** The titles that are also known by their first letters: SQL*Plus cuts a title to the width of its column. */
   readonly wholeTitles?: readonly string[]
-  /** A column whose title may mean something else. If two columns have it, neither is read. */
-  readonly unsure?: NoInfer<Column>
   /** Whether the first line of such an output is a value, and no title. */
   isValue(text: string): boolean
-  /** The table may be a report for people, with any titles and with rows of totals. */
+  /** The table may be a report for people, with any titles, headings and totals. Its rows have `cells` instead of columns. */
   readonly report?: {
     /** They name the main column only if no line has one of its other titles. */
     readonly mainTitles: RegExp
@@ -96,16 +96,18 @@ class UnclearTitles extends SentenceError {
 }
 
 /** A column that the output does not have is absent. NULL is ''. */
-export type QueryRow<Column extends string> = { readonly line: number } & Readonly<
-  Partial<Record<Column, string>>
->
+export type QueryRow<Column extends string> = {
+  readonly line: number
+  /** All cells of a report's row as they are written, and the headings that the row is under. */
+  readonly cells?: readonly string[]
+  readonly headings?: HeadingValues
+} & Readonly<Partial<Record<Column, string>>>
 
 /** `mysql -v` repeats each statement between two such lines. */
 const ECHO_RULE = '-'.repeat(14)
 /** What `mysql -vv` says of a statement without rows. */
 const NO_ROWS = /^(?:Empty set|Query OK)\b/
 const BORDER = /^\+-[-+]*\+\s*$/
-const NULL = /^(?:NULL|\\N|\(null\))$/i
 /** A number, an amount or a date. A line with one is no line of titles. */
 const FIGURE = /^[^\p{L}\d]*\d\P{L}*$/u
 const separators = [';', ',', '\t', '|'] as const
@@ -140,6 +142,9 @@ export class QueryOutput<Column extends string> {
   totalsLine: number | undefined
   /** Titles of the columns that are not read. */
   unused: readonly string[] = []
+  /** The line of the titles, the titles as written and in plain form, and the position of the main column. */
+  header = { line: 0, titles: [''], plain: [''], mainAt: 0 }
+  readonly headings = new Headings()
   readonly #columns: QueryColumns<Column>
   readonly #totals = new TotalRows()
   #chosenTitle: string | undefined
@@ -160,10 +165,6 @@ export class QueryOutput<Column extends string> {
   constructor(columns: QueryColumns<Column>) {
     this.#columns = columns
     this.#chosenTitle = columns.report?.chosenTitle
-  }
-
-  has(column: Column): boolean {
-    return this.#layout?.places.some(([own]) => own === column) === true
   }
 
   /** The program that wrote the output has marked its end, so no row is missing. */
@@ -310,7 +311,9 @@ export class QueryOutput<Column extends string> {
 
   #addRow(rows: QueryRow<Column>[], cells: readonly string[], text: string, line: number): void {
     const { count, places } = this.#layout!
-    const isTotal = this.#isTotal(cells)
+    const kind = this.#kindOf(cells)
+    if (kind === 'heading') return
+    const isTotal = kind === 'footer'
     if (!isTotal && (cells.length < count || cells.slice(count).some((cell) => cell.trim() !== ''))) {
       if (cells.every((cell) => cell.trim() === '')) return
       throw new SentenceError(
@@ -324,21 +327,24 @@ export class QueryOutput<Column extends string> {
     else if (/tota|soma|sum/i.test(text) && cells.some((cell) => TOTALS.test(unquoted(cell))))
       this.totalsLine = line
     if (isTotal) return
-    const row: Record<string, string | number> = { line }
-    for (const [column, at] of places) {
-      const cell = asTyped(unquoted(cells[at]!))
-      row[column] = NULL.test(cell) ? '' : cell
-    }
+    const isReport = this.#columns.report !== undefined
+    const row: Record<string, unknown> = isReport
+      ? { line, cells, headings: this.headings.current }
+      : { line }
+    if (!isReport) for (const [column, at] of places) row[column] = cellValue(cells[at]!)
     rows.push(row as QueryRow<Column>)
   }
 
-  #isTotal(cells: readonly string[]): boolean {
-    const { places, separator } = this.#layout!
-    const { main, report } = this.#columns
+  /** Tells the headings and footers of a report from its rows. A row of totals is a footer. */
+  #kindOf(cells: readonly string[]): 'heading' | 'footer' | undefined {
+    const { separator, header } = this.#layout!
     // Only query tools write the other forms.
-    if (report === undefined || separator === undefined || separator === '|') return false
-    const number = cells[places.find(([column]) => column === main)![1]] ?? ''
-    return this.#totals.isTotal(unquoted(cells.find((cell) => cell.trim() !== '') ?? ''), unquoted(number))
+    if (this.#columns.report === undefined || separator === undefined || separator === '|') return undefined
+    const { mainAt } = this.header
+    const kind = header === undefined ? undefined : this.headings.read(cells, mainAt)
+    if (kind !== undefined) return kind
+    const first = unquoted(cells.find((cell) => cell.trim() !== '') ?? '')
+    return this.#totals.isTotal(first, unquoted(cells[mainAt] ?? '')) ? 'footer' : undefined
   }
 
   async #findOrChooseLayout(lines: readonly string[], first: number): Promise<number> {
@@ -378,7 +384,7 @@ export class QueryOutput<Column extends string> {
           named.length === 1 && isRuled && form === forms[0]
             ? [[main, texts.length - 1] as const]
             : this.#placesOf(texts, form, first + at, ofQueries)
-        if (places.length > 0) return this.#setLayout({ at, header, form, texts }, places)
+        if (places.length > 0) return this.#setLayout({ at, header, form, texts }, places, lines, first)
         const isNamed = named.some((title) => ofReports?.test(plainTitle(title)))
         const areTitles = isNamed
           ? areWords || chosen !== undefined
@@ -397,37 +403,51 @@ export class QueryOutput<Column extends string> {
     if (likeliest === undefined) return this.#takeAsOneColumn(lines)
     const { at, form, texts } = likeliest
     const places = this.#placesOf(texts, form, first + at, [ofReports])
-    if (places.length > 0) return this.#setLayout(likeliest, places)
+    if (places.length > 0) return this.#setLayout(likeliest, places, lines, first)
     const shown = texts.filter(Boolean).join(', ').slice(0, MESSAGE_MAX)
     throw new UnclearTitles(say('title', { line: first + at, titles: shown, title: mainTitle }), texts)
   }
 
-  #setLayout({ at, header, form, texts }: TitleLine, places: Layout<Column>['places']): number {
+  #setLayout(
+    { at, header, form, texts }: TitleLine,
+    places: Layout<Column>['places'],
+    lines: readonly string[],
+    first: number,
+  ): number {
+    const mainAt = places.find(([column]) => column === this.#columns.main)![1]
+    this.header = { line: first + at, titles: [...texts], plain: this.#plainTitles(texts, form), mainAt }
+    const { separator } = form
+    if (separator !== undefined)
+      for (const line of lines.slice(0, at))
+        if (line.length <= TITLE_LINE_LENGTH_MAX) this.headings.readAbove(titlesIn(line, separator))
     this.unused = texts.filter((title, place) => title !== '' && !places.some(([, used]) => used === place))
     this.#layout = { ...form, header: header.trim(), count: texts.length, places }
     return at + 1
   }
 
+  #plainTitles(texts: readonly string[], { widths }: Form): string[] {
+    return texts.map((text, place) => {
+      const title = plainTitle(text)
+      const isCut = text.length === widths?.[place] && /^[A-Z]{2,}$/.test(text)
+      return (isCut && this.#columns.wholeTitles?.find((whole) => whole.startsWith(title))) || title
+    })
+  }
+
   /** Where each column is. Empty: these are not the titles, because the main column is missing. */
   #placesOf(
     texts: readonly string[],
-    { widths }: Form,
+    form: Form,
     line: number,
     mainTitles: readonly TitleForm[],
   ): (readonly [Column, number])[] {
-    const { titles, main, wholeTitles = [] } = this.#columns
-    const plain = texts.map((text, place) => {
-      const title = plainTitle(text)
-      const isCut = text.length === widths?.[place] && /^[A-Z]{2,}$/.test(text)
-      return (isCut && wholeTitles.find((whole) => whole.startsWith(title))) || title
-    })
+    const { titles, main } = this.#columns
+    const plain = this.#plainTitles(texts, form)
     const matches = (form: TitleForm) => plain.flatMap((title, place) => (form?.test(title) ? [place] : []))
     const ofMain = mainTitles.map(matches).find((places) => places.length > 0)
     if (ofMain === undefined) return []
     return (Object.keys(titles) as Column[]).flatMap((column) => {
       const [place, second] = column === main ? ofMain : matches(titles[column])
       if (second === undefined) return place === undefined ? [] : [[column, place] as const]
-      if (column === this.#columns.unsure) return []
       const twice = say('twice', { line, first: texts[place!]!, second: texts[second]! })
       throw column === main && plain[place!] !== plain[second]
         ? new UnclearTitles(twice, texts)
@@ -450,6 +470,7 @@ export class QueryOutput<Column extends string> {
       count: 1,
       places: [[main, 0]],
     }
+    if (hasTitle) this.header = { ...this.header, titles: [top], plain: [plainTitle(top)] }
     return hasTitle ? at + 1 : 0
   }
 }

@@ -17,16 +17,17 @@ export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) 
 /** @throws SentenceError that names the options, if nobody chooses one */
 export async function choose<Option>(
   ask: Ask | undefined,
-  code: 'column' | 'sheet' | 'series',
+  about: keyof typeof flags | { readonly text: Sentence; readonly flags: string },
   options: readonly Option[],
   describe: (option: Option) => Sentence | string,
 ): Promise<Option> {
-  const question = say(code)
+  const { text: question, flags: named } =
+    typeof about === 'string' ? { text: say(about), flags: flags[about] } : about
   const shown = options.slice(0, OPTIONS_MAX).map(describe)
   const at = await ask?.(question, shown)
   if (at !== undefined && at in shown) return options[at]!
   if (options.length > shown.length) shown.push(say('more', { count: options.length - shown.length }))
-  throw refusal('unclear', { question, options: shown, flags: flags[code] })
+  throw refusal('unclear', { question, options: shown, flags: named })
 }
 
 /** A text of a file, as a message may show it. */

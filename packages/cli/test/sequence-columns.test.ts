@@ -1,0 +1,70 @@
+// Needs: cluster
+// The columns of a report, as a script and a person at a terminal choose them.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { connect } from '@tranca/client'
+import t from 'tap'
+import { exitCodes } from '../src/exit-codes.ts'
+import { run } from '../src/run.ts'
+import { memoryIo, startTestCluster, tranca } from './kit.ts'
+
+const state = t.testdir()
+const cluster = await startTestCluster(join(state, 'cluster'), 1)
+const here = { state, addresses: cluster.addresses }
+const session = await connect({ addresses: cluster.addresses, namespace: 'production', ttlMs: 120_000 })
+t.teardown(async () => {
+  await session.close()
+  await cluster.close()
+})
+
+const about = { owner: 'erp', name: 'nf', scope: { company: '', branch: '0101' } }
+for (let count = 0; count < 3; count += 1) {
+  const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
+  const { value, id } = await session.request({ op: 'sequence.reserve', ...about, spec })
+  await session.request({ op: 'sequence.confirm', ...about, value, id: id! })
+}
+
+function command(text: string): string[] {
+  const path = join(state, 'report.csv')
+  writeFileSync(path, text)
+  return ['sequence', 'reconcile', 'nf', path, '--grace', '0s']
+}
+
+const flat = (text: string) => text.replace(/\s+/g, ' ')
+const report =
+  'Numero;Filial;Talão\n1;0101 - MATRIZ;1\n2;0101 - MATRIZ;1\n3;0101 - MATRIZ;1\n301;0101 - MATRIZ;2\n'
+
+await t.test('a plain query stays quiet, and a harmless column stops no script', async (t) => {
+  const { code, stderr } = await tranca(command('number;branch\n1;0101\n2;0101\n3;0101\n'), here)
+  t.strictSame([code, stderr], [0, ''])
+  const repair = [...command('number;amount\n1;10\n2;55\n3;10\n'), '--repair', '--rows', '3']
+  t.match(await tranca(repair, here), { code: 0, stderr: 'Columns: number "number".' })
+})
+
+await t.test('a script gets a warning or a refusal, and answers with options', async (t) => {
+  const compared = await tranca(command(report), here)
+  t.equal(compared.code, exitCodes.refused)
+  t.match(
+    flat(compared.stderr),
+    /branch "Filial"\. No column for: series.*"Talão" is not used, but it may be the series/,
+  )
+  for (const change of [['--repair'], ['--settle', '--yes']])
+    t.match(await tranca([...command(report), ...change, '--rows', '4'], here), {
+      code: exitCodes.usage,
+      stderr: /--series-column/,
+    })
+  t.equal((await tranca([...command(report), '--series-column', 'talão', '--series', '1'], here)).code, 0)
+  t.match(await tranca([...command(report), '--status', 'x=paid'], here), {
+    code: exitCodes.usage,
+    stderr: /x=paid/,
+  })
+})
+
+await t.test('a person changes a column before a repair', async (t) => {
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  // The answers choose the role `number`, then the second column, and then accept the columns.
+  const typed = ['1', '2', '']
+  const args = [...command('Numero;Controle\n70;1\n80;2\n90;3\n'), '--repair', '--rows', '3']
+  t.equal(await run(args, { ...io, ask: async () => typed.shift()! }), 0)
+  t.match(flat(io.err()), /number "Numero".*2\) Controle \(1, 2, 3\).*number "Controle"/)
+})

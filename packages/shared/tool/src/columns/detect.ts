@@ -1,0 +1,94 @@
+import { excerpt } from '../documents/choice.ts'
+import { plainTitle } from '../read-table.ts'
+import { type ColumnChoices, HINTS, modelOf, type Places, ROLES, TITLES } from './roles.ts'
+import { judgeStatus } from './status.ts'
+import { flagOf, refusal, say } from './texts.ts'
+
+const TITLES_SHOWN_MAX = 50
+
+/** The titles and the first rows of a table. */
+export interface Sample {
+  /** The line of the titles. */
+  readonly line: number
+  readonly titles: readonly string[]
+  /** The titles in lower case and without accents. */
+  readonly plain: readonly string[]
+  /** The position of the column in which the reader has found the numbers. */
+  readonly numberAt: number
+  /** The cells of each column, from top to bottom. */
+  readonly cells: readonly (readonly string[])[]
+}
+
+interface Wishes {
+  /** True if a column `sequence` is sure to name sequences. Otherwise two such columns are both left unused. */
+  readonly hasSequences?: boolean
+  readonly series?: string | undefined
+  readonly model?: string | undefined
+}
+
+/** Gives each role its column: the one that a person has chosen, or the one that title and values prove. @throws SentenceError */
+export function placesIn(sample: Sample, chosen: ColumnChoices, wishes: Wishes): Places {
+  const { titles, plain, cells, line } = sample
+  const places = chosenPlaces(sample, chosen)
+  const free = (fits: (title: string, at: number) => boolean) =>
+    plain.flatMap((title, at) => (!Object.values(places).includes(at) && fits(title, at) ? [at] : []))
+  const isOpen = (role: keyof Places) =>
+    !(role in places) && chosen[role as keyof ColumnChoices] === undefined
+  for (const role of ['company', 'branch', 'period', 'series', 'sequence'] as const) {
+    if (!isOpen(role)) continue
+    const found = free((title) => TITLES[role].test(title))
+    // A real column has priority over a heading of groups.
+    const real = found.filter((at) => !titles[at]!.endsWith(':'))
+    const [first, second] = real.length > 0 ? real : found
+    if (second === undefined) {
+      if (first !== undefined) places[role] = first
+    } else if (role !== 'sequence' || wishes.hasSequences) {
+      const values = { line, first: excerpt(titles[first!]!), second: excerpt(titles[second]!) }
+      if (role === 'period' || role === 'sequence') throw refusal('twice', values)
+      throw refusal('twiceChoose', { text: say('twice', values), flag: flagOf(role) })
+    }
+  }
+  const takeOnly = (role: keyof Places, fits: (title: string, at: number) => boolean) => {
+    const found = isOpen(role) ? free(fits) : []
+    if (found.length === 1) places[role] = found[0]!
+  }
+  const valuesAt = (at: number) => [...new Set(cells[at])].filter(Boolean)
+  const areModels = (values: readonly string[]) => values.length > 0 && values.every(modelOf)
+  if (wishes.series !== undefined) takeOnly('series', (title) => HINTS.series.test(title))
+  takeOnly('model', (title, at) => HINTS.model.test(title) && areModels(valuesAt(at)))
+  if (wishes.model !== undefined) takeOnly('model', (_, at) => areModels(valuesAt(at)))
+  takeOnly('status', (title, at) => HINTS.status.test(title) && judgeStatus(title, valuesAt(at)) === 'sure')
+  takeOnly('item', (title, at) => HINTS.item.test(title) && arePositions(cells[at]!, cells[places.number]!))
+  if (places.status !== undefined) takeOnly('protocol', (title) => HINTS.protocol.test(title))
+  return places
+}
+
+function chosenPlaces({ titles, plain, numberAt }: Sample, chosen: ColumnChoices): Places {
+  const places: Places = { number: numberAt }
+  for (const role of ROLES) {
+    const title = chosen[role]
+    if (!title) continue
+    const wanted = plainTitle(title)
+    const exact = titles.findIndex((one) => plainTitle(one) === wanted)
+    const at = exact === -1 ? plain.indexOf(wanted) : exact
+    if (at === -1) {
+      const shown = titles.filter(Boolean).slice(0, TITLES_SHOWN_MAX).map(excerpt)
+      throw refusal('missing', { title: excerpt(title), flag: flagOf(role), titles: shown })
+    }
+    const other = ROLES.find((one) => one !== role && places[one] === at)
+    if (other !== undefined)
+      throw refusal('twoRoles', { title: excerpt(title), first: say(other), second: say(role) })
+    places[role] = at
+  }
+  return places
+}
+
+/**
+ * True if a column counts the items of each document from 1. A column `Item` may also count the report's rows, or name
+ * a product, and must then not hide a number that is on two documents.
+ */
+function arePositions(items: readonly string[], numbers: readonly string[]): boolean {
+  const documents = new Set(numbers.filter(Boolean))
+  const withFirstItem = new Set(numbers.filter((_, row) => Number(items[row]) === 1))
+  return withFirstItem.size * 2 > documents.size
+}

@@ -1,0 +1,58 @@
+import { FAILURE, unquoted } from '../query-lines.ts'
+import { plainTitle } from '../read-table.ts'
+import { REPORT_NUMBER, TITLES } from './roles.ts'
+
+/** The value of each heading that a row is under, by the heading's label. A label includes its colon. */
+export type HeadingValues = ReadonlyMap<string, string>
+
+const LABEL = /^(\p{Lu}[\p{L} .º°/-]{0,40}?) ?:\s*(.*)$/u
+/** The space before a second heading in the same cell, as in `Empresa: 01 Filial: 0101`. */
+const NEXT_LABEL = /(?<=:.*\S)\s+(?=\p{Lu}[\p{L}.]+ ?:)/u
+const COUNT =
+  /^(?:(?:sub-? ?)?tota(?:l|is)|soma|sum|quantidade|qtde?|count|number of|(?:numero|n[º°]) de)(?![a-z])/
+const CELL_LENGTH_MAX = 200
+const LABELS_MAX = 20
+
+/** Finds a report's headings of groups, such as `Filial: 0101`, and its footers, such as `Quantidade de notas: 10`. */
+export class Headings {
+  /** The headings that the next row is under. Each change makes a new map, so earlier rows keep their values. */
+  current: HeadingValues = new Map()
+  /** The headings above the titles. They may describe the first group, or the whole report. */
+  readonly above = new Map<string, string>()
+
+  readAbove(cells: readonly string[]): void {
+    for (const [label, value] of labelsIn(cells) ?? []) this.above.set(label, value)
+  }
+
+  /** Call it for each line below the titles, with the position of the number's column. Undefined means an ordinary row. */
+  read(cells: readonly string[], numberAt: number): 'heading' | 'footer' | undefined {
+    const labels = labelsIn(cells)
+    if (labels === undefined) return undefined
+    const first = plainTitle(labels[0]![0].slice(0, -1))
+    if (COUNT.test(first)) return 'footer'
+    if (TITLES.number.test(first) || REPORT_NUMBER.test(first)) return undefined
+    // A row such as `Obs:;7` may be a document, unless its label is a known title.
+    const isKnown = Object.values(TITLES).some((title) => title.test(first))
+    if (!isKnown && /^[^:]*\d[^:]*$/.test(cells[numberAt] ?? '')) return undefined
+    const next = new Map([...this.current, ...labels])
+    if (next.size > LABELS_MAX) return undefined
+    this.current = next
+    return 'heading'
+  }
+}
+
+/** Returns the labels of a line with their values, if the line has nothing else. A value may be in the next cell. */
+function labelsIn(cells: readonly string[]): [string, string][] | undefined {
+  const first = cells.find((cell) => cell.trim() !== '')
+  if (!first?.includes(':') || FAILURE.test(first.trim())) return undefined
+  if (cells.some((cell) => cell.length > CELL_LENGTH_MAX)) return undefined
+  const labels: [string, string][] = []
+  for (const part of cells.flatMap((cell) => unquoted(cell).split(NEXT_LABEL)).filter(Boolean)) {
+    const [, label, value] = LABEL.exec(part) ?? []
+    const last = labels.at(-1)
+    if (label !== undefined) labels.push([`${label}:`, value!])
+    else if (last?.[1] === '') last[1] = part
+    else return undefined
+  }
+  return labels.length > 0 ? labels : undefined
+}

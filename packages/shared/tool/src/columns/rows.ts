@@ -1,0 +1,148 @@
+import { excerpt } from '../documents/choice.ts'
+import type { RowState } from '../documents/row-state.ts'
+import { Items } from './items.ts'
+import type { TableOptions } from './options.ts'
+import { modelOf, type Places } from './roles.ts'
+import type { StatusWords } from './status-words.ts'
+import { refusal } from './texts.ts'
+import { ColumnWatch } from './watch.ts'
+
+const FIELDS = ['company', 'branch', 'period', 'series', 'sequence'] as const
+
+/** A number that a file knows of. A field that the file does not have is absent. */
+export type DocumentRow = Readonly<Partial<Record<(typeof FIELDS)[number], string>>> & {
+  readonly line: number
+  readonly number: string
+  /** The state of the number. A row without one is a document. */
+  readonly state?: RowState
+  /** The authority's protocol number for a `voided` number. */
+  readonly protocol?: string
+}
+type Row = { -readonly [Field in keyof DocumentRow]: DocumentRow[Field] }
+
+/** A row of a table, with a function that returns the value of each column. */
+export interface Cells {
+  readonly line: number
+  cellAt(at: number): string
+}
+
+/** A code with its name, such as `0101 - MATRIZ`. A short text such as `01-SP` may be a code as a whole. */
+const NAMED_CODE = /^(?=[a-z]*\d)([a-z\d]{1,12})(?:\s+[-–]\s+\p{L}|[-–]\p{L}{4})/iu
+const PROTOCOL = /^\d{15,17}$/
+const COUNTERS_MAX = 100_000
+
+/** Turns the rows of a table into documents, once its columns are chosen. */
+export class DocumentRows {
+  readonly watch: ColumnWatch
+  /** The count of rows of the model that the options ask for, and of rows of other models. */
+  readonly counts = { ofModel: 0, ofOtherModels: 0 }
+  readonly #titles: readonly string[]
+  readonly #places: Places
+  readonly #fields: readonly (readonly [(typeof FIELDS)[number], number])[]
+  readonly #options: TableOptions
+  readonly #words: StatusWords | undefined
+  readonly #items = new Items()
+  /** The model of each counter's first document. */
+  readonly #models = new Map<string, string>()
+  #knownCodes: ReadonlySet<string> | undefined
+
+  /** @param words undefined for a trial that only feeds `watch`, and neither asks nor refuses */
+  constructor(
+    { titles, plain }: { readonly titles: readonly string[]; readonly plain: readonly string[] },
+    places: Places,
+    options: TableOptions,
+    words?: StatusWords,
+  ) {
+    this.watch = new ColumnWatch(plain, places)
+    this.#titles = titles
+    this.#places = places
+    this.#fields = FIELDS.flatMap((field) => (places[field] === undefined ? [] : [[field, places[field]]]))
+    this.#options = options
+    this.#words = words
+  }
+
+  /** @throws SentenceError */
+  async from(rows: readonly Cells[]): Promise<DocumentRow[]> {
+    const { number, status, protocol } = this.#places
+    const documents: DocumentRow[] = []
+    for (const cells of rows) {
+      const row: Row = { line: cells.line, number: cells.cellAt(number) }
+      for (const [field, at] of this.#fields) {
+        const cell = cells.cellAt(at)
+        const code = field === 'period' || field === 'sequence' ? undefined : NAMED_CODE.exec(cell)?.[1]
+        if (code !== undefined) this.#knownCodes ??= (await this.#options.knownCodes?.()) ?? new Set()
+        const isWhole =
+          code === undefined || this.#knownCodes!.has(cell) || this.#options[field as 'branch'] === cell
+        row[field] = isWhole ? cell : code
+      }
+      const isCompared = row.number !== '' && this.#isSelected(row)
+      if (row.number !== '' && !this.#keeps(row, cells, isCompared)) continue
+      if (status !== undefined && this.#words !== undefined && row.number !== '') {
+        const word = cells.cellAt(status)
+        const state =
+          this.#words.known(word) ??
+          (isCompared ? await this.#words.learn(word, row.line, excerpt(this.#titles[status]!)) : 'document')
+        if (state !== 'document') row.state = state
+        if (state === 'voided' && protocol !== undefined && PROTOCOL.test(cells.cellAt(protocol)))
+          row.protocol = cells.cellAt(protocol)
+      }
+      documents.push(row)
+    }
+    return documents
+  }
+
+  /** False for a row of another model than the options ask for, and for a further item of a document. */
+  #keeps(row: Row, cells: Cells, isCompared: boolean): boolean {
+    const { model: modelAt, item } = this.#places
+    const { model: asked } = this.#options
+    const model = modelAt === undefined ? '' : modelIn(cells.cellAt(modelAt))
+    if (modelAt !== undefined && asked !== undefined) {
+      const isAsked = model === modelIn(asked.trim())
+      this.counts[isAsked ? 'ofModel' : 'ofOtherModels'] += 1
+      if (!isAsked) return false
+    }
+    const counter = this.#fields.length === 0 ? '' : counterOf(row)
+    if (isCompared && model !== '' && this.#words !== undefined) this.#checkModel(counter, model, row.line)
+    if (item !== undefined) {
+      const document = [counter, row.period, row.series, model, row.number].join('\0')
+      if (!this.#items.isFirst(document, cells.cellAt(item))) return false
+    }
+    if (isCompared) this.watch.add(counter, row.number, (at) => cells.cellAt(at))
+    return true
+  }
+
+  #checkModel(counter: string, model: string, line: number): void {
+    const first = this.#models.get(counter)
+    if (first === undefined && this.#models.size < COUNTERS_MAX) this.#models.set(counter, model)
+    if (first !== undefined && first !== model)
+      throw refusal('models', { line, first: excerpt(first), second: excerpt(model) })
+  }
+
+  /** False if the options leave the row out. The comparison does that itself, and such a row must cause no question. */
+  #isSelected(row: Row): boolean {
+    const { name, company, branch, series } = this.#options
+    const fits = (asked: string | undefined, cell: string | undefined) =>
+      asked === undefined || cell === undefined || asked === cell || loose(asked) === loose(cell)
+    return (
+      fits(name, sequenceOf(row)) &&
+      fits(company, row.company) &&
+      fits(branch, row.branch) &&
+      fits(series, row.series)
+    )
+  }
+}
+
+/** A code without what a spreadsheet may change: its leading zeros, a fraction of zeros, and its case. */
+const loose = (code: string): string =>
+  code
+    .trim()
+    .replace(/^0+(?=.)|[.,]0+$/g, '')
+    .toLowerCase()
+
+const modelIn = (cell: string): string => modelOf(cell) ?? loose(cell)
+
+/** A column `sequence` with only digits is the ERP's own, such as the position of an item. */
+const sequenceOf = ({ sequence }: Row): string | undefined =>
+  /\D/.test(sequence ?? '') ? sequence : undefined
+
+const counterOf = (row: Row): string => `${sequenceOf(row)}\0${row.company}\0${row.branch}`

@@ -1,0 +1,72 @@
+import { proofOf } from '../documents/invoice-status.ts'
+import { plainTitle } from '../read-table.ts'
+import { HINTS, type WordState } from './roles.ts'
+
+/** Each pattern matches a whole cell, because `Inutilização rejeitada` or `Cancelamento pendente` means something else. */
+const WORDS: readonly (readonly [WordState, RegExp])[] = [
+  [
+    'document',
+    /^(?:(?:uso )?(?:autorizad|cancelad|denegad)[ao](?: o uso d[ao] \S+)?(?:,? fora de prazo)?|cancelamento(?: de \S+)? (?:homologado|autorizado)|authori[sz]ed|cancell?ed|denied)$/,
+  ],
+  [
+    'voided',
+    /^(?:(?:numero |numeracao )?inutilizad[ao]|inutilizacao(?: de numero)? (?:homologad|autorizad)[ao]|voided)$/,
+  ],
+  // Some rejections say that the authority already has the number, so their state is not known from the word.
+  ['rejected', /^(?:rejeitad[ao]|rejected|rejeicao(?:[: ](?!.*(?:duplic|inutiliz|cancel|deneg)).*)?)$/],
+  [
+    'unanswered',
+    /^(?:nao (?:enviad|transmitid)[ao]|assinad[ao]|pendente(?: de envio)?|not sent|unsent|pending)$/,
+  ],
+]
+/** Words that show a column to be about the tax authority. */
+const FISCAL = /autoriz|authori[sz]ed|deneg|inutiliz/
+/** Words that show a column to be about payments or orders, where `pending` or `rejected` is a document too. */
+const COMMERCIAL =
+  /^(?:(?:un)?paid|open|closed|overdue|approved|posted|draft|shipped|refunded|(?:pag|(?:em )?abert|fechad|vencid|aprovad|quitad|faturad)[ao])$/
+const DOCUMENT_NAME = /^(?:nf-?e|nfc-?e|ct-?e|nf|nota(?: fiscal)?) /
+/** Titles under which a bare number is a status code of the tax authority, and not a code of the ERP. */
+const CODE_TITLE = /cstat|sefaz/
+const VOIDED_CODE = '102'
+
+/** Returns the state that a cell of the status column names. Undefined means an unknown word or code. */
+export function stateOf(cell: string): WordState | undefined {
+  const [, code, rest] = /^(?:([1-9]\d{2,3})(?:$|\s*[-:]\s*))?(.*)$/s.exec(plainTitle(cell))!
+  const word = rest!.replace(/\s+/g, ' ').replace(DOCUMENT_NAME, '').replace(/\.$/, '')
+  return stateOfCode(code) ?? WORDS.find(([, pattern]) => pattern.test(word))?.[0]
+}
+
+/** Returns undefined for a code whose meaning depends on facts that a report does not have, such as a protocol. */
+function stateOfCode(code: string | undefined): WordState | undefined {
+  if (code === undefined) return undefined
+  const [proof, other] = [true, false].map((fact) =>
+    proofOf(code, { hasProtocol: fact, isOneNumber: fact, isVoiding: fact || code === VOIDED_CODE }),
+  )
+  if (proof !== other) return undefined
+  return proof === 'registered' || proof === 'taken' ? 'document' : proof
+}
+
+/**
+ * Judges whether a column has the tax authority's status. `sure` means that it is read without a question, and `maybe`
+ * that it is in doubt and would change the state of a row.
+ */
+export function judgeStatus(title: string, values: readonly string[]): 'sure' | 'maybe' | undefined {
+  const isTitled = HINTS.status.test(title)
+  const all = values.map(plainTitle).filter(Boolean)
+  // A number may be an amount, or a code of the ERP.
+  const words = all.filter(
+    (value) => !/^\d+$/.test(value) && (isTitled || !/^\d/.test(value) || FISCAL.test(value)),
+  )
+  // An ERP may count its own statuses in round steps, such as 100, 200 and 300.
+  const isRound = all.every((value) => value.endsWith('0'))
+  const areCodes =
+    isTitled && !isRound && all.includes('100') && all.every((value) => stateOf(value) !== undefined)
+  const isFiscal = words.some((word) => FISCAL.test(word) && stateOf(word) !== undefined)
+  const isCommercial = words.some((word) => COMMERCIAL.test(word))
+  if (isTitled && !isCommercial && (isFiscal || (all.includes('100') && CODE_TITLE.test(title))))
+    return 'sure'
+  const others = (areCodes ? all : words).filter((word) => (stateOf(word) ?? 'document') !== 'document')
+  if (isFiscal || areCodes) return others.length > 0 ? 'maybe' : undefined
+  // An ERP has its own meanings for `pending`, `not sent` and `voided`.
+  return !isCommercial && others.some((word) => /reje|transmit/.test(word)) ? 'maybe' : undefined
+}

@@ -1,0 +1,160 @@
+import { choose, excerpt } from '../documents/choice.ts'
+import { cellValue } from '../query-lines.ts'
+import { QueryOutput, type QueryRow } from '../query-output.ts'
+import { plainTitle } from '../read-table.ts'
+import type { Sentence } from '../sentences.ts'
+import type { HeadingValues } from './headings.ts'
+import type { TableOptions } from './options.ts'
+import { HINTS, REPORT_NUMBER, TITLES } from './roles.ts'
+import type { Cells, DocumentRow } from './rows.ts'
+import { StatusWords } from './status-words.ts'
+import { Table } from './table.ts'
+import { refusal } from './texts.ts'
+
+/** The count of first cells from which the columns are chosen. Their rows wait in memory until then. */
+const SAMPLE_CELLS = 200_000
+
+type Output = QueryOutput<'number'>
+
+/** Reads the tables of one run as documents. A person is asked once for all files that have the same titles. */
+export class Tables {
+  readonly words: StatusWords
+  readonly #options: TableOptions
+  readonly #byTitles = new Map<string, Table>()
+
+  constructor(options: TableOptions) {
+    this.#options = options
+    this.words = new StatusWords(options)
+  }
+
+  get all(): Table[] {
+    return [...this.#byTitles.values()]
+  }
+
+  /** Returns the reader, which has the counts of rows, and the table unless the file has no row. @throws SentenceError, FileError */
+  async *read(
+    chunks: AsyncIterable<Uint8Array>,
+    label: string,
+    isPipe: boolean,
+  ): AsyncGenerator<readonly DocumentRow[], { output: Output; table: Table | undefined }> {
+    const output = this.#output()
+    let first: QueryRow<'number'>[] = []
+    let opened: { table: Table; layout: CellLayout } | undefined
+    for await (const rows of output.read(chunks, label, isPipe)) {
+      first = first.concat(rows)
+      if (opened === undefined && first.length * output.header.titles.length < SAMPLE_CELLS) continue
+      opened ??= await this.#open(label, output, first)
+      yield await opened.table.rows.from(opened.layout.cellsOf(first))
+      first = []
+    }
+    if (first.length > 0) {
+      opened = await this.#open(label, output, first)
+      yield await opened.table.rows.from(opened.layout.cellsOf(first))
+    }
+    return { output, table: opened?.table }
+  }
+
+  /** Call it after the last file. It returns the warnings. @throws SentenceError */
+  async close(): Promise<Sentence[]> {
+    const warnings: Sentence[] = []
+    for (const table of this.all) warnings.push(...(await table.close()))
+    return [...warnings, ...this.words.warnings]
+  }
+
+  #output(): Output {
+    const { columns, column, ask } = this.#options
+    return new QueryOutput({
+      titles: { number: TITLES.number },
+      main: 'number',
+      mainTitle: 'number',
+      otherMainTitles: /^[a-z][a-z0-9]{1,2}_(?:cod|codigo|nfiscal)$/,
+      wholeTitles: [
+        'number',
+        'numero',
+        'company',
+        'empresa',
+        'branch',
+        'filial',
+        'period',
+        'series',
+        'sequence',
+      ],
+      isValue: (text) => /\d/.test(text) && !/^[a-z]\w*_[a-z]\w*$/i.test(text),
+      report: {
+        mainTitles: REPORT_NUMBER,
+        chosenTitle: columns?.number ?? column,
+        choose: (titles) => choose(ask, 'column', titles, excerpt),
+      },
+    })
+  }
+
+  async #open(label: string, output: Output, first: readonly QueryRow<'number'>[]) {
+    const layout = new CellLayout(output, first)
+    const { line, titles, plain, mainAt } = output.header
+    const sample = {
+      line,
+      titles: [...titles, ...layout.labels],
+      plain: [...plain, ...layout.labels.map(titleOf)],
+      numberAt: mainAt,
+    }
+    const key = JSON.stringify([sample.titles, mainAt])
+    const known = this.#byTitles.get(key)
+    const table = known ?? new Table(label, sample, this.#options)
+    if (known === undefined) await table.open(layout.cellsOf(first), this.words)
+    this.#byTitles.set(key, table)
+    return { table, layout }
+  }
+}
+
+const titleOf = (label: string): string => plainTitle(label.slice(0, -1))
+
+/** Makes the headings of groups that the first rows are under into further columns, to the right of the real ones. */
+class CellLayout {
+  readonly labels: readonly string[]
+  readonly width: number
+  /** A heading above the titles is the first group's only if its label comes again below them. */
+  readonly above: HeadingValues
+  #checked: HeadingValues | undefined
+
+  constructor({ header, headings }: Output, first: readonly QueryRow<'number'>[]) {
+    const all = new Set(first.map((row) => row.headings!))
+    this.labels = [...new Set([...all].flatMap((values) => [...values.keys()]))]
+    this.width = header.titles.length
+    this.above = headings.above
+  }
+
+  /** @throws SentenceError if a heading that may change the result begins only after the first rows */
+  cellsOf(rows: readonly QueryRow<'number'>[]): Cells[] {
+    return rows.map((row) => {
+      if (row.headings !== this.#checked) this.#check(row)
+      return new RowCells(row, this)
+    })
+  }
+
+  #check({ headings, line }: QueryRow<'number'>): void {
+    this.#checked = headings
+    const patterns = [...Object.values(TITLES), ...Object.values(HINTS)]
+    for (const label of headings!.keys())
+      if (!this.labels.includes(label) && patterns.some((pattern) => pattern.test(titleOf(label))))
+        throw refusal('lateHeading', { line, title: label })
+  }
+}
+
+class RowCells implements Cells {
+  readonly line: number
+  readonly #row: QueryRow<'number'>
+  readonly #layout: CellLayout
+
+  constructor(row: QueryRow<'number'>, layout: CellLayout) {
+    this.line = row.line
+    this.#row = row
+    this.#layout = layout
+  }
+
+  cellAt(at: number): string {
+    const { width, labels, above } = this.#layout
+    if (at < width) return cellValue(this.#row.cells![at]!)
+    const label = labels[at - width]!
+    return this.#row.headings!.get(label) ?? above.get(label) ?? ''
+  }
+}

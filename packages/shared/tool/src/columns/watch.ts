@@ -1,0 +1,151 @@
+import { HINTS, modelOf, type Places, REPORT_NUMBER, type Role, TITLES } from './roles.ts'
+import { judgeStatus } from './status.ts'
+
+/** Limit on the different values of a watched column. A column with more is no series, model or status. */
+const VALUES_MAX = 100
+/** Limit on the ranges of numbers that are kept for one column. Rows of further counters add only their values. */
+const RANGES_MAX = 20_000
+const SERIES_FORM = /^[\p{L}\d]{0,3}$/u
+/** The least distance between two ranges of numbers that suggests two numberings. */
+const JUMP_MIN = 10
+/** The least count of repeated numbers that suggests two numberings. One may be a real double number. */
+const REPEATS_MIN = 2
+const EXAMPLES_MAX = 5
+
+/** The numbers of one counter's rows that have the same value in a column. */
+interface Range {
+  min: number
+  max: number
+  count: number
+}
+
+interface Watched {
+  readonly at: number
+  readonly values: Set<string>
+  /** The ranges by counter, and then by value. */
+  readonly counters: Map<string, Map<string, Range>>
+  ranges: number
+}
+
+export interface Suspicion {
+  readonly role: Role
+  readonly at: number
+  readonly values: readonly string[]
+  readonly needsAnswer: boolean
+}
+
+/** Watches the unused columns of a table in bounded memory, and finds those that would change the result if they were read. */
+export class ColumnWatch {
+  readonly #plain: readonly string[]
+  readonly #places: Places
+  #watched: Watched[]
+  /** The other columns with a title for the number, each with its first values that differ from the number. */
+  readonly #rivals: { readonly at: number; readonly values: string[] }[]
+  #rows = 0
+  #repeats = 0
+  #lastCounter = ''
+  #lastNumber = ''
+
+  /** @param plain the titles in lower case and without accents */
+  constructor(plain: readonly string[], places: Places) {
+    this.#plain = plain
+    this.#places = places
+    const unused = [...plain.keys()].filter((at) => plain[at] !== '' && !Object.values(places).includes(at))
+    this.#watched = unused.map((at) => ({ at, values: new Set(), counters: new Map(), ranges: 0 }))
+    this.#rivals = unused
+      .filter((at) => REPORT_NUMBER.test(plain[at]!) || TITLES.number.test(plain[at]!))
+      .map((at) => ({ at, values: [] }))
+  }
+
+  /** True if so many rows repeat the number of the row above that the table may have one row for each item. */
+  get hasItems(): boolean {
+    return this.#repeats >= REPEATS_MIN && this.#repeats * 10 >= this.#rows
+  }
+
+  add(counter: string, number: string, cellAt: (at: number) => string): void {
+    this.#rows += 1
+    if (number === this.#lastNumber && counter === this.#lastCounter) this.#repeats += 1
+    this.#lastNumber = number
+    this.#lastCounter = counter
+    if (this.#watched.length + this.#rivals.length === 0) return
+    const value = digitsOf(number)
+    for (const { at, values } of this.#rivals) {
+      const cell = values.length < EXAMPLES_MAX ? cellAt(at) : ''
+      if (/^\D{0,10}[\d.]{1,12}$/.test(cell) && digitsOf(cell) !== value) values.push(cell)
+    }
+    for (const column of this.#watched) {
+      const cell = cellAt(column.at)
+      if (column.values.add(cell).size > VALUES_MAX)
+        this.#watched = this.#watched.filter((one) => one !== column)
+      else addToRange(column, counter, cell, value)
+    }
+  }
+
+  /** Returns what the unused columns may be, among the roles that are still open. */
+  suspicions(isOpen: (role: Role) => boolean): Suspicion[] {
+    // The manual tells a query to name its column `number`, and a column `document` may hold a customer's tax id.
+    const isNumberVague = /^(?:numero|num|nro?\.?|n[º°])$/.test(this.#plain[this.#places.number] ?? '')
+    const found: Suspicion[] = this.#rivals
+      .filter(({ values }) => values.length > 0 && isOpen('number'))
+      .map(({ at, values }) => {
+        const needsAnswer = isNumberVague && /nota|n\.?f|ct-?e|invoice|fiscal/.test(this.#plain[at]!)
+        return { role: 'number', at, values, needsAnswer }
+      })
+    for (const column of this.#watched) {
+      const role = this.#rolesOf(column).find(isOpen)
+      const values = [...column.values].filter(Boolean).slice(0, EXAMPLES_MAX)
+      if (role !== undefined) found.push({ role, at: column.at, values, needsAnswer: true })
+    }
+    return found
+  }
+
+  #rolesOf({ at, values, counters }: Watched): Role[] {
+    const title = this.#plain[at]!
+    const all = [...values]
+    if (judgeStatus(title, all) !== undefined) return ['status']
+    const mixed = [...counters.values()].filter((ranges) => ranges.size > 1)
+    const differ = (codeOf: (value: string) => string | undefined) =>
+      mixed.some((ranges) => new Set([...ranges.keys()].map(codeOf)).size > 1)
+    const areModels = HINTS.model.test(title) ? all.some(modelOf) : all.every(modelOf)
+    if (areModels) return differ(modelOf) ? ['model'] : []
+    if (HINTS.series.test(title) && all.every((value) => value.length < 6))
+      return differ((value) => value.replace(/^0+(?=.)/, '')) ? ['series'] : []
+    if (!all.every((value) => SERIES_FORM.test(value))) return []
+    if (!mixed.some((ranges) => areNumberings([...ranges.values()]))) return []
+    return HINTS.item.test(title) ? ['item'] : ['series']
+  }
+}
+
+const digitsOf = (number: string): number => Number(number.replace(/\D/g, ''))
+
+function addToRange(column: Watched, counter: string, cell: string, value: number): void {
+  const range = column.counters.get(counter)?.get(cell)
+  if (range !== undefined) {
+    range.min = Math.min(range.min, value)
+    range.max = Math.max(range.max, value)
+    range.count += 1
+  } else if (column.ranges < RANGES_MAX) {
+    column.ranges += 1
+    const ranges = column.counters.get(counter) ?? new Map<string, Range>()
+    column.counters.set(counter, ranges.set(cell, { min: value, max: value, count: 1 }))
+  }
+}
+
+/** True if the values of a column split a counter's numbers into numberings that lie far apart, or that repeat each other. */
+function areNumberings(ranges: readonly Range[]): boolean {
+  const surplusOf = ({ min, max, count }: Range) => count - (max - min + 1)
+  const rows = ranges.reduce((sum, { count }) => sum + count, 0)
+  // A column with a new value in most rows, such as an amount, splits any list.
+  if (ranges.length * 2 > rows) return false
+  const [first, ...others] = ranges.toSorted((a, b) => a.min - b.min)
+  const joined = { ...first! }
+  let innerRepeats = Math.max(0, surplusOf(joined))
+  for (const range of others) {
+    if (range.min - joined.max > JUMP_MIN) return true
+    joined.max = Math.max(joined.max, range.max)
+    joined.count += range.count
+    innerRepeats += Math.max(0, surplusOf(range))
+    if (surplusOf(joined) - innerRepeats >= REPEATS_MIN) return true
+  }
+  return false
+}
