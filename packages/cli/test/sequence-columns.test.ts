@@ -68,3 +68,13 @@ await t.test('a person changes a column before a repair', async (t) => {
   t.equal(await run(args, { ...io, ask: async () => typed.shift()! }), 0)
   t.match(flat(io.err()), /number "Numero".*2\) Controle \(1, 2, 3\).*number "Controle"/)
 })
+
+await t.test('the command that a settlement suggests repeats the answers about columns', async (t) => {
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  // The answers leave the column unused, accept the columns, explain the unknown status, and confirm number 4.
+  const typed = ['2', '', '1', 'yes']
+  const text = 'Numero;Sér.;Situação\n1;1;Autorizada\n2;1;Autorizada\n3;1;Impressa\n4;2;Autorizada\n'
+  const args = [...command(text), '--settle', '--rows', '4']
+  await run(args, { ...io, ask: async () => typed.shift() ?? 'no' })
+  t.match(flat(io.out() + io.err()), /--series-column none --status '?Impressa=document/)
+})

@@ -1,4 +1,4 @@
-import { ReconcileError } from '@tranca/client'
+import { ReconcileError, TrancaError } from '@tranca/client'
 import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
 import { reconcileProblem } from '@tranca/messages'
 import { printable } from '@tranca/tool'
@@ -34,11 +34,13 @@ export class DocumentFiles extends DocumentList {
         path: isFolder || (input.label === file && !input.isPipe) ? file : undefined,
       }
     })
+    let shown = ''
     super(inputs, {
       ask: (question, choices) => pick(context, question, choices),
       review: async (table) => {
         if (table.isPlain) return undefined
-        print(context, table.summary)
+        if (String(table.summary) !== shown) print(context, table.summary)
+        shown = String(table.summary)
         // The reader asks about such a doubt first. A pipe belongs to a script, which must not wait without a cause.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         const mayAsk = context.io.ask !== undefined && !('ask' in options && options.ask === undefined)
@@ -82,6 +84,8 @@ export class DocumentFiles extends DocumentList {
         yield rows
       }
     } catch (error) {
+      // The reader asks the cluster for its branch codes. A failure of that request is no fault of the file.
+      if (error instanceof Error && error.cause instanceof TrancaError) throw error.cause
       throw unreadable(this.label, error)
     }
     for (const note of this.notes) print(this.#context, note)
