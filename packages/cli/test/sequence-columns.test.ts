@@ -60,13 +60,25 @@ await t.test('a script gets a warning or a refusal, and answers with options', a
   })
 })
 
-await t.test('a person changes a column before a repair', async (t) => {
+await t.test('a repair at a terminal waits for nobody if no column is in doubt', async (t) => {
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  const args = [...command('number;amount\n1;10\n2;55\n3;10\n'), '--repair', '--rows', '3']
+  const asked: string[] = []
+  const ask = async (prompt: string) => {
+    asked.push(prompt)
+    return ''
+  }
+  t.equal(await run(args, { ...io, ask }), 0)
+  t.strictSame(asked, [])
+})
+
+await t.test('a person changes a doubtful column before a repair', async (t) => {
   const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
   // The answers choose the role `number`, then the second column, and then accept the columns.
   const typed = ['1', '2', '']
-  const args = [...command('Numero;Controle\n70;1\n80;2\n90;3\n'), '--repair', '--rows', '3']
+  const args = [...command('Numero;Documento\n70;1\n80;2\n90;3\n'), '--repair', '--rows', '3']
   t.equal(await run(args, { ...io, ask: async () => typed.shift()! }), 0)
-  t.match(flat(io.err()), /number "Numero".*2\) Controle \(1, 2, 3\).*number "Controle"/)
+  t.match(flat(io.err()), /number "Numero".*2\) Documento \(1, 2, 3\).*number "Documento"/)
 })
 
 await t.test('the command that a settlement suggests repeats the answers about columns', async (t) => {

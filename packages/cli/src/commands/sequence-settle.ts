@@ -255,6 +255,7 @@ async function gather(
       ...choicesOf(context, options),
       name,
       isChanging: true,
+      isDialog: true,
       knownCodes: () => codesIn(session),
       hasSequences: true,
       assignment: {

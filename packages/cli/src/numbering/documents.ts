@@ -23,8 +23,15 @@ export class DocumentFiles extends DocumentList {
   readonly #context: Context
   readonly #files: readonly Input[]
 
-  /** @param files none: standard input */
-  constructor(context: Context, files: readonly string[], options: DocumentListOptions = {}) {
+  /**
+   * @param files none: standard input
+   * @param options `isDialog` lets a person change the columns even if there is no doubt about them
+   */
+  constructor(
+    context: Context,
+    files: readonly string[],
+    { isDialog = false, ...options }: DocumentListOptions & { readonly isDialog?: boolean } = {},
+  ) {
     const inputs = (files.length === 0 ? [undefined] : files).map((file) => {
       const input = openInput(context, file)
       const isFolder = input.label === file && input.stats.isDirectory()
@@ -45,6 +52,8 @@ export class DocumentFiles extends DocumentList {
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         const mayAsk = context.io.ask !== undefined && !('ask' in options && options.ask === undefined)
         if (!options.isChanging || hasDoubt || !mayAsk) return undefined
+        // A script with `--repair` may have been started from a terminal, and must not wait without a cause either.
+        if (!isDialog && table.doubts.length === 0) return undefined
         return changeColumn(table, (question, choices) => pick(context, question, choices))
       },
       onProgress: (progress) => {

@@ -92,7 +92,10 @@ await t.test('a second series far below the first rows is noticed too', async (t
 
 await t.test('one counter has one model', async (t) => {
   const file = table('Numero;Modelo', '1;55|2;55|1;65')
-  await t.rejects(read(file), /line 4: .* models '55' and '65'/)
+  await t.rejects(read(file, changing), /line 4: .* models '55' and '65'/)
+  const compared = await read(file)
+  t.equal(compared.rows, '1 2 1', 'a comparison reads all rows')
+  t.match(compared.warnings.join(), /line 4: .* models '55' and '65': choose one with --model/)
   t.equal(await rowsOf(file, { model: '65' }), '1')
   await t.rejects(read(file, { model: '57' }), /no row has the model 57/)
   t.equal(await rowsOf(table('Numero;Serie;Modelo', '1;1;55|1;2;65'), { series: '1' }), '1/1 1/2')

@@ -1,10 +1,11 @@
 import { excerpt } from '../documents/choice.ts'
 import type { RowState } from '../documents/row-state.ts'
+import { type Sentence, SentenceError } from '../sentences.ts'
 import { Items } from './items.ts'
 import type { TableOptions } from './options.ts'
 import { modelOf, type Places } from './roles.ts'
 import type { StatusWords } from './status-words.ts'
-import { refusal } from './texts.ts'
+import { say } from './texts.ts'
 import { ColumnWatch } from './watch.ts'
 
 const FIELDS = ['company', 'branch', 'period', 'series', 'sequence'] as const
@@ -36,6 +37,8 @@ export class DocumentRows {
   readonly watch: ColumnWatch
   /** The count of rows of the model that the options ask for, and of rows of other models. */
   readonly counts = { ofModel: 0, ofOtherModels: 0 }
+  /** The warning about the first counter that has documents of two models. */
+  mixedModels: Sentence | undefined
   readonly #titles: readonly string[]
   readonly #places: Places
   readonly #fields: readonly (readonly [(typeof FIELDS)[number], number])[]
@@ -114,8 +117,9 @@ export class DocumentRows {
   #checkModel(counter: string, model: string, line: number): void {
     const first = this.#models.get(counter)
     if (first === undefined && this.#models.size < COUNTERS_MAX) this.#models.set(counter, model)
-    if (first !== undefined && first !== model)
-      throw refusal('models', { line, first: excerpt(first), second: excerpt(model) })
+    if (first === undefined || first === model) return
+    this.mixedModels ??= say('models', { line, first: excerpt(first), second: excerpt(model) })
+    if (this.#options.isChanging) throw new SentenceError(this.mixedModels)
   }
 
   /** False if the options leave the row out. The comparison does that itself, and such a row must cause no question. */

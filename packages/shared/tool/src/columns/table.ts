@@ -90,7 +90,7 @@ export class Table {
   /** Settles the doubts that only later rows have raised, and returns the warnings. @throws SentenceError */
   async close(): Promise<Sentence[]> {
     const { model, statuses = {} } = this.#options
-    const { counts, watch } = this.rows
+    const { counts, watch, mixedModels } = this.rows
     if (counts.ofModel === 0 && counts.ofOtherModels > 0)
       throw refusal('noneOfModel', { model: excerpt(model!), title: excerpt(this.columns.taken.model!) })
     for (let changes = await this.#askDoubt(); changes !== undefined; changes = await this.#askDoubt()) {
@@ -100,6 +100,7 @@ export class Table {
     }
     const file = this.#label
     const warnings = this.#doubts().map((doubt) => this.#advice(doubt))
+    if (mixedModels !== undefined) warnings.push(mixedModels)
     if (watch.hasItems && this.#isOpen('item') && this.unused.length > 0) warnings.push(say('repeats'))
     if (model !== undefined && !this.has('model'))
       warnings.push(say('noColumn', { flag: '--model', file, role: say('model') }))
