@@ -6,6 +6,7 @@
   vars_files: [vars.yml]
   tasks:
     - ansible.builtin.import_tasks: tasks/inspect.yml
+    - ansible.builtin.import_tasks: tasks/paths.yml
     - ansible.builtin.import_tasks: tasks/install.yml
       when: tranca_is_outdated and not tranca_is_member
     - ansible.builtin.import_tasks: tasks/guard.yml
@@ -50,5 +51,8 @@
       run_once: true
     - ansible.builtin.import_tasks: tasks/fetch.yml
       when: not ansible_check_mode
+    - ansible.builtin.import_tasks: tasks/exposure.yml
+      when: tranca_has_inventory_folder
+      run_once: true
     - ansible.builtin.import_tasks: tasks/doctor.yml
       run_once: true

@@ -1,15 +1,13 @@
 # Values that follow from the inventory. There is nothing to edit here.
 
-# On the controller.
-tranca_folder: "{{ inventory_dir }}/{{ tranca_options.cluster }}"
-tranca_marker: "{{ tranca_folder }}/cluster-exists.txt"
-tranca_given: "{{ tranca_options | combine(tranca_host_options | default({})) | dict2items | rejectattr('value', 'none') | items2dict }}"
+# The filter to_json decrypts !vault values. From ansible-core 2.19 on, to_nice_yaml does not.
+tranca_given: >-
+  {{ tranca_options | combine(tranca_host_options | default({})) | to_json | from_json
+     | dict2items | rejectattr('value', 'none') | items2dict }}
+
+# On the controller. tasks/paths.yml sets the paths of the files that the playbook writes there.
 tranca_file_options: [secret-file, password-file, smtp-password-file, vendor-key, license, alarm-ca]
 tranca_given_files: "{{ tranca_given | dict2items | selectattr('key', 'in', tranca_file_options) | items2dict }}"
-tranca_generated_files: >-
-  {{ {'secret-file': tranca_folder ~ '/cluster.secret'}
-     | combine({'password-file': tranca_folder ~ '/' ~ tranca_given.user ~ '.password'} if 'user' in tranca_given else {})
-     | dict2items | rejectattr('key', 'in', tranca_given) | items2dict }}
 tranca_files: "{{ tranca_generated_files | combine(tranca_given_files) }}"
 
 # On the machines. Each file has the name of its option there.

@@ -1,11 +1,13 @@
 - name: Create the cluster's folder on the controller
-  ansible.builtin.file: { path: "{{ tranca_folder }}", state: directory, mode: "0700" }
+  ansible.builtin.file: { path: "{{ item }}", state: directory, mode: "0700" }
+  loop: "{{ tranca_folders }}"
   delegate_to: localhost
   become: false
   run_once: true
 
 - name: Keep that folder out of git
-  ansible.builtin.copy: { content: "*\n", dest: "{{ tranca_folder }}/.gitignore", mode: "0600", force: false }
+  ansible.builtin.copy: { content: "*\n", dest: "{{ item }}/.gitignore", mode: "0600", force: false }
+  loop: "{{ tranca_folders }}"
   delegate_to: localhost
   become: false
   run_once: true

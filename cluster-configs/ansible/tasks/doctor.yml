@@ -20,5 +20,5 @@
       ansible.builtin.debug:
         msg:
           doctor: "{{ problems | map(attribute='text') | list or 'No problem was found.' }}"
-          files: "{{ tranca_folder }}"
+          files: "{{ tranca_folders | join(', ') }}"
       failed_when: failures | length > 0

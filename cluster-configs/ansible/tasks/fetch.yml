@@ -1,5 +1,5 @@
 - name: Write a backup
-  ansible.builtin.command: tranca backup --out {{ tranca_export }}/{{ tranca_options.cluster }}-{{ now(true, '%Y%m%dT%H%M%SZ') }}.tranca
+  ansible.builtin.command: tranca backup --out {{ tranca_export }}/{{ tranca_given.cluster }}-{{ now(true, '%Y%m%dT%H%M%SZ') }}.tranca
   when: tranca_marker is not exists or tranca_licensed is changed
   changed_when: true
   run_once: true
@@ -9,7 +9,11 @@
   register: tranca_exported
 
 - name: Fetch the recovery file, the backup and the client folders
-  ansible.builtin.fetch: { src: "{{ item }}", dest: "{{ tranca_folder }}/{{ item | relpath(tranca_export) }}", flat: true }
+  ansible.builtin.fetch: { src: "{{ item }}", dest: "{{ folder }}/{{ path }}", flat: true }
+  vars:
+    path: "{{ item | relpath(tranca_export) }}"
+    # The recovery file and the folders of clients contain private keys.
+    folder: "{{ tranca_secrets_folder if '/' in path or path.endswith('.recovery') else tranca_folder }}"
   loop: "{{ tranca_exported.files | selectattr('isreg') | map(attribute='path') | list }}"
   no_log: true
 
@@ -28,4 +32,5 @@
         mode: "0600"
 
     - name: Keep the fetched files private
-      ansible.builtin.file: { path: "{{ tranca_folder }}", mode: go=, recurse: true, follow: false }
+      ansible.builtin.file: { path: "{{ item }}", mode: go=, recurse: true, follow: false }
+      loop: "{{ tranca_folders }}"

@@ -3,8 +3,8 @@
   ansible.builtin.fail:
     msg: >-
       All machines are empty, and no cluster was created.
-      {% if tranca_marker is exists %}The cluster '{{ tranca_options.cluster }}' has existed, so restore it:
-      see "All machines are lost" in README.md. To give up its data instead, move the folder {{ tranca_folder }} away.
+      {% if tranca_marker is exists %}The cluster '{{ tranca_given.cluster }}' has existed, so restore it:
+      see "All machines are lost" in README.md. To give up its data instead, move {{ [tranca_folder, tranca_hidden] | unique | select('exists') | join(' and ') }} away.
       {% else %}If your cluster was lost, see "All machines are lost" in README.md.
       {% endif %}For a new cluster, add: -e tranca_create=true
   when: ansible_play_hosts | length == groups.tranca | length and not tranca_may_create

@@ -8,7 +8,7 @@
   ansible.builtin.fail:
     msg: "{{ item.key }}: the controller has no file {{ path }}"
   vars:
-    path: "{{ [inventory_dir, item.value | expanduser] | path_join }}"
+    path: "{{ [inventory_dir, item.value | string | expanduser] | path_join }}"
   when: path is not file
   loop: "{{ tranca_given_files | combine({'tranca_package': tranca_package}) | dict2items }}"
   loop_control: { label: "{{ item.key }}" }
@@ -16,7 +16,7 @@
 
 - name: Copy the package
   ansible.builtin.copy:
-    src: "{{ [inventory_dir, tranca_package | expanduser] | path_join }}"
+    src: "{{ [inventory_dir, tranca_package | string | expanduser] | path_join }}"
     dest: "{{ tranca_cache }}.deb"
     mode: "0644"
     validate: dpkg-deb --info %s

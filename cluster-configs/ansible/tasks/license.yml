@@ -14,7 +14,7 @@
       changed_when: true
 
 - name: Write the request for the TPMs
-  ansible.builtin.command: tranca hardlock tpm request --all --out {{ tranca_export }}/{{ tranca_options.cluster }}.request.json
+  ansible.builtin.command: tranca hardlock tpm request --all --out {{ tranca_export }}/{{ tranca_given.cluster }}.request.json
   args:
-    creates: "{{ tranca_export }}/{{ tranca_options.cluster }}.request.json"
+    creates: "{{ tranca_export }}/{{ tranca_given.cluster }}.request.json"
   when: tranca_tpm_request | default(false) | bool
