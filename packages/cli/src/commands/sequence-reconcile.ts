@@ -1,7 +1,8 @@
-import { type Reconciliation, reconcile } from '@tranca/client'
+import { type ListPart, type Reconciliation, reconcile } from '@tranca/client'
 import { DATABASE_BEHIND, documentsMax, hasRows, type Requester } from '@tranca/client/internal'
 import { reconcileProblem, settlementText } from '@tranca/messages'
 import { printable } from '@tranca/tool'
+import { shellWord } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -10,16 +11,19 @@ import { complaint, Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
-import { choicesOf, codesIn } from '../numbering/column-choices.ts'
-import { declareAdvice } from '../numbering/command-lines.ts'
+import { choicesOf, codesIn, flagsFor } from '../numbering/column-choices.ts'
+import { commandLines, declareAdvice } from '../numbering/command-lines.ts'
 import { DocumentFiles } from '../numbering/documents.ts'
+import { askRange, partsText, rangeOption } from '../numbering/list-range.ts'
 import { countOf } from '../numbering/missing.ts'
 import { ownRows } from '../numbering/own-rows.ts'
+import { STDIN } from '../numbering/query-files.ts'
+import { type ReconcileFlags, repeatedFlags } from '../numbering/reconcile-flags.ts'
 import { wrapped } from '../numbering/wrapped.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
-import { type ReconcileFlags, settle } from './sequence-settle.ts'
+import { settle } from './sequence-settle.ts'
 
 /** The findings that `--settle` cannot end. */
 const NEED_PERSON: ReadonlySet<string> = new Set(['twice', 'conflict', 'rejected', 'unanswered'])
@@ -59,6 +63,7 @@ export function addReconcile(kit: Kit, sequence: Command): void {
         ['--since <period>', 'option.reconcileSince'],
         ['--from <number>', 'option.reconcileFrom'],
         ['--to <number>', 'option.reconcileTo'],
+        ['--range <listed|all>', 'option.reconcileRange'],
         ['--forget', 'option.reconcileForget'],
         ['--number-prefix <text>', 'option.reconcilePrefix'],
         ['--grace <duration>', 'option.reconcileGrace'],
@@ -70,6 +75,7 @@ export function addReconcile(kit: Kit, sequence: Command): void {
       examples: [
         "psql erp -c 'SELECT number, branch FROM invoice' | tranca sequence reconcile nf",
         'tranca sequence reconcile nf invoices.csv --branch 0101 --from 000045001',
+        'tranca sequence reconcile nf december.zip --range listed',
         'tranca sequence reconcile nf north.txt south.txt --repair',
         'tranca sequence reconcile --settle',
         'tranca sequence reconcile documents.txt --settle',
@@ -96,6 +102,7 @@ async function run(
   const { texts } = context
   const { company, branch, period, series, since, from, to, forget, numberPrefix: prefix, repair } = options
   const limit = rowLimit(options.limit)
+  const givenRange = rangeOption(context, options.range)
   const rows = wholeNumber('--rows', options.rows, 1, Number.MAX_SAFE_INTEGER)
   const isWhole = [company, branch, period, series, since].every((one) => one === undefined)
   if (isWhole && (rows ?? 0) > documentsMax())
@@ -123,7 +130,24 @@ async function run(
     if (repair && rows === undefined && !(input.isComplete && input.isText))
       throw usage(texts.get('reconcile.needsCount'))
   }
-  const settings = { company, branch, period, series, since, from, to, forget, prefix, repair, graceMs }
+  const range =
+    givenRange ??
+    (async (parts: readonly ListPart[]) =>
+      input.mayBePart ? askRange(context, name, parts.slice(0, limit)) : 'all')
+  const settings = {
+    company,
+    branch,
+    period,
+    series,
+    since,
+    from,
+    to,
+    range,
+    forget,
+    prefix,
+    repair,
+    graceMs,
+  }
   const result = await context
     .withSession(
       (session) =>
@@ -133,7 +157,14 @@ async function run(
     .catch(input.explain)
   context.out.data(result, () => show(context, result, limit))
   if (!result.isRecorded) context.out.warn('reconcile.notRecorded')
-  if (result.hasEarlierDifferences) context.out.warn('reconcile.earlier')
+  if (result.hasEarlierDifferences) {
+    const chosen = { ...flagsFor(input.answers, options), ...(result.parts && { range: 'listed' }) }
+    const flags = repeatedFlags({ ...options, ...chosen, namespace: context.namespace, forget: true })
+    const words = [...[name, ...files].map(shellWord), ...flags]
+    context.io.stderr.write(wrapped(texts.get('reconcile.earlier')))
+    context.io.stderr.write(commandLines('tranca sequence reconcile', words))
+    if (files.length === 0 || files.includes(STDIN)) context.out.warn('settle.pipeAgain')
+  }
   if (!result.isClean) throw new Exit(exitCodes.refused)
 }
 
@@ -202,6 +233,10 @@ function show(context: Context, result: Reconciliation, limit: number): void {
   out.line('')
   if (findings.some((one) => !one.isRepaired && (!NEED_PERSON.has(one.word) || 'gap' in one)))
     paragraph('reconcile.settle')
+  if (result.parts !== undefined) {
+    out.raw(partsText(context, name, result.parts.slice(0, limit)))
+    out.raw(wrapped(texts.phrase(settlementText({ code: 'onlyListed' }))))
+  }
   if (counters.some((one) => !one.knowsFirst)) paragraph('reconcile.firstUnknown')
   for (const field of ['foreign', 'inFlight', 'unchecked'] as const) {
     if (sum(field) > 0) paragraph(`reconcile.${field}`, { count: sum(field) })

@@ -23,34 +23,18 @@ import type { Context } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { flagOf, refuseGiven } from '../given-options.ts'
+import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { questionIdOf } from '../numbering/bound-answers.ts'
-import { COLUMN_FLAGS, choicesOf, codesIn, type FileFlags, flagsFor } from '../numbering/column-choices.ts'
+import { choicesOf, codesIn, type FileFlags, flagsFor } from '../numbering/column-choices.ts'
 import { DocumentFiles, pickEach } from '../numbering/documents.ts'
+import { rangeOption } from '../numbering/list-range.ts'
 import { STDIN } from '../numbering/query-files.ts'
 import { readerIn } from '../numbering/reader.ts'
+import { LIST_FLAGS, type ReconcileFlags, repeatedFlags } from '../numbering/reconcile-flags.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit } from '../pages.ts'
-import type { ScopeOptions } from './sequence-options.ts'
-
-export interface ReconcileFlags extends ScopeOptions, FileFlags {
-  readonly since?: string
-  readonly from?: string
-  readonly to?: string
-  readonly forget?: boolean
-  readonly numberPrefix?: readonly string[]
-  readonly grace?: string
-  readonly rows?: string
-  readonly repair?: boolean
-  readonly limit?: string
-  readonly settle?: boolean
-  readonly answer?: readonly string[]
-  readonly reason?: string
-  readonly yes?: boolean
-  readonly namespace?: string
-}
 
 const ANSWER = /^(.+)=([^=]+)$/
 const FILE_NAME = /\.(zip|xml|xlsx|csv|txt)$/i
@@ -76,7 +60,8 @@ export async function settle(
 
 async function settleAll(context: Context, options: ReconcileFlags, args: readonly string[]): Promise<void> {
   const { yes, reason } = options
-  refuseGiven(options, ['to', 'forget'], 'notWith', '--settle')
+  if (options.to === undefined && options.range !== 'listed')
+    refuseGiven(options, ['forget'], 'onlyWith', '--range listed / --to')
   const given = { ...answersOf(context, options), ...(yes && UNATTENDED) }
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
@@ -93,7 +78,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     const { plan, answers, typed } = await dialog.plan(facts, given)
     const again = (asked: readonly string[]): string[] => {
       const answer = (options.answer ?? []).filter((text) => !asked.includes(idOf(text)))
-      return [...words, ...flagsOf({ ...options, ...chosen, namespace, answer })]
+      return [...words, '--settle', ...repeatedFlags({ ...options, ...chosen, namespace, answer })]
     }
     showPlan(dialog, plan)
     let outcome: Outcome = { ...plan, done: [] }
@@ -148,7 +133,8 @@ function idOf(text: string): string {
   return questionIdOf(ANSWER.exec(text)?.[1] ?? text)
 }
 
-function answersOf({ texts }: Context, { answer = [], rows }: ReconcileFlags): Answers {
+function answersOf(context: Context, { answer = [], rows, range, forget }: ReconcileFlags): Answers {
+  const { texts } = context
   const pairs = answer.map((text) => {
     const [, id, value] = ANSWER.exec(text) ?? []
     if (id === undefined || value === undefined) throw usage(texts.get('settle.badAnswer', { text }))
@@ -156,37 +142,12 @@ function answersOf({ texts }: Context, { answer = [], rows }: ReconcileFlags): A
     return [id, id.startsWith('invoices:') ? value : (yesOrNo(value) ?? value)]
   })
   const count = wholeNumber('--rows', rows, 0, Number.MAX_SAFE_INTEGER)
-  return { ...Object.fromEntries(pairs), ...(count !== undefined && { rows: String(count) }) }
-}
-
-function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): string[] {
-  const plain = [
-    'company',
-    'branch',
-    'period',
-    'series',
-    'cnpj',
-    'model',
-    'column',
-    ...COLUMN_FLAGS,
-    'status',
-    'sheet',
-    'since',
-    'from',
-    'grace',
-    'rows',
-    'reason',
-    'answer',
-  ] as const
-  const flags = [
-    ['-n', namespace],
-    ['--number-prefix', numberPrefix],
-    ...plain.map((flag) => [flagOf(flag), options[flag]] as const),
-  ] as const
-  return [
-    '--settle',
-    ...flags.flatMap(([flag, value = []]) => [value].flat().map((one) => `${flag} ${shellWord(one)}`)),
-  ]
+  return {
+    ...Object.fromEntries(pairs),
+    ...(count !== undefined && { rows: String(count) }),
+    ...(range !== undefined && { range: rangeOption(context, range) === 'listed' ? 'yes' : 'no' }),
+    ...(forget && { forget: 'yes' }),
+  }
 }
 
 /**
@@ -203,7 +164,7 @@ async function gather(
   args: readonly string[],
   picked: string[],
 ): Promise<{ all: SettlementFacts[]; isPiped: boolean; chosen?: FileFlags }> {
-  const { company, branch, period, series, since, from, numberPrefix: prefix, grace } = options
+  const { company, branch, period, series, since, from, to, numberPrefix: prefix, grace } = options
   const namespaces =
     options.namespace === undefined ? await listNamespaces(admin, context.namespace) : [context.namespace]
   const homesOf = async (name: string) => {
@@ -267,32 +228,14 @@ async function gather(
       ...(options.yes && { ask: undefined }),
     })
     const graceMs = grace === undefined ? input.graceMs : parseDuration(grace)
-    const settings = { ...selection, series, since, from, prefix, graceMs, ageMs: input.ageMs() }
+    const settings = { ...selection, series, since, from, to, prefix, graceMs, ageMs: input.ageMs() }
     const documents = await readDocuments(session, input, settings).catch(input.explain)
     const [unknown] = documents.sequences.size === 0 ? documents.unknown : []
     if (unknown !== undefined && (await homesOf(unknown.name)).length > 0) await mustBeHere(unknown.name)
     const facts = await gatherWhenCounted(session, { documents }).catch(input.explain)
     return { all: [facts], isPiped: files.length === 0, chosen: flagsFor(input.answers, options) }
   }
-  refuseGiven(
-    options,
-    [
-      'series',
-      'cnpj',
-      'model',
-      'column',
-      ...COLUMN_FLAGS,
-      'status',
-      'sheet',
-      'since',
-      'from',
-      'numberPrefix',
-      'grace',
-      'rows',
-    ],
-    'onlyWith',
-    '[files...]',
-  )
+  refuseGiven(options, LIST_FLAGS, 'onlyWith', '[files...]')
   const wanted = name === undefined ? namespaces : await homesOf(name)
   if (wanted.length === 0) await mustBeHere(name!)
   const all: SettlementFacts[] = []

@@ -69,7 +69,7 @@ export class SettleDialog {
       if (question.code === 'latest' && facts.documents === undefined) this.#suggestInvoices(plan.namespace)
       const answer = await this.answerTo(
         question,
-        plan.refusals.filter(({ code }) => code !== 'unproven'),
+        question.code === 'range' ? [] : plan.refusals.filter(({ code }) => code !== 'unproven'),
       )
       if (answer !== undefined) {
         answers[question.id] = answer
@@ -79,6 +79,7 @@ export class SettleDialog {
       if (
         plan.refusals.length > 0 &&
         question.code !== 'last' &&
+        question.code !== 'range' &&
         (answer === undefined || (answer === 'no' && DECISIVE.has(question.code)))
       )
         break

@@ -9,6 +9,12 @@ export const reconcileEn = {
   'option.reconcileSince': 'only this period and later ones',
   'option.reconcileFrom': 'the first number to compare, if older documents are archived',
   'option.reconcileTo': 'the last number to compare',
+  'option.reconcileRange':
+    "listed: compare only from the list's first number to its last, as for one month's invoices; all: the whole counter (default: all, but a terminal asks if files cover only a part)",
+  'reconcile.badRange': "--range is '{text}', expected listed or all",
+  'reconcile.prompt.range': 'yes, or Enter to compare the whole counter: ',
+  'reconcile.rangeAdvice':
+    'The whole counter is compared. If the list is meant to cover only this range, such as one month, repeat the command with --range listed.',
   'option.reconcileForget': 'also forget earlier differences in periods and numbers that are left out',
   'option.reconcilePrefix':
     'a prefix that the sequence had in the past; it may name its period, and may be repeated',
@@ -82,7 +88,7 @@ export const reconcileEn = {
   'column.differences': 'DIFFERENCES',
   'reconcile.noInput': 'Name a file with the numbers of the documents, or pipe a query into this command.',
   'reconcile.earlier':
-    "'tranca doctor' still reports earlier differences: this run has not covered them all. Compare everything, or add --forget if their documents are archived.",
+    "'tranca doctor' still reports earlier differences: this run has not covered them all. Compare everything. If they came from comparing a partial list with the whole counter, or if their documents are archived, this command forgets them:",
   'reconcile.large':
     'This is a large table. One run takes up to {max} documents, and allows {megabytes} MB of the heap for their numbers. If there are more, compare one company, branch or period at a time.',
   'reconcile.amendments': 'Amendments that were passed over (a number with a suffix such as -1): {count}.',
@@ -174,6 +180,12 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'option.reconcileSince': 'só este período e os seguintes',
   'option.reconcileFrom': 'o primeiro número a comparar, se os documentos antigos foram arquivados',
   'option.reconcileTo': 'o último número a comparar',
+  'option.reconcileRange':
+    'listed: compara só do primeiro ao último número da lista, como nas notas de um mês; all: o contador inteiro (padrão: all, mas um terminal pergunta se os arquivos abrangem só uma parte)',
+  'reconcile.badRange': "--range é '{text}', esperava-se listed ou all",
+  'reconcile.prompt.range': 'sim, ou Enter para comparar o contador inteiro: ',
+  'reconcile.rangeAdvice':
+    'O contador inteiro é comparado. Se a lista deve abranger só esta faixa, como a de um mês, repita o comando com --range listed.',
   'option.reconcileForget': 'esquece também as diferenças anteriores nos períodos e números deixados de fora',
   'option.reconcilePrefix':
     'um prefixo que a sequência teve no passado; pode indicar o período, e pode ser repetido',
@@ -247,7 +259,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.noInput':
     'Informe um arquivo com os números dos documentos, ou ligue uma consulta a este comando com um pipe.',
   'reconcile.earlier':
-    "O 'tranca doctor' ainda mostra diferenças anteriores: esta execução não abrangeu todas. Compare tudo, ou acrescente --forget se os documentos delas foram arquivados.",
+    "O 'tranca doctor' ainda mostra diferenças anteriores: esta execução não abrangeu todas. Compare tudo. Se elas vieram de comparar uma lista parcial com o contador inteiro, ou se os documentos delas foram arquivados, este comando as esquece:",
   'reconcile.large':
     'Esta tabela é grande. Uma execução aceita até {max} documentos, e prevê {megabytes} MB do heap para os números deles. Se houver mais, compare uma empresa, filial ou período de cada vez.',
   'reconcile.amendments': 'Retificações ignoradas (um número com um sufixo como -1): {count}.',

@@ -6,6 +6,7 @@ export type {
   DocumentNumber,
   DocumentSource,
   Documents,
+  ListPart,
   MissingRows,
   OldDoubt,
   ReconcileOptions,

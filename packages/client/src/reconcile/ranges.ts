@@ -12,6 +12,11 @@ type Digits = Spec['digits']
  */
 export const OPEN_AT_START_MAX = 100n
 
+/** An upper bound for text comparisons: it sorts after every period and every number. */
+export const END = '~'
+
+export const ALL: Range = { from: '', to: END }
+
 export const single = (value: string): Range => ({ from: value, to: value })
 
 export const sizeOf = ({ from, to }: Range, digits: Digits): number => Number(countBetween(from, to, digits))
@@ -90,6 +95,17 @@ export function without(ranges: readonly Range[], others: readonly Range[], digi
     }
   }
   return rest
+}
+
+/** Returns the parts of `ranges` that lie within `bounds`, whose ends need not be numbers. Without bounds, there are none. */
+export function clipped(ranges: readonly Range[], bounds: Range | undefined): Range[] {
+  if (bounds === undefined) return []
+  return ranges
+    .map(({ from, to }) => ({
+      from: from > bounds.from ? from : bounds.from,
+      to: to < bounds.to ? to : bounds.to,
+    }))
+    .filter(({ from, to }) => from <= to)
 }
 
 export function overlap(ranges: readonly Range[], others: readonly Range[], digits: Digits): Range[] {

@@ -3,7 +3,6 @@ import { RefusedError } from '../errors.ts'
 import { collect } from '../lists.ts'
 import type { ResultOf } from '../operations.ts'
 import { type Compared, type CounterState, compare, type Gap, type Rules, type Run } from './compare.ts'
-import { ReconcileError } from './error.ts'
 import type { Pile } from './pile.ts'
 import type { Requester, Scope } from './types.ts'
 
@@ -104,9 +103,7 @@ export class ClusterReader {
     if (!knowsFirst) state = await this.state(scope, 0)
     const { gaps, forgottenMs } = state
     const compared = compare(pile, { ...state, elsewhere }, rules)
-    const isForgotten = forgottenMs > rules.readMs
-    if (isForgotten && compared.faults.some(({ kind }) => kind === 'lost')) throw new ReconcileError('tooOld')
-    return { ...compared, gaps, knowsFirst, unchecked: 0 }
+    return { ...compared, gaps, knowsFirst, unchecked: 0, isListOld: forgottenMs > rules.readMs }
   }
 
   /**
@@ -195,4 +192,6 @@ export interface Outcome extends Compared {
   readonly gaps: readonly Gap[]
   readonly knowsFirst: boolean
   readonly unchecked: number
+  /** True if the cluster no longer knows which numbers were confirmed after the document list was read. */
+  readonly isListOld?: boolean
 }

@@ -1,7 +1,8 @@
 import { wallNow } from '../real-time.ts'
 import type { Fault, Rules } from './compare.ts'
-import { ReconcileError } from './error.ts'
+import { quoted, ReconcileError } from './error.ts'
 import { MissingNumbers } from './missing-rows.ts'
+import { chooseRanges, insideRanges, narrowed, recordRanges } from './partial-list.ts'
 import { hasDocument, stateOf } from './pile.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
@@ -58,6 +59,9 @@ export async function reconcile(
     if (!(Number.isFinite(value) && value >= 0))
       throw new ReconcileError('option', { field, value, expected: GRACE_MS })
   }
+  const { range = 'all' } = options
+  if (typeof range !== 'function' && range !== 'all' && range !== 'listed')
+    throw new ReconcileError('option', { field: 'range', value: quoted(range), expected: 'listed' })
   const reader = new ClusterReader(session, name)
   const startMs = wallNow()
   const clusterMs = await reader.nowMs()
@@ -74,17 +78,29 @@ export async function reconcile(
 
   const mustFile = counters.some((counter) => counter.mustFile === true)
   const isEarlier = earlierThan(counters)
-  const compared: (CounterDocuments & Outcome)[] = []
-  const missingRows: MissingRows[][] = []
+  const rulesOf = (scope: Scope): Rules => ({
+    spec,
+    mustFile,
+    from,
+    to,
+    readMs,
+    graceMs,
+    isEarlier: isEarlier(scope),
+  })
+  const whole: (CounterDocuments & Outcome)[] = []
   for (const key of [...sorter.piles.keys()].sort()) {
     const pile = sorter.piles.get(key)!
     const { scope } = pile
-    const rules: Rules = { spec, mustFile, from, to, readMs, graceMs, isEarlier: isEarlier(scope) }
     const elsewhere = (ranges.get(key) ?? []).filter(({ site }) => site !== undefined)
     const how = clusterMs === undefined ? 'compareByLookups' : 'compare'
-    compared.push({ ...pile, ...(await reader[how](scope, pile, elsewhere, rules)) })
-    missingRows.push(await missing.judge(compared.at(-1)!, rules, ageMs))
+    whole.push({ ...pile, ...(await reader[how](scope, pile, elsewhere, rulesOf(scope))) })
   }
+  const partial = await chooseRanges(whole, options, { from, to, spec })
+  const compared = partial === undefined ? whole : whole.map((one) => narrowed(one, partial.ranges))
+  if (compared.some(({ isListOld, faults }) => isListOld && faults.some(({ kind }) => kind === 'lost')))
+    throw new ReconcileError('tooOld')
+  const missingRows: MissingRows[][] = []
+  for (const one of compared) missingRows.push(await missing.judge(one, rulesOf(one.scope), ageMs))
   const isAllClosed = compared.length === 0 && sorter.closed > 0
   if (!isAllClosed && compared.every(({ listed }) => listed === 0)) {
     const count = sorter.documents + sorter.others + sorter.closed
@@ -113,13 +129,19 @@ export async function reconcile(
       ? undefined
       : spanCompared({ ...options, from, to }, compared[0]?.scope.period ?? '')
   const about = { name, ...sorter.asked, ...(within && { within }) }
-  const kept = clusterMs === undefined ? undefined : await record(session, about, results)
+  const store = () => {
+    if (partial === undefined) return record(session, about, results)
+    if (options.forget === true) return record(session, about, insideRanges(results, partial.ranges))
+    return recordRanges(session, name, results, partial.ranges)
+  }
+  const kept = clusterMs === undefined ? undefined : await store()
   const summaries = results.map(({ counter }) => counter)
   return {
     name,
     isClean: summaries.every((counter) => counter.differences === 0),
     counters: summaries,
     differences,
+    ...(partial && { parts: partial.parts }),
     doubts,
     missingRows: missingRows.flat(),
     drafts: sorter.drafts,

@@ -1,11 +1,12 @@
 import { limits } from '@tranca/protocol'
 import { RefusedError } from '../errors.ts'
 import type { Fault } from './compare.ts'
+import { END } from './ranges.ts'
 import { scopeKey } from './sorter.ts'
 import type { ComparedCounter, ReconcileOptions, Requester } from './types.ts'
 
 /** An interval of a sequence's numbers, which may cross periods. Each end is a text of the form `period/value`. */
-interface Span {
+export interface Span {
   readonly from: string
   readonly to: string
 }
@@ -24,9 +25,6 @@ interface Sum {
   inFlight: number
   span?: Span
 }
-
-/** An upper bound for text comparisons: it sorts after every period and every number. */
-const END = '~'
 
 /**
  * Returns the interval of periods and numbers to which the options limit a comparison, or undefined if all are

@@ -77,6 +77,12 @@ export interface ReconcileOptions {
   readonly from?: string | undefined
   readonly to?: string | undefined
   /**
+   * Which numbers of each counter are compared. With `listed`, they are those from the list's first number to its last,
+   * as for the invoices of one month. A lost first or last document then goes unnoticed, so check `parts` of the result.
+   * A function makes the choice, and is called only if the list lacks numbers at either end. Default: `all`.
+   */
+  readonly range?: 'all' | 'listed' | ((parts: readonly ListPart[]) => Promise<'all' | 'listed'>) | undefined
+  /**
    * If true, the cluster also deletes the differences that earlier comparisons recorded for periods and numbers outside
    * this comparison. Use it when those documents were archived.
    */
@@ -100,6 +106,20 @@ export interface ReconcileOptions {
    * must then be complete.
    */
   readonly repair?: boolean | undefined
+}
+
+/** A range of one counter's numbers, and where it lies relative to a partial list of documents. */
+export interface ListPart {
+  /**
+   * - `listed`: the range from the list's first number to its last. Voided numbers do not extend it.
+   * - `beforeList`, `afterList`: the numbers in use before or after that range.
+   * - `notListed`: the numbers in use of a counter that has no document in the list.
+   */
+  readonly code: 'listed' | 'beforeList' | 'afterList' | 'notListed'
+  readonly scope: Scope
+  readonly from: string
+  readonly to: string
+  readonly count: number
 }
 
 export const differenceKinds = [
@@ -231,6 +251,8 @@ export interface Reconciliation {
    * The differences between the sequence and the documents, up to 10,000 of each kind. `counters` has the full counts.
    */
   readonly differences: readonly Difference[]
+  /** What the list covers, and what was left out. It is present only if the option `range` has limited the comparison. */
+  readonly parts?: readonly ListPart[]
   readonly doubts: readonly OldDoubt[]
   readonly missingRows: readonly MissingRows[]
   /** How many documents were skipped because they have no number. */

@@ -72,6 +72,13 @@ export class DocumentList {
     return this.#tables.all.map(({ columns }) => columns)
   }
 
+  /** True for invoice files and reports, which often hold only one month. The output of a query is taken as whole. */
+  get mayBePart(): boolean {
+    if (!this.isText) return true
+    const isQuery = this.isComplete || this.#inputs.some(({ isPipe }) => isPipe)
+    return !isQuery && this.tables.some(({ isPlain }) => !isPlain)
+  }
+
   /** What a person has answered about the tables during `read`, as options for another run. */
   get answers(): { columns: ColumnChoices; statuses: Record<string, WordState> } {
     const { all, words } = this.#tables

@@ -32,6 +32,7 @@ export type ListOptions = NonNullable<Parameters<typeof readDocuments>[2]> & {
   files?: number
   isComplete?: boolean
   isInvoices?: boolean
+  mayBePart?: boolean
 }
 
 export const SURE = { complete: 'yes', nothingNew: 'yes' } as const
@@ -226,6 +227,7 @@ export class Company {
       files,
       isComplete,
       isInvoices: options.isInvoices,
+      mayBePart: options.mayBePart,
       rows: rows?.length ?? 0,
       read: async function* () {
         yield rows!

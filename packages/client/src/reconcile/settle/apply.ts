@@ -69,7 +69,8 @@ export async function applySettlement(
   }
   const taken = new Set(done.map((step) => JSON.stringify(step)))
   const skipped = plan.steps.filter((step) => !taken.has(JSON.stringify(step)))
-  const after = planSettlement(await gatherFacts(session, shown.facts), answers)
+  const isPartRecorded = done.some((step) => step.code === 'record' && step.within !== undefined)
+  const after = planSettlement({ ...(await gatherFacts(session, shown.facts)), isPartRecorded }, answers)
   // Keep the original plan's warnings that a sequence may have lost documents (`mayHaveLost`). The new plan may lack
   // them, because the executed steps can remove the only evidence that a database was reset to older data.
   const notes = [
@@ -106,13 +107,14 @@ async function applyFinalStep(
   author: Author,
 ): Promise<boolean> {
   if (step.code === 'record') {
-    const { name, scope, documents, count: differences } = step
+    const { name, scope, documents, count: differences, within } = step
     const about = { company: scope.company, branch: scope.branch }
     await session.request({
       op: 'sequence.reconciled',
       name,
       ...about,
-      results: [{ ...about, documents, differences, inFlight: 0 }],
+      ...(within && { within }),
+      results: [{ ...about, documents, differences, inFlight: 0, ...(within && { span: within }) }],
     })
   } else if (step.code === 'acceptDatabase') {
     const { database } = step

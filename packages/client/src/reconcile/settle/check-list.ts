@@ -1,9 +1,10 @@
 import { valueIn } from '../cells.ts'
 import type { Range } from '../compare.ts'
-import { joined, overlap, single, without } from '../ranges.ts'
+import { clipped, END, joined, overlap, single, without } from '../ranges.ts'
 import { REPAIR_OWNER } from '../types.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
+import { keyOf } from './names.ts'
 import type { Refusal, SortedDocuments, Step } from './types.ts'
 
 // This file checks whether a list of the ERP's documents is complete and current. Each sign of an incomplete list can
@@ -16,12 +17,11 @@ export interface Coverage {
    * from the list means nothing.
    */
   readonly from: string
+  /** The last number that the document list covers. It is `END` unless the user wants only a part compared. */
+  readonly to: string
   /** The numbers that were in use, but whose documents no longer exist according to a person's answer. */
   readonly gone: readonly Range[]
 }
-
-/** An upper bound for text comparisons: it sorts after every document number. */
-export const END = '~'
 
 const UNUSED: ReadonlySet<Step['code']> = new Set(['gap', 'gapFree', 'gapDoubt', 'free'] as const)
 
@@ -67,7 +67,8 @@ export function checkAbsences(draft: Draft): void {
  *
  * Returns undefined if the list was read from invoice files and some invoices are missing. The files can then prove
  * that a number is used, but not that it is unused. The files are still accepted, because the user cannot produce them
- * again like the output of a query.
+ * again like the output of a query. It also returns undefined for a counter outside the part that the user wants
+ * compared.
  *
  * @param listed the counters of the same sequence that have documents in the list
  */
@@ -78,20 +79,24 @@ export function coverageOf(
 ): Coverage | undefined {
   const { facts, values, digits } = view
   const { since = '', sequences, isInvoices } = draft.facts.documents!
-  if (facts.scope.period !== '' && facts.scope.period < since) return { from: END, gone: [] }
-  const { from = '' } = sequences.get(facts.name)!
+  if (facts.scope.period !== '' && facts.scope.period < since) return { from: END, to: END, gone: [] }
+  const range = draft.ranges.get(keyOf(facts))
+  if (range === undefined && draft.ranges.has(keyOf(facts))) return undefined
+  const { from = '', to = END } = range ?? sequences.get(facts.name)!
   const inUse = [...view.faults('lost'), ...view.notInList(view.rows)]
   const explained = [
     ...view.lacked.filter(({ isLoss }) => isLoss),
     ...facts.gaps.filter(({ kind, filing }) => kind === 'declared' && filing?.state !== 'used'),
   ]
-  const absent = startingAt(without(inUse, explained, digits), from)
+  const absent = clipped(without(inUse, explained, digits), { from, to })
   const named = overlap(absent, namedAsGone(draft, view), digits)
   const rest = without(absent, named, digits)
   // A voided number does not show where the list begins, because numbers are often voided a month after their use.
   const smallest = values.find((value) => view.stateOf(value) !== 'voided') ?? values[0] ?? END
-  const oldest = rest.filter(({ to }) => to < smallest)
-  const endsEarly = values.length === 0 || values.at(-1)! < (view.answered ?? '')
+  // If the user has chosen where the compared part begins, no number of that part counts as archived.
+  const isBeginningChosen = range !== undefined && (from !== '' || draft.answerTo('range') === 'yes')
+  const oldest = isBeginningChosen ? [] : rest.filter((one) => one.to < smallest)
+  const endsEarly = values.length === 0 || (to === END && values.at(-1)! < (view.answered ?? ''))
   if (isInvoices && (endsEarly || rest.length > oldest.length || draft.answerTo('complete') === 'no')) {
     draft.open.push(...view.summary('noInvoice', rest.slice(oldest.length)))
     const result = draft.resultOf(facts)
@@ -107,7 +112,7 @@ export function coverageOf(
   const isArchived = oldest.length > 0 && !isRecent && areArchived(draft, view, oldest, listed)
   const gone = isArchived ? rest.slice(oldest.length) : rest
   if (gone.length > 0) checkGone(draft, view, gone)
-  return { from: isArchived ? smallest : from, gone: [...named, ...gone] }
+  return { from: isArchived ? smallest : from, to, gone: [...named, ...gone] }
 }
 
 function checkGone(draft: Draft, view: CounterView, gone: readonly Range[]): void {
@@ -171,10 +176,6 @@ function isOldPeriod({ about }: CounterView, listed: readonly CounterView[]): bo
     .map((one) => one.about.scope)
     .filter((one) => one.company === company && one.branch === branch)
   return periods.length > 0 && periods.every((one) => one.period > period)
-}
-
-export function startingAt(ranges: readonly Range[], from: string): Range[] {
-  return ranges.filter(({ to }) => to >= from).map((one) => (one.from < from ? { from, to: one.to } : one))
 }
 
 /**

@@ -1,14 +1,12 @@
 import { valueIn } from '../cells.ts'
 import { type Compared, compare, divider, type Range } from '../compare.ts'
 import { hasDocument, type Pile, stateOf } from '../pile.ts'
-import { joined, rangesOf, single, sizeOf, without } from '../ranges.ts'
+import { ALL, joined, rangesOf, single, sizeOf, without } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
 import { type Meaning, meanings, type NumberState } from '../states.ts'
 import type { Draft, MissingRange } from './draft.ts'
 import { type CounterName, isSelected, keyOf } from './names.ts'
 import type { CounterFacts, SortedDocuments } from './types.ts'
-
-const ALL: Range = { from: '', to: '~' }
 
 /**
  * All evidence about one counter, for planning its correction: its state in the cluster, its rows in the tables
@@ -75,7 +73,7 @@ export class CounterView {
    */
   readonly isRecovering: boolean
   readonly compared: Compared | undefined
-  readonly #pile: Pile
+  readonly pile: Pile
   readonly #divide: ReturnType<typeof divider>
 
   constructor(draft: Draft, facts: CounterFacts) {
@@ -86,8 +84,8 @@ export class CounterView {
     this.facts = facts
     this.about = { name, scope }
     this.digits = spec.digits
-    this.#pile = pile ?? { values: [] }
-    this.values = this.#pile.values
+    this.pile = pile ?? { values: [] }
+    this.values = this.pile.values
     this.rows = joined(
       [...tables, file].flatMap((one) => one?.used ?? []),
       spec.digits,
@@ -144,7 +142,7 @@ export class CounterView {
       ({ state, from, atMs = 0 }) => state !== 'confirmed' || from >= lostFrom || atMs > rules.readMs,
     )
     this.compared = compare(
-      this.#pile,
+      this.pile,
       { ...facts, runs },
       { ...rules, graceMs: this.#graceMs(documents, draft.incidentMs) },
     )
@@ -160,18 +158,18 @@ export class CounterView {
   }
 
   hasDocument(value: string): boolean {
-    return hasDocument(this.#pile, value)
+    return hasDocument(this.pile, value)
   }
 
   /** Returns the state of a number, or undefined if the document list does not have the number. */
   stateOf(value: string): NumberState | undefined {
-    return stateOf(this.#pile, value)
+    return stateOf(this.pile, value)
   }
 
   /** Returns the listed numbers whose state is not `document`, and whose meaning passes `test`. */
   numbersWith(test: (meaning: Meaning) => boolean): Range[] {
     const values: string[] = []
-    for (const [value, { state }] of this.#pile.marks ?? []) if (test(meanings[state])) values.push(value)
+    for (const [value, { state }] of this.pile.marks ?? []) if (test(meanings[state])) values.push(value)
     return rangesOf(values.sort(), this.digits)
   }
 

@@ -20,14 +20,14 @@ import type { Evidence, Selection, SequenceDocuments, SortedDocuments } from './
  * finished.
  */
 export interface DocumentRows
-  extends Pick<SortedDocuments, 'emptyRows' | 'totals' | 'isInvoices' | 'groups'> {
+  extends Pick<SortedDocuments, 'emptyRows' | 'totals' | 'isInvoices' | 'mayBePart' | 'groups'> {
   readonly files: number
   readonly rows: number
   readonly isComplete: boolean
   read(): AsyncIterable<readonly (DocumentNumber & { readonly sequence?: string })[]>
 }
 
-export type ListOptions = Selection & Omit<ReconcileOptions, 'to' | 'forget' | 'repair'>
+export type ListOptions = Selection & Omit<ReconcileOptions, 'range' | 'forget' | 'repair'>
 
 const GRACE_MS = 60_000
 const SEQUENCES_MAX = 10_000
@@ -134,6 +134,7 @@ export async function readDocuments(
     totals,
     isCounted,
     isInvoices: list.isInvoices,
+    mayBePart: list.mayBePart,
     groups: list.groups,
     readMs,
     graceMs,
@@ -195,7 +196,7 @@ function sorted(sorter: Sorter): SequenceDocuments {
   sorter.finish()
   const { piles, documents, others } = sorter
   if (documents === 0 && others > 0) throw new ReconcileError('outside', { count: others })
-  const from = sorter.bound('from')
-  if (from !== undefined && piles.size > 1) throw new ReconcileError('range', { value: piles.size })
-  return { piles, from }
+  const [from, to] = [sorter.bound('from'), sorter.bound('to')]
+  if ((from ?? to) !== undefined && piles.size > 1) throw new ReconcileError('range', { value: piles.size })
+  return { piles, from, to }
 }

@@ -1,4 +1,6 @@
+import type { Range } from '../compare.ts'
 import type { Database } from '../read-databases.ts'
+import type { Span } from '../record.ts'
 import { branchKeyOf, type CounterName, groupBy, isSelected, keyOf, labelOf } from './names.ts'
 import type {
   Answers,
@@ -41,6 +43,13 @@ export class Draft {
    * The counters that were compared with the document list, as keys of `branchKeyOf` (sequence, company and branch).
    */
   readonly compared = new Set<string>()
+  /**
+   * The range to compare, by `keyOf`, for each counter that the user wants compared only in part. Undefined means that
+   * none of the counter's numbers is compared.
+   */
+  readonly ranges = new Map<string, Range | undefined>()
+  /** The periods and numbers of `ranges`, for each sequence, company and branch (`branchKeyOf`). */
+  readonly spans = new Map<string, Span | undefined>()
   /**
    * True if a table `tranca_numbers` has lost committed rows. Its database may then have lost documents of any
    * sequence.
@@ -166,9 +175,11 @@ export class Draft {
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
     // If the user has confirmed that the document list is `complete`, count that as a yes to the question `latest` (is
-    // this the counter's last number?). Scripts written for release 0.4.0 answer only `complete`.
-    if (isListed && !this.mayBeCut && (this.answerTo('latest') ?? this.answerTo('complete')) === 'yes')
-      return true
+    // this the counter's last number?). Scripts written for release 0.4.0 answer only `complete`. But a list
+    // that is complete for one month says nothing about later numbers.
+    const isPart = this.answerTo('range') === 'yes' || this.ranges.size > 0
+    const answer = this.answerTo('latest') ?? (isPart ? undefined : this.answerTo('complete'))
+    if (isListed && !this.mayBeCut && answer === 'yes') return true
     const isLast = this.ask({ code: 'latest', about })
     // If the user gave a document list but has not yet confirmed the counter's last number, add a refusal, so that the
     // plan changes nothing. Planning still continues, so that the plan shows the questions that come next.

@@ -1,10 +1,10 @@
 import { EVIDENCE_LEVEL } from '../../levels.ts'
 import type { Gap } from '../compare.ts'
-import { overlap, without } from '../ranges.ts'
-import { type Coverage, causeOf, coverageOf, END, startingAt } from './check-list.ts'
+import { ALL, clipped, END, overlap, without } from '../ranges.ts'
+import { type Coverage, causeOf, coverageOf } from './check-list.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
-import { branchKeyOf } from './names.ts'
+import { branchKeyOf, keyOf } from './names.ts'
 import { planDoubts } from './plan-doubts.ts'
 import { type Move, type Neighbors, planLast } from './plan-last.ts'
 import { freeToDeclare, planVoided, reportUnsent, wronglyUsed } from './plan-states.ts'
@@ -32,7 +32,7 @@ export function planCounter(
   const move = planLast(draft, view, neighbors)
   planDoubts(draft, view, coverage)
   add(draft, view.lines('usedFree', view.faults('free')))
-  add(draft, view.lines('gapFree', startingAt(view.faults('missing'), coverage?.from ?? END)))
+  add(draft, view.lines('gapFree', clipped(view.faults('missing'), coverage)))
   add(draft, view.lines('gapFree', freeToDeclare(draft, view)))
   add(draft, move.before)
   planVoided(draft, view, move)
@@ -84,8 +84,8 @@ function planUnknown(
   add(draft, view.lines('used', without(used, view.faults('inGap'), digits)))
   const offline = view.numbersWith(({ isDocument, ifFree }) => !isDocument && ifFree === 'used')
   draft.open.push(...view.summary('offline', without(overlap(unknown, offline, digits), used, digits)))
-  const unused = startingAt(without(unknown, [...used, ...offline], digits), coverage?.from ?? '')
-  if (draft.facts.documents?.isInvoices)
+  const unused = clipped(without(unknown, [...used, ...offline], digits), coverage ?? ALL)
+  if (draft.facts.documents?.isInvoices || draft.ranges.has(keyOf(facts)))
     draft.open.push(...view.summary('unknownUse', without(unknown, [...used, ...offline, ...unused], digits)))
   if (draft.facts.evidence.level < EVIDENCE_LEVEL) draft.notes.push(...view.summary('exportLost', unused))
   else if (coverage === undefined || draft.answerTo('complete') === 'no')
@@ -100,14 +100,19 @@ function planUnknown(
 function planMissing(
   draft: Draft,
   view: CounterView,
-  { from, gone }: Coverage,
+  coverage: Coverage,
   listed: readonly CounterView[],
 ): void {
   const { lacked, facts, values, digits } = view
+  const { gone } = coverage
   const { documents, evidence } = draft.facts
   const found = view.inList(lacked)
   const absent = view.notInList(lacked.filter(({ isLoss }) => isLoss))
-  const lost = startingAt(absent, from)
+  const lost = clipped(absent, coverage)
+  // Numbers outside a partial list are not archived, so they stay reported as lost.
+  const outside = without(absent, lost, digits)
+  const isPart = draft.ranges.has(keyOf(facts))
+  if (isPart) draft.open.push(...view.summary('lost', outside))
   const end = lacked.reduce((most, { to }) => (to > most ? to : most), '')
   const later = facts.runs.filter(
     ({ state, to, atMs = 0 }) => state === 'confirmed' && to > end && atMs <= documents!.readMs,
@@ -123,7 +128,7 @@ function planMissing(
     if (listed.length > 0 && draft.answerTo('complete') !== 'yes')
       draft.refusals.push(causeOf(view, later.length > 0 ? later : lost))
   }
-  add(draft, view.lines('found', [...found, ...without(absent, lost, digits)]))
+  add(draft, view.lines('found', isPart ? found : [...found, ...outside]))
   // Below feature level 7, numbers that are already in a gap record cannot be moved into a new one. Leave those numbers
   // out of the new gaps, and report them.
   const recorded = evidence.level < EVIDENCE_LEVEL ? overlap(gone, facts.gaps, digits) : []

@@ -78,6 +78,7 @@ export function planDoubts(draft: Draft, view: CounterView, coverage: Coverage |
     const isAbsent =
       coverage !== undefined &&
       value >= coverage.from &&
+      value <= coverage.to &&
       sinceMs <= draft.facts.documents!.readMs &&
       (state === undefined || meanings[state].ifFree !== 'used')
     const code = fateOf(draft, view, doubt, { isAbsent, hasGone: (coverage?.gone.length ?? 0) > 0 })

@@ -116,7 +116,7 @@ function needDefinition({ open, facts }: Draft, name: string): void {
 
 /** Plans the steps that update the cluster's stored results of comparing the sequences with the ERP's documents. */
 export function planResults(draft: Draft): void {
-  const { documents: list, selection, reconciliations, evidence } = draft.facts
+  const { documents: list, selection, reconciliations, evidence, isPartRecorded } = draft.facts
   const changed = new Set(draft.steps.map(({ name }) => name))
   const current = new Set(
     reconciliations
@@ -128,10 +128,16 @@ export function planResults(draft: Draft): void {
   )
   for (const [key, { name, scope, recorded, count, documents }] of draft.results) {
     if (!isSelected({ name, scope }, selection)) continue
-    if (!list?.sequences.has(name)) {
-      if (recorded > 0) draft.open.push({ code: 'differs', name, scope, count: recorded })
+    const differs = { code: 'differs', name, scope, count: recorded } as const
+    // The cluster keeps earlier differences outside a partial list's range, unless the user wants them forgotten.
+    const keepsEarlier =
+      draft.spans.has(key) &&
+      !(recorded > count && draft.ask({ code: 'forget', about: [differs], isOptional: true }))
+    const within = keepsEarlier ? draft.spans.get(key) : undefined
+    if (!list?.sequences.has(name) || (keepsEarlier && (within === undefined || isPartRecorded))) {
+      if (recorded > count) draft.open.push(differs)
     } else if (count !== recorded || (draft.compared.has(key) && !current.has(key)))
-      draft.steps.push({ code: 'record', name, scope, count, documents })
+      draft.steps.push({ code: 'record', name, scope, count, documents, ...(within && { within }) })
   }
 }
 
@@ -152,7 +158,7 @@ export function planDatabase(draft: Draft, found: Database, views: ReadonlyMap<s
   ]
   const used = hasChanged ? evidence.uses.filter((one) => one.database === database) : []
   const unlisted = [
-    ...concerned.filter((one) => !views.get(keyOf(one))?.isListed),
+    ...concerned.filter((one) => !views.get(keyOf(one))?.isListed || draft.ranges.has(keyOf(one))),
     ...used.filter(({ name }) => !documents?.sequences.has(name)),
   ].map(({ name }) => name)
   // True if a second database that has drawn numbers can be accepted as part of the ERP: the user has supplied its

@@ -14,6 +14,7 @@ import {
   planUnknownSequences,
   planUnsettled,
 } from './plan-namespace.ts'
+import { planRange } from './plan-range.ts'
 import { checkSwapped } from './swapped-counters.ts'
 import type { Answers, Line, Question, Refusal, SettlementFacts, SettlementPlan } from './types.ts'
 
@@ -22,6 +23,7 @@ import type { Answers, Line, Question, Refusal, SettlementFacts, SettlementPlan 
  * the question `complete`, which makes the plan trust the list.
  */
 const ORDER: readonly Question['code'][] = [
+  'range',
   'archived',
   'gone',
   'ours',
@@ -36,6 +38,7 @@ const ORDER: readonly Question['code'][] = [
   'nothingLost',
   'accepted',
   'nothingNew',
+  'forget',
   'goneNumbers',
 ]
 
@@ -48,9 +51,12 @@ export function planSettlement(facts: SettlementFacts, answers: Answers = {}): S
   if (facts.evidence.level < SETTLE_LEVEL) draft.refusals.push({ code: 'levelTooLow' })
   else if (draft.facts.documents !== undefined) checkList(draft, draft.facts.documents)
   if (draft.refusals.length === 0) planAll(draft)
-  const isListWrong = draft.firmRefusals.length > 0
+  const isRefused = draft.firmRefusals.length > 0
+  // A list that lacks committed numbers may still be right for its own range.
+  const isListWrong = isRefused && !draft.questions.has('range')
+  const decisive = isListWrong ? 'goneNumbers' : 'range'
   const refusals = distinct(refusalsOf(draft))
-  const questions = [...draft.questions.values()].filter(({ code }) => !isListWrong || code === 'goneNumbers')
+  const questions = [...draft.questions.values()].filter(({ code }) => !isRefused || code === decisive)
   return {
     namespace: facts.namespace,
     refusals,
@@ -101,6 +107,7 @@ export function planTables(facts: SettlementFacts, answers: Answers) {
 
 function planCounters(draft: Draft, counters: SettlementFacts['counters']): CounterView[] {
   const views = counters.map((one) => new CounterView(draft, one))
+  planRange(draft, views)
   const vouched = vouchedDatabases(draft)
   for (const siblings of groupBy(views, ({ about }) => about.name).values()) {
     const listed = siblings.filter(({ values }) => values.length > 0)

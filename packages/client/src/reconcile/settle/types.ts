@@ -3,8 +3,9 @@ import type { Spec } from '../cells.ts'
 import type { CounterState, Range } from '../compare.ts'
 import type { Doubt } from '../read-cluster.ts'
 import type { Database } from '../read-databases.ts'
+import type { Span } from '../record.ts'
 import type { CounterDocuments } from '../sorter.ts'
-import type { ReconcileOptions, Scope } from '../types.ts'
+import type { ListPart, ReconcileOptions, Scope } from '../types.ts'
 
 export type Evidence = ResultOf<'sequence.evidence'>
 export type Floor = Evidence['floors'][number]
@@ -29,6 +30,8 @@ export interface SequenceDocuments {
   readonly piles: ReadonlyMap<string, CounterDocuments>
   /** The first number to compare, if the user gave one. The documents with smaller numbers are archived. */
   readonly from: string | undefined
+  /** The last number to compare, if the user gave one. Larger numbers of the list still count as used. */
+  readonly to?: string | undefined
 }
 
 /** The list of the ERP's documents, grouped by sequence and counter. */
@@ -57,6 +60,8 @@ export interface SortedDocuments {
    * sequences that do not occur in them.
    */
   readonly isInvoices?: boolean | undefined
+  /** True if the input consists of invoice files or reports, which often hold only one month. */
+  readonly mayBePart?: boolean | undefined
   /**
    * The invoice files of the input, grouped by the issuer's CNPJ (tax id), model and series. `isRead` is true if the
    * group's numbers were read. If such a group has no `counter`, it belongs to the counter that the options select.
@@ -131,6 +136,8 @@ export interface SettlementFacts {
   /** The numbers that clients report as committed, in sequences that the cluster does not have. */
   readonly unknownClaims: readonly { readonly key: string; readonly name: string; readonly value: string }[]
   readonly reconciliations: ResultOf<'sequence.reconciliations'>['reconciliations']
+  /** True if the result of comparing a partial list has just been stored, so that storing it again would change nothing. */
+  readonly isPartRecorded?: boolean
 }
 
 /**
@@ -171,7 +178,12 @@ export type Step = Line &
         readonly value: string
         readonly id: number
       })
-    | (OfCounter & { readonly code: 'record'; readonly count: number; readonly documents: number })
+    | (OfCounter & {
+        readonly code: 'record'
+        readonly count: number
+        readonly documents: number
+        readonly within?: Span
+      })
     | (OfCounter & { readonly code: 'expect'; readonly value: string })
     | { readonly code: 'acceptDatabase'; readonly database: number }
     | { readonly code: 'open' }
@@ -246,6 +258,8 @@ export type Note = Line<
   | 'noRows'
   | 'removed'
   | 'invoicesOnly'
+  | 'onlyListed'
+  | ListPart['code']
 >
 
 /** A question in a correction plan, about a fact that only a person can know. */
@@ -255,6 +269,8 @@ export interface Question
     | 'complete'
     | 'latest'
     | 'archived'
+    | 'range'
+    | 'forget'
     | 'gone'
     | 'goneNumbers'
     | 'empty'
@@ -287,6 +303,8 @@ export interface Question
     | 'sequence'
     | 'reported'
     | 'holes'
+    | 'differs'
+    | ListPart['code']
   >[]
 }
 

@@ -1,6 +1,8 @@
 import type { Range } from '../compare.ts'
+import { ALL, clipped } from '../ranges.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
+import { keyOf } from './names.ts'
 import type { OpenItem } from './types.ts'
 
 /**
@@ -14,5 +16,5 @@ export function reportUnresolved(
   ranges: readonly Range[],
 ): void {
   for (const line of view.lines(code, ranges)) draft.open.push(line)
-  draft.resultOf(view.about).count += view.count(ranges)
+  draft.resultOf(view.about).count += view.count(clipped(ranges, draft.ranges.get(keyOf(view.about)) ?? ALL))
 }

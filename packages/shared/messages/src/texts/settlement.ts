@@ -102,6 +102,12 @@ const { say } = catalog(
     invoicesOnly:
       "These files do not show what the ERP's database has. If it has lost invoices, enter them in the ERP again.",
     noRows: 'The list has no rows.',
+    listed: '{counter}: the list covers {numbers}.',
+    beforeList: '{counter}: earlier numbers that the list lacks: {numbers}.',
+    afterList: '{counter}: later numbers that the list lacks: {numbers}.',
+    notListed: '{counter}: the list has none of its numbers: {numbers}.',
+    onlyListed:
+      'Only the range of the list is compared, so a lost first or last document is not found. Check that the list begins right after the one before it, and ends with the last document of its period.',
     removed: 'Documents of closed periods and removed sequences, which were not compared: {count}.',
     leftOut: '{counter}: the list lacks the oldest numbers, {numbers}. They count as archived.',
     notCompared: '{counter}: the list has none of its documents, so they were not compared.',
@@ -115,6 +121,10 @@ const { say } = catalog(
     complete: 'Was the list made just now, from all databases of the ERP, and with the canceled documents?',
     latest:
       'Is this the last one, also at the tax authority, and counting canceled documents and voided numbers?',
+    range:
+      'Is the list meant to cover only this range, such as one month? With yes, the numbers outside it are not compared. Say no if a first or last document may be lost.',
+    forget:
+      'Forget the earlier differences outside this range too? Say yes only if they came from comparing a partial list with the whole counter, or if their documents are archived.',
     archived: 'Are the documents with these numbers archived, or left out on purpose?',
     gone: 'Are you sure that no database and no archive has documents with these numbers, so that they become gaps?',
     goneNumbers:
@@ -243,6 +253,12 @@ const { say } = catalog(
     invoicesOnly:
       'Estes arquivos não mostram o que o banco do ERP tem. Se ele perdeu notas, lance-as de novo no ERP.',
     noRows: 'A lista não tem nenhuma linha.',
+    listed: '{counter}: a lista abrange {numbers}.',
+    beforeList: '{counter}: números anteriores que a lista não tem: {numbers}.',
+    afterList: '{counter}: números posteriores que a lista não tem: {numbers}.',
+    notListed: '{counter}: a lista não tem nenhum dos seus números: {numbers}.',
+    onlyListed:
+      'Só a faixa da lista é comparada, por isso a perda do primeiro ou do último documento não aparece. Confira se a lista começa logo após a anterior e termina no último documento do período.',
     removed: 'Documentos de períodos fechados e de sequências removidas, que não foram comparados: {count}.',
     leftOut: '{counter}: faltam na lista os números mais antigos, {numbers}. Eles contam como arquivados.',
     notCompared: '{counter}: a lista não tem nenhum documento dele, por isso não houve comparação.',
@@ -255,6 +271,10 @@ const { say } = catalog(
     complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',
     latest:
       'Este é o último, também na Sefaz, e contando os documentos cancelados e os números inutilizados?',
+    range:
+      'A lista deve abranger só esta faixa, como a de um mês? Com sim, os números fora dela não são comparados. Responda não se o primeiro ou o último documento pode ter se perdido.',
+    forget:
+      'Esquecer também as diferenças anteriores fora desta faixa? Responda sim só se elas vieram de comparar uma lista parcial com o contador inteiro, ou se os documentos delas foram arquivados.',
     archived: 'Os documentos com estes números foram arquivados, ou deixados de fora de propósito?',
     gone: 'Tem certeza de que nenhum banco e nenhum arquivo morto tem documentos com estes números, de modo que eles virem lacunas?',
     goneNumbers:

@@ -1,0 +1,91 @@
+import type { Spec } from './cells.ts'
+import type { Range } from './compare.ts'
+import type { Pile } from './pile.ts'
+import { END, joined, sizeOf } from './ranges.ts'
+import type { Span } from './record.ts'
+import { scopeKey } from './sorter.ts'
+import type { ListPart, Scope } from './types.ts'
+
+// This file finds the numbers that a partial list of documents covers, such as the invoices of one month.
+
+type CounterPile = Pile & { readonly scope: Scope }
+
+/** The range of each counter that a list covers, for one sequence. */
+export class ListedRanges {
+  /** The list's first and last number for each company and branch, with their periods. */
+  readonly #ends = new Map<string, Record<'first' | 'last', { period: string; value: string }>>()
+
+  /** @param given the options `from` and `to`, which replace the list's own ends */
+  constructor(counters: readonly CounterPile[], given: Partial<Record<keyof Range, string | undefined>>) {
+    for (const counter of counters) {
+      const own = endsOf(counter)
+      if (own === undefined) continue
+      const { period } = counter.scope
+      const first = { period, value: given.from ?? own.from }
+      const last = { period, value: given.to ?? own.to }
+      const known = this.#ends.get(branchOf(counter.scope)) ?? { first, last }
+      if (period < known.first.period) known.first = first
+      if (period > known.last.period) known.last = last
+      this.#ends.set(branchOf(counter.scope), known)
+    }
+  }
+
+  /**
+   * Returns the range that the list covers in a counter, or undefined if it covers none. If the list goes on in an
+   * earlier or later period, the range is open at that end.
+   */
+  rangeOf(scope: Scope): Range | undefined {
+    const { first, last } = this.#ends.get(branchOf(scope)) ?? {}
+    const { period } = scope
+    if (first === undefined || last === undefined || period < first.period || period > last.period)
+      return undefined
+    return { from: period === first.period ? first.value : '', to: period === last.period ? last.value : END }
+  }
+
+  /** Returns the periods and numbers that the list covers for a counter's company and branch. */
+  spanOf(scope: Scope): Span | undefined {
+    const ends = this.#ends.get(branchOf(scope))
+    return (
+      ends && {
+        from: `${ends.first.period}/${ends.first.value}`,
+        to: `${ends.last.period}/${ends.last.value}`,
+      }
+    )
+  }
+
+  /**
+   * Describes what the list covers of a counter, and what lies outside.
+   *
+   * @param absent the counter's numbers that are in use, but are not in the list
+   */
+  partsOf(counter: CounterPile, absent: readonly Range[], digits: Spec['digits']): ListPart[] {
+    const { scope } = counter
+    const range = this.rangeOf(scope)
+    const ends = endsOf(counter)
+    const summary = (code: ListPart['code'], ranges: readonly Range[]): ListPart[] => {
+      const all = joined(ranges, digits)
+      const count = all.reduce((sum, one) => sum + sizeOf(one, digits), 0)
+      return count === 0 ? [] : [{ code, scope, from: all[0]!.from, to: all.at(-1)!.to, count }]
+    }
+    if (range === undefined) return summary('notListed', absent)
+    const before = absent.filter(({ to }) => to < range.from)
+    const after = absent.filter(({ from }) => from > range.to)
+    return [
+      ...summary('listed', ends === undefined ? [] : [ends]),
+      ...summary('beforeList', before),
+      ...summary('afterList', after),
+    ]
+  }
+}
+
+export const branchOf = (scope: Scope): string => scopeKey({ ...scope, period: '' })
+
+/**
+ * Returns the smallest and largest number of a pile. Voided numbers do not count, because numbers are often voided a
+ * month after their use.
+ */
+function endsOf({ values, marks }: Pile): Range | undefined {
+  const counts = (value: string) => marks?.get(value)?.state !== 'voided'
+  const from = values.find(counts)
+  return from === undefined ? undefined : { from, to: values.findLast(counts)! }
+}

@@ -1,0 +1,79 @@
+import type { Fault, Rules } from './compare.ts'
+import { branchOf, ListedRanges } from './listed-range.ts'
+import { clipped } from './ranges.ts'
+import type { Outcome } from './read-cluster.ts'
+import { type CounterResult, record } from './record.ts'
+import { groupBy } from './settle/names.ts'
+import type { CounterDocuments } from './sorter.ts'
+import type { ListPart, ReconcileOptions, Requester } from './types.ts'
+
+// This file limits the daily proof to the range that a partial list of documents covers.
+
+type ComparedPile = CounterDocuments & Outcome
+
+/** Returns true for a difference that rests on a number's absence from the list. */
+const isAbsence = ({ kind }: Fault): boolean => kind === 'lost' || kind === 'missing'
+
+/**
+ * Follows the option `range`. Returns the ranges to compare and their description, or undefined if the counters are
+ * compared whole.
+ */
+export async function chooseRanges(
+  compared: readonly ComparedPile[],
+  { range = 'all' }: ReconcileOptions,
+  { from, to, spec }: Pick<Rules, 'from' | 'to' | 'spec'>,
+): Promise<{ ranges: ListedRanges; parts: ListPart[] } | undefined> {
+  if (range === 'all') return undefined
+  const ranges = new ListedRanges(compared, { from, to })
+  const parts = compared.flatMap((one) => {
+    const lost = one.faults.filter(({ kind }) => kind === 'lost')
+    return ranges.partsOf(one, lost, spec.digits)
+  })
+  const isPartial = parts.some(({ code }) => code === 'beforeList' || code === 'afterList')
+  const isChosen = range === 'listed' || (isPartial && (await range(parts)) === 'listed')
+  return isChosen ? { ranges, parts } : undefined
+}
+
+/** Returns a counter's comparison without any conclusion from the absence of numbers outside the list's range. */
+export function narrowed(compared: ComparedPile, ranges: ListedRanges): ComparedPile {
+  const listed = ranges.rangeOf(compared.scope)
+  return {
+    ...compared,
+    range: compared.range && clipped([compared.range], listed)[0],
+    faults: compared.faults.filter((one) => !isAbsence(one) || clipped([one], listed).length > 0),
+  }
+}
+
+/**
+ * Stores the result of a partial comparison, with one request for each company and branch, because each has its own
+ * range. Differences outside the range are not stored, because no later run of that range could end them.
+ *
+ * @returns the same as `record`
+ */
+export async function recordRanges(
+  session: Requester,
+  name: string,
+  results: readonly CounterResult[],
+  ranges: ListedRanges,
+): Promise<number | undefined> {
+  let kept = 0
+  for (const own of groupBy(results, ({ counter }) => branchOf(counter.scope)).values()) {
+    const { scope } = own[0]!.counter
+    const within = ranges.spanOf(scope)
+    if (within === undefined) continue
+    const about = { name, company: scope.company, branch: scope.branch, within }
+    const count = await record(session, about, insideRanges(own, ranges))
+    if (count === undefined) return undefined
+    kept += count
+  }
+  return kept
+}
+
+/** Returns the results without their differences outside the list's ranges, which concern voided numbers. */
+export function insideRanges(results: readonly CounterResult[], ranges: ListedRanges): CounterResult[] {
+  return results.map(({ counter, faults: all }) => {
+    const faults = all.filter((one) => clipped([one], ranges.rangeOf(counter.scope)).length > 0)
+    const differences = faults.reduce((sum, { count }) => sum + count, 0)
+    return { counter: { ...counter, differences }, faults }
+  })
+}
