@@ -54,6 +54,8 @@ export class Context {
   /** False: nothing names a cluster, and `addresses` are only the usual ones of this machine. */
   readonly knowsCluster: boolean
   readonly namespace: string
+  /** False if neither an option nor the environment names a namespace, so `namespace` is the default. */
+  readonly isNamespaceChosen: boolean
   readonly timeoutMs: number
   /** The name that people see in lists if this call holds something. */
   readonly client: string
@@ -75,6 +77,7 @@ export class Context {
     this.#options = options
     this.#knownTls = known?.tls
     this.namespace = namespace ?? nonEmpty(env.TRANCA_NAMESPACE) ?? DEFAULT_NAMESPACE
+    this.isNamespaceChosen = (namespace ?? nonEmpty(env.TRANCA_NAMESPACE)) !== undefined
     this.timeoutMs = parseDuration(options.timeout ?? nonEmpty(env.TRANCA_TIMEOUT) ?? DEFAULT_TIMEOUT)
     this.client = `tranca@${hostname()}`
     this.owner = nonEmpty(env.USER) ?? nonEmpty(env.USERNAME) ?? 'tranca'

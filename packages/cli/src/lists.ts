@@ -1,6 +1,9 @@
-import { collect, pagesOf } from '@tranca/client/internal'
+import { RefusedError } from '@tranca/client'
+import { collect, listNamespaces, pagesOf, type Reader } from '@tranca/client/internal'
+import type { Cell, ColumnName } from './columns.ts'
 import type { Context } from './context.ts'
 import { otherNamespacesWith } from './numbering/other-namespaces.ts'
+import { warnOfMore } from './pages.ts'
 
 /** A shorter list comes too fast for a count to help. */
 const PROGRESS_ROWS = 10_000
@@ -8,8 +11,10 @@ const PROGRESS_ROWS = 10_000
 /**
  * `collect` for a list that people read. A terminal sees how far a long list is, and an empty list of one namespace says which
  * others have entries.
+ *
+ * @param listsAll true if the caller lists the other namespaces itself
  */
-export function collectFor(context: Context): typeof collect {
+export function collectFor(context: Context, listsAll = false): typeof collect {
   const { io, out, texts } = context
   return async (reader, request, field, options = {}) => {
     const isWanted = options.where ?? (() => true)
@@ -25,7 +30,7 @@ export function collectFor(context: Context): typeof collect {
     const list = await collect(reader, request, field, { ...options, where }).finally(() => {
       if (shown !== '') io.stderr.write(`\r${' '.repeat(shown.length)}\r`)
     })
-    if (list.total > 0 || !('namespace' in request) || out.form === 'json') return list
+    if (list.total > 0 || !('namespace' in request) || out.form === 'json' || listsAll) return list
     const others = await otherNamespacesWith(context, async (admin, namespace) => {
       for await (const page of pagesOf(admin, { ...request, namespace } as typeof request, 1))
         if ((page[field] as typeof list.rows).some(isWanted)) return true
@@ -35,4 +40,57 @@ export function collectFor(context: Context): typeof collect {
       out.sayEmpty('say.noneHere', { here: context.namespace, others: others.join(', '), other: others[0] })
     return list
   }
+}
+
+/** A list of what a namespace holds. */
+interface NamespaceList<Row> {
+  readonly limit: number
+  read(
+    collector: typeof collect,
+    reader: Reader,
+    namespace: string,
+  ): Promise<{ readonly rows: readonly Row[]; readonly total: number }>
+  readonly columns: readonly ColumnName[]
+  cells(row: Row): readonly Cell[]
+}
+
+/**
+ * Prints a list, and returns the number of its entries. A person who has chosen no namespace gets the entries of all
+ * namespaces that they may read. A script gets those of one namespace.
+ */
+export async function printList<Row>(context: Context, list: NamespaceList<Row>): Promise<number> {
+  const { out, namespace: own } = context
+  const listsAll = out.isForPerson && !context.isNamespaceChosen
+  const found: { readonly namespace: string; readonly row: Row }[] = []
+  let total = 0
+  await context.withAdmin(async (admin) => {
+    const namespaces = listsAll ? await listNamespaces(admin, own) : [own]
+    let denials = 0
+    for (const namespace of namespaces) {
+      try {
+        const part = await list.read(collectFor(context, listsAll), admin, namespace)
+        for (const row of part.rows.slice(0, list.limit - found.length)) found.push({ namespace, row })
+        total += part.total
+      } catch (error) {
+        // A namespace that the caller may not read is skipped. The denial is an error only if all are denied.
+        const isDenied = error instanceof RefusedError && error.code === 'denied'
+        if (!isDenied || ++denials === namespaces.length) throw error
+      }
+    }
+  })
+  out.data(
+    found.map(({ row }) => row),
+    () => {
+      const other = found.find(({ namespace }) => namespace !== own)?.namespace
+      out.table(
+        other === undefined ? list.columns : ['namespace', ...list.columns],
+        found.map(({ namespace, row }) =>
+          other === undefined ? list.cells(row) : [namespace, ...list.cells(row)],
+        ),
+        { namespace: other },
+      )
+    },
+  )
+  warnOfMore(out, list.limit, total)
+  return total
 }

@@ -30,7 +30,8 @@ export function endAsPlugin(
   const plain = (line: string) => printable(line.replace(/\s*\n\s*/g, ' ')).replaceAll('|', '/')
   out.data({ state, text, tookMs, ...data }, () => {
     const figures = tookMs === undefined ? '' : ` | time=${(tookMs / 1_000).toFixed(3)}s`
-    out.line(`TRANCA ${state} - ${plain(text)}${figures}`)
+    // A monitoring system reads the first line, also through a terminal of SSH, so that line is never folded.
+    out.raw(`${printable(`TRANCA ${state} - ${plain(text)}${figures}`)}\n`)
     for (const line of more) out.line(plain(line))
   })
   throw new Exit(pluginStates.indexOf(state))

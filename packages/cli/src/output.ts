@@ -1,62 +1,27 @@
-import { type Column, formatTable, printable } from '@tranca/tool'
+import { formatTable, printable } from '@tranca/tool'
+import { foldFor, terminalWidth } from '@tranca/tool/internal/fold'
+import { fitTable } from '@tranca/tool/internal/table'
+import { shellWord } from '@tranca/tool/sentences'
+import { type Cell, type ColumnName, columnsOf, NO_VALUE } from './columns.ts'
 import type { Io } from './io.ts'
 import type { TextKey, Texts, TextValues } from './texts/index.ts'
+
+export type { ColumnName }
 
 export const outputForms = ['table', 'json'] as const
 export type OutputForm = (typeof outputForms)[number]
 
-type ColumnKey = Extract<TextKey, `column.${string}`>
-export type ColumnName = ColumnKey extends `column.${infer Name}` ? Name : never
+interface TableOptions {
+  /** The columns that a narrow terminal may leave out of this table, besides the usual ones. */
+  readonly minor?: readonly ColumnName[]
+  /** The namespace to choose with `-n` so that a pipe gets rows of this table. */
+  readonly namespace?: string | undefined
+}
 
-const numeric: ReadonlySet<string> = new Set([
-  'id',
-  'term',
-  'applied',
-  'lag',
-  'starts',
-  'token',
-  'queued',
-  'count',
-  'rules',
-  'total',
-  'used',
-  'inForce',
-  'most',
-  'atEntry',
-  'free',
-  'reserved',
-  'gaps',
-  'session',
-  'locks',
-  'codes',
-  'permits',
-  'reservations',
-  'waiting',
-  'revision',
-  'product',
-  'available',
-  'waived',
-  'queries',
-  'peak',
-  'units',
-  'unit',
-  'overdraft',
-  'borrowed',
-  'unitHours',
-  'average',
-  'checkouts',
-  'connections',
-  'denied',
-  'grant',
-  'grants',
-  'serial',
-  'amount',
-  'documents',
-  'differences',
-  'unused',
-])
-
-/** Data goes to stdout, as a table or as JSON. Messages for people go to stderr, and are silent with `json`. */
+/**
+ * Data goes to stdout, as a table or as JSON. Messages for people go to stderr, and are silent with `json`. Lines, tables
+ * and messages are fitted to the width of their stream if that stream is a terminal.
+ */
 export class Output {
   readonly form: OutputForm
   readonly #io: Io
@@ -67,6 +32,11 @@ export class Output {
     this.#io = io
     this.#texts = texts
     this.form = form
+  }
+
+  /** True if a person reads the data: it goes to a terminal, and is not JSON. */
+  get isForPerson(): boolean {
+    return this.form === 'table' && this.#io.stdout.isTTY === true
   }
 
   /** @param show prints the same data for people */
@@ -81,26 +51,43 @@ export class Output {
   }
 
   line(text: string): void {
-    this.#io.stdout.write(`${printable(text)}\n`)
+    this.text(printable(text))
   }
 
+  /** Prints a text from the catalog, which may have several lines. */
+  text(text: string): void {
+    this.#io.stdout.write(`${foldFor(this.#io.stdout, text)}\n`)
+  }
+
+  /** Prints the text unchanged, also at a terminal: for keys, files and other data that people copy. */
   raw(text: string): void {
     this.#io.stdout.write(text)
   }
 
-  table(names: readonly ColumnName[], rows: readonly (readonly (string | number | undefined)[])[]): void {
+  table(
+    names: readonly ColumnName[],
+    rows: readonly (readonly Cell[])[],
+    { minor = [], namespace }: TableOptions = {},
+  ): void {
     if (rows.length === 0) {
       if (!this.#isEmptyExplained) this.say('say.none')
       return
     }
-    const columns: Column[] = names.map((name) => ({
-      title: this.#texts.get(`column.${name}` as TextKey),
-      align: numeric.has(name) ? 'right' : 'left',
-    }))
     const cells = rows.map((row) =>
-      row.map((cell) => (cell === undefined || cell === '' ? '-' : printable(String(cell)))),
+      row.map((cell) => (cell === undefined || cell === '' ? NO_VALUE : printable(String(cell)))),
     )
-    this.#io.stdout.write(formatTable(columns, cells))
+    const columns = columnsOf(this.#texts, names, cells, minor)
+    const width = terminalWidth(this.#io.stdout)
+    if (width === undefined) {
+      this.raw(formatTable(columns, cells))
+      return
+    }
+    const { text, leftOut } = fitTable(columns, cells, width)
+    this.raw(text)
+    if (leftOut.length === 0) return
+    this.line(this.#texts.get('say.columnsLeftOut', { titles: leftOut.join(', ') }))
+    const option = namespace === undefined ? '' : `-n ${shellWord(namespace)} `
+    this.line(this.#texts.get('say.allColumns', { words: `${option}| more` }))
   }
 
   say(key: TextKey, values?: TextValues): void {
@@ -116,7 +103,7 @@ export class Output {
 
   /** Printed in every output format: people must know this. */
   warn(key: TextKey, values?: TextValues): void {
-    this.#io.stderr.write(`${this.#texts.get(key, values)}\n`)
+    this.#io.stderr.write(`${foldFor(this.#io.stderr, this.#texts.get(key, values))}\n`)
   }
 
   /** A word of the cluster, such as a role, in the user's language. */

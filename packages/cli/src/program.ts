@@ -108,13 +108,16 @@ export function addCommands(kit: Kit, program: Command): void {
       'brief.join',
       'brief.status',
       'brief.doctor',
+      'brief.history',
+      'brief.promote',
+      'brief.drain',
+      'brief.drill',
       'brief.sequence',
       'brief.lock',
       'brief.license',
       'brief.backup',
       'brief.restore',
     ],
-    examples: ['tranca dev', 'tranca doctor', 'tranca status --lang pt-BR'],
   })
   shortenHelp(program.commands.find((command) => command.name() === 'sequence')!, texts, {
     commands: [

@@ -6,7 +6,7 @@ import type { TextKey, Texts } from './texts/index.ts'
 interface ShortHelp {
   /** Each key ends with the name of its command. */
   readonly commands: readonly Extract<TextKey, `brief.${string}`>[]
-  readonly examples: readonly string[]
+  readonly examples?: readonly string[]
 }
 
 const shortened = new WeakSet<Command>()
@@ -35,10 +35,12 @@ function pageOf(group: Command, texts: Texts, { commands, examples }: ShortHelp)
     `${texts.get('heading.usage')} ${command} ${group.usage()}`,
     '',
     group.description(),
-    helpTail([texts.get('heading.mainCommands'), lines], [texts.get('heading.examples'), examples]),
+    helpTail([texts.get('heading.mainCommands'), lines]),
+    ...(examples ? [helpTail([texts.get('heading.examples'), examples])] : []),
     '',
     texts.get('say.helpOfAll', { command, count: group.commands.length }),
     texts.get('say.helpOfOne', { command }),
+    ...(group.parent === null ? [texts.get('say.helpInOtherLanguage')] : []),
     '',
   ].join('\n')
 }

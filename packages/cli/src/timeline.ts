@@ -1,14 +1,11 @@
 import { findingTitle, type TimelineEntry } from '@tranca/health/internal'
 import { historyText } from '@tranca/messages'
 import { printable } from '@tranca/tool'
+import { foldFor } from '@tranca/tool/internal/fold'
 import type { Context } from './context.ts'
 import { formatDuration, formatMoment } from './durations.ts'
 import { styleOf } from './findings.ts'
-import { wrapped } from './numbering/wrapped.ts'
 import type { Texts } from './texts/index.ts'
-
-const INDENT = ' '.repeat('2026-11-22 00:13:05  '.length)
-const TEXT_WIDTH_MIN = 30
 
 /** A terminal gets the text wrapped beside its time. A pipe gets one line for each entry. */
 export function printTimeline({ io, out, texts }: Context, entries: readonly TimelineEntry[]): void {
@@ -28,18 +25,18 @@ export function printTimeline({ io, out, texts }: Context, entries: readonly Tim
     ],
     by: entry.by,
   }))
-  const { columns, isTTY } = io.stdout
-  if (!isTTY || !columns) {
+  if (!io.stdout.isTTY) {
     // Columns would be as wide as the longest list of users.
     out.line((['column.when', 'column.what', 'column.by'] as const).map((key) => texts.get(key)).join('  '))
     for (const { when, what, by } of rows) out.line(printable([when, what.join('; '), by || '-'].join('  ')))
     return
   }
-  const width = Math.max(TEXT_WIDTH_MIN, columns - INDENT.length)
   for (const { when, what, by } of rows) {
     const parts = by === '' ? what : [...what, texts.get('say.historyBy', { by })]
-    const text = parts.map((part) => wrapped(printable(part), width)).join('')
-    out.raw(`${when}  ${text.trimEnd().replaceAll('\n', `\n${INDENT}`)}\n`)
+    for (const [at, part] of parts.entries()) {
+      const text = foldFor(io.stdout, `${when}  ${printable(part)}`)
+      out.raw(`${at === 0 ? text : text.replace(when, ' '.repeat(when.length))}\n`)
+    }
   }
 }
 

@@ -4,7 +4,7 @@ import { caveatOf, verdictLine, worstLine } from '@tranca/health/texts'
 import { printable } from '@tranca/tool'
 import type { Context } from './context.ts'
 import { styleOf } from './findings.ts'
-import { wrapped } from './numbering/wrapped.ts'
+import { paragraphFor } from './numbering/wrapped.ts'
 import type { Texts } from './texts/index.ts'
 
 /** The verdict as one line. Clients choose the names in it. It is no plain all-clear above a bad finding. */
@@ -22,12 +22,12 @@ export function worstLines({ verdict, worstFinding }: Assessment, texts: Texts):
   ]
 }
 
-export function showVerdict({ out, texts }: Context, assessment: Assessment): void {
+export function showVerdict({ io, out, texts }: Context, assessment: Assessment): void {
   const first = verdictText(assessment, texts)
   // Scripts find the cause of a stop in the first line.
-  if (caveatOf(assessment, texts.language)) out.raw(wrapped(first))
+  if (caveatOf(assessment, texts.language)) out.raw(paragraphFor(io.stdout, first))
   else out.line(first)
-  for (const line of worstLines(assessment, texts)) out.raw(wrapped(line))
+  for (const line of worstLines(assessment, texts)) out.raw(paragraphFor(io.stdout, line))
 }
 
 /** A tenant must not take the trouble of a neighbor for its own. */

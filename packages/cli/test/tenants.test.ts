@@ -106,6 +106,21 @@ await t.test('A sees its own things, and works with them', async (t) => {
   await monitor('root', 'numbers/discard', { id: taken.value.id })
 })
 
+await t.test('at a terminal, a list covers the namespaces that its caller may read', async (t) => {
+  const list = async (who: string) => {
+    const io = memoryIo({}, Date.now)
+    const stdout = { ...io.stdout, isTTY: true }
+    t.equal(await run(['sequence', 'list', ...provider.flagsOf(who)], { ...io, stdout }), 0, io.err())
+    return io.out() + io.err()
+  }
+  t.match(await list('root'), B)
+  for (const who of callers) {
+    const shown = await list(who)
+    t.match(shown, A, who)
+    t.notMatch(shown, B, who)
+  }
+})
+
 await t.test('an empty list names the other namespaces with entries, but not to a tenant', async (t) => {
   const list = async (who: string, line: string) => {
     const io = memoryIo({}, Date.now)

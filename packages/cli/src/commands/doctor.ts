@@ -23,7 +23,10 @@ export function addDoctor(kit: Kit, program: Command): void {
     {
       name: 'doctor',
       help: 'help.doctor',
-      options: [['--before-stop <node>', 'option.beforeStop']],
+      options: [
+        ['--before-stop <node>', 'option.beforeStop'],
+        ['--all', 'option.doctorAll'],
+      ],
       shared: 'nodes',
       examples: [
         'tranca doctor',
@@ -32,7 +35,7 @@ export function addDoctor(kit: Kit, program: Command): void {
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
-    async (context, options: { beforeStop?: string }) => {
+    async (context, options: { beforeStop?: string; all?: boolean }) => {
       const facts = await examine(context)
       const { ownRetirement } = await import('../machine/retired.ts')
       const retired = await ownRetirement(context, facts)
@@ -40,7 +43,9 @@ export function addDoctor(kit: Kit, program: Command): void {
         options.beforeStop === undefined
           ? [...(retired ? [retired] : []), ...diagnose(facts)]
           : checkBeforeStop(facts, memberNamed(facts, options.beforeStop))
-      show(context, findings, options.beforeStop === undefined ? assess(facts, findings) : undefined)
+      const isBrief = options.all !== true && context.out.isForPerson
+      if (options.beforeStop === undefined) show(context, findings, assess(facts, findings), isBrief)
+      else show(context, findings)
       if (findings.some(({ severity }) => severity === 'bad')) throw new Exit(exitCodes.refused)
     },
   )
@@ -65,8 +70,17 @@ function memberNamed({ best }: Facts, node: string): { readonly id: number; read
   throw unknownMember(node, best.members)
 }
 
-/** With a verdict, the findings are grouped by their causes, the worst first. Otherwise they keep their order. */
-export function show({ out, texts }: Context, findings: readonly Finding[], assessment?: Assessment): void {
+/**
+ * With a verdict, the findings are grouped by their causes, the worst first. Otherwise they keep their order.
+ *
+ * @param isBrief counts the findings that are "ok" instead of listing them
+ */
+export function show(
+  { out, texts }: Context,
+  findings: readonly Finding[],
+  assessment?: Assessment,
+  isBrief = false,
+): void {
   const all = findings.map((finding) => ({ ...finding, text: findingText(finding, texts) }))
   const lines = all
     .filter(({ text }, at) => all.findIndex((other) => other.text === text) === at)
@@ -79,11 +93,17 @@ export function show({ out, texts }: Context, findings: readonly Finding[], asse
   ])
   out.data({ ...assessment, findings: forPrograms }, () => {
     if (assessment) out.line(verdictText(assessment, texts))
-    const words = causes.map(({ finding }) => out.word(`severity.${finding.severity}`))
+    const listed = causes.filter(({ finding }) => !isBrief || finding.severity !== 'ok')
+    const count = causes.length - listed.length
+    const rows = [
+      ...listed.map(({ finding: { severity, text }, details }) => ({ severity, text, details })),
+      ...(count > 0 ? [{ severity: 'ok', text: texts.get('say.checksPassed', { count }), details: [] }] : []),
+    ]
+    const words = rows.map(({ severity }) => out.word(`severity.${severity}`))
     const width = Math.max(...words.map((word) => word.length))
-    for (const [at, { finding, details }] of causes.entries()) {
-      out.line(`${words[at]!.padEnd(width)}  ${finding.text}`)
-      for (const { text } of details) out.line(`${' '.repeat(width)}  - ${text}`)
+    for (const [at, { text, details }] of rows.entries()) {
+      out.line(`${words[at]!.padEnd(width)}  ${text}`)
+      for (const detail of details) out.line(`${' '.repeat(width)}  - ${detail.text}`)
     }
   })
 }

@@ -1,7 +1,7 @@
 import { type RequestOf, type ResultOf, TrancaError } from '@tranca/client'
 import { type NoPreview, previewLines, whyNoPreview } from '@tranca/messages'
 import type { Context } from '../context.ts'
-import { wrapped } from '../numbering/wrapped.ts'
+import { paragraphFor } from '../numbering/wrapped.ts'
 
 type Preview = ResultOf<'license.preview'> | NoPreview
 
@@ -24,8 +24,8 @@ export function sayPreview({ io, out, texts }: Context, preview: Preview, isDryR
   const isTable = out.form === 'table'
   for (const { tone, text } of previewLines(preview, texts)) {
     const isWarning = tone === 'bad' || tone === 'warn'
-    if (isTable && (isDryRun || !isWarning)) out.raw(wrapped(text))
-    else if (isWarning) io.stderr.write(wrapped(text))
+    if (isTable && (isDryRun || !isWarning)) out.raw(paragraphFor(io.stdout, text))
+    else if (isWarning) io.stderr.write(paragraphFor(io.stderr, text))
   }
 }
 

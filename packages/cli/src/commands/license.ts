@@ -1,5 +1,6 @@
 import { licenseFields, ruleText, variantOf } from '@tranca/messages'
 import type { Command } from 'commander'
+import type { Cell } from '../columns.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration, formatMoment } from '../durations.ts'
@@ -171,12 +172,11 @@ async function grants(context: Context, options: HolderOptions): Promise<void> {
         address: (each) => each.address,
         since: (each) => formatMoment(each.sinceMs),
       }),
+      { minor: ['status', 'host', 'since', 'name', 'units', 'company', 'branch'] },
     )
   })
   warnOfMore(out, limit, total)
 }
-
-type Cell = string | number | undefined
 
 /** Applications say more or less about who works: a column that would be empty is left out. */
 function filledColumns<R>(

@@ -6,9 +6,9 @@ import { DetachableSession } from '../detached.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint, usage } from '../errors.ts'
 import { refuseGiven } from '../given-options.ts'
-import { collectFor } from '../lists.ts'
+import { printList } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
-import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
+import { rowLimit, warnOfCut } from '../pages.ts'
 import { type DetachedSession, forget, type HeldThing, mustRemember, readSessions } from '../state-file.ts'
 import { type ForceOptions, takeAway } from './force.ts'
 import { lockLeaf } from './lock-names.ts'
@@ -167,47 +167,39 @@ export function addLock(kit: Kit, program: Command): void {
 }
 
 async function listLocks(context: Context, prefix: string, limit: number, queued: boolean): Promise<void> {
-  const { out, namespace } = context
-  const { rows, total } = await context.withAdmin((admin) =>
-    collectFor(context)(admin, { op: 'lock.list', namespace, prefix, ...(queued && { queued }) }, 'locks', {
-      limit,
-      where: (lock) => !queued || lock.queued > 0,
-    }),
-  )
-  out.data(rows, () => {
-    out.table(
-      ['name', 'mode', 'token', 'holders', 'queued', 'wait'],
-      rows.map((lock) => [
-        lock.name,
-        lock.holders[0] && out.word(lock.holders[0].mode),
-        lock.holders[0]?.token,
-        holdersText(lock.holders, context.texts, lock.holderCount),
-        lock.queued,
-        lock.delayMs === undefined ? undefined : formatDuration(lock.delayMs),
-      ]),
-    )
+  await printList(context, {
+    limit,
+    read: (collect, admin, namespace) =>
+      collect(admin, { op: 'lock.list', namespace, prefix, ...(queued && { queued }) }, 'locks', {
+        limit,
+        where: (lock) => !queued || lock.queued > 0,
+      }),
+    columns: ['name', 'mode', 'token', 'holders', 'queued', 'wait'],
+    cells: (lock) => [
+      lock.name,
+      lock.holders[0] && context.out.word(lock.holders[0].mode),
+      lock.holders[0]?.token,
+      holdersText(lock.holders, context.texts, lock.holderCount),
+      lock.queued,
+      lock.delayMs === undefined ? undefined : formatDuration(lock.delayMs),
+    ],
   })
-  warnOfMore(out, limit, total)
 }
 
 async function listCodes(context: Context, prefix: string, limit: number): Promise<void> {
-  const { out, namespace } = context
-  const { rows, total } = await context.withAdmin((admin) =>
-    collectFor(context)(admin, { op: 'code.list', namespace, prefix }, 'codes', { limit }),
-  )
-  out.data(rows, () => {
-    out.table(
-      ['code', 'owner', 'client', 'session', 'since'],
-      rows.map(({ code, holder }) => [
-        code,
-        holder.owner,
-        holder.client,
-        holder.session,
-        formatMoment(holder.sinceMs),
-      ]),
-    )
+  await printList(context, {
+    limit,
+    read: (collect, admin, namespace) =>
+      collect(admin, { op: 'code.list', namespace, prefix }, 'codes', { limit }),
+    columns: ['code', 'owner', 'client', 'session', 'since'],
+    cells: ({ code, holder }) => [
+      code,
+      holder.owner,
+      holder.client,
+      holder.session,
+      formatMoment(holder.sinceMs),
+    ],
   })
-  warnOfMore(out, limit, total)
 }
 
 async function acquire(context: Context, options: AcquireOptions, names: readonly string[]): Promise<void> {

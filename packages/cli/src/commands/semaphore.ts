@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { formatMoment } from '../durations.ts'
-import { collectFor } from '../lists.ts'
-import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
+import { printList } from '../lists.ts'
+import { rowLimit, warnOfCut } from '../pages.ts'
 import { addTakeAway } from './force.ts'
 import { queueTable } from './queue-table.ts'
 
@@ -27,19 +27,15 @@ export function addSemaphore(kit: Kit, program: Command): void {
       exits: ['ok', 'usage', 'unreachable'],
     },
     async (context, options: { prefix?: string; limit?: string }) => {
-      const { out, namespace } = context
       const limit = rowLimit(options.limit)
       const prefix = options.prefix ?? ''
-      const { rows, total } = await context.withAdmin((admin) =>
-        collectFor(context)(admin, { op: 'semaphore.list', namespace, prefix }, 'semaphores', { limit }),
-      )
-      out.data(rows, () => {
-        out.table(
-          ['name', 'total', 'used', 'queued', 'explicit'],
-          rows.map((each) => [each.name, each.total, each.used, each.queued, out.yesNo(each.explicit)]),
-        )
+      await printList(context, {
+        limit,
+        read: (collect, admin, namespace) =>
+          collect(admin, { op: 'semaphore.list', namespace, prefix }, 'semaphores', { limit }),
+        columns: ['name', 'total', 'used', 'queued', 'explicit'],
+        cells: (each) => [each.name, each.total, each.used, each.queued, context.out.yesNo(each.explicit)],
       })
-      warnOfMore(out, limit, total)
     },
   )
   leaf(

@@ -5,37 +5,32 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { collectFor } from '../lists.ts'
+import { printList } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
-import { warnOfMore } from '../pages.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { valueMeant } from './sequence-value.ts'
 
 /** `sequence list --in-doubt`. */
 export async function listInDoubt(context: Context, prefix: string, limit: number): Promise<void> {
-  const { out, namespace } = context
-  const { rows, total } = await context.withAdmin((admin) =>
-    collectFor(context)(admin, { op: 'sequence.inDoubt', namespace, prefix }, 'numbers', { limit }),
-  )
-  out.data(rows, () => {
-    out.table(
-      ['id', 'name', 'company', 'branch', 'period', 'value', 'document', 'owner', 'client', 'since'],
-      rows.map(({ id, name, scope, value, document, owner, client, sinceMs }) => [
-        id,
-        name,
-        scope.company,
-        scope.branch,
-        scope.period,
-        value,
-        document,
-        owner,
-        client,
-        formatMoment(sinceMs),
-      ]),
-    )
+  const total = await printList(context, {
+    limit,
+    read: (collect, admin, namespace) =>
+      collect(admin, { op: 'sequence.inDoubt', namespace, prefix }, 'numbers', { limit }),
+    columns: ['id', 'name', 'company', 'branch', 'period', 'value', 'document', 'owner', 'client', 'since'],
+    cells: ({ id, name, scope, value, document, owner, client, sinceMs }) => [
+      id,
+      name,
+      scope.company,
+      scope.branch,
+      scope.period,
+      value,
+      document,
+      owner,
+      client,
+      formatMoment(sinceMs),
+    ],
   })
-  warnOfMore(out, limit, total)
-  if (total > 0) out.say('settle.doubts')
+  if (total > 0) context.out.say('settle.doubts')
 }
 
 async function stateOfGap(

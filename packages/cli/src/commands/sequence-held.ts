@@ -22,7 +22,7 @@ import { LONG_WORK } from '../numbering/batches.ts'
 import { readNumberTables } from '../numbering/number-tables.ts'
 import { readerIn } from '../numbering/reader.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
-import { wrapped } from '../numbering/wrapped.ts'
+import { paragraphFor } from '../numbering/wrapped.ts'
 import { warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 
@@ -143,7 +143,8 @@ function namespacesOf(context: Context, only: string | undefined): Promise<strin
 
 function show(context: Context, { released, remaining, accepted }: Outcome): void {
   const { out, texts } = context
-  const paragraph = (key: TextKey, values?: TextValues) => out.raw(`${wrapped(texts.get(key, values))}\n`)
+  const paragraph = (key: TextKey, values?: TextValues) =>
+    out.raw(`${paragraphFor(context.io.stdout, texts.get(key, values))}\n`)
   if (released.length > 0) {
     paragraph('held.released')
     showCounters(context, released, ['last', 'unused'], (one) => [one.last, one.unused])

@@ -1,4 +1,5 @@
 import { whenIdle } from '@tranca/client/internal'
+import type { Screen } from '@tranca/tool/internal/fold'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
@@ -9,7 +10,7 @@ import { refuseGiven } from '../given-options.ts'
 import { readerIn } from '../numbering/reader.ts'
 import { freeRecordsPath } from '../numbering/records-file.ts'
 import { applyRemoval, planRemoval, type Removal, type RemovalPlan } from '../numbering/removal.ts'
-import { wrapped } from '../numbering/wrapped.ts'
+import { paragraphFor } from '../numbering/wrapped.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 
 interface Options {
@@ -113,8 +114,8 @@ async function remove(context: Context, { records, yes }: Options, removal: Remo
   const path = records === undefined ? undefined : freeRecordsPath(records, plan.state === 'closed')
   const isAsked = path !== undefined && !yes && context.io.ask !== undefined
   // A person must see the plan beside its question, also if standard output goes elsewhere.
-  if (isAsked) context.io.stderr.write(planText(context, removal, plan))
-  else if (out.form !== 'json') out.raw(planText(context, removal, plan))
+  if (isAsked) context.io.stderr.write(planText(context, context.io.stderr, removal, plan))
+  else if (out.form !== 'json') out.raw(planText(context, context.io.stdout, removal, plan))
   if (path === undefined || (!yes && !isAsked)) {
     if (out.form === 'json') out.data({ ...about, ...plan, isRemoved: false }, () => undefined)
     if (path === undefined) return say(context, 'remove.onlyShown')
@@ -138,6 +139,7 @@ async function remove(context: Context, { records, yes }: Options, removal: Remo
 
 function planText(
   { namespace, texts }: Context,
+  screen: Screen,
   { name, before, scope, isTenant }: Removal,
   plan: RemovalPlan,
 ): string {
@@ -150,7 +152,7 @@ function planText(
     ...(drawnMs === undefined ? [] : [texts.get('remove.drawn', { at: formatMoment(drawnMs) })]),
     texts.get(before === undefined ? 'remove.staysRefused' : 'remove.staysClosed'),
   ]
-    .map((paragraph) => wrapped(paragraph))
+    .map((paragraph) => paragraphFor(screen, paragraph))
     .join('')
 }
 
@@ -159,12 +161,12 @@ async function reuse(context: Context, options: Options, removal: Removal): Prom
   const { name } = removal
   refuseGiven(options, ['before', 'records'], 'notWith', '--reuse')
   if (out.form !== 'json' || (!options.yes && io.ask !== undefined))
-    io.stderr.write(wrapped(texts.get('remove.reuseWarning', { name })))
+    io.stderr.write(paragraphFor(io.stderr, texts.get('remove.reuseWarning', { name })))
   await confirm(context, texts.get('remove.reuseAsk'), options.yes)
   await context.withSession((session) => session.request({ op: 'sequence.close', ...removal, reuse: true }))
   out.data({ namespace, name, isReused: true }, () => say(context, 'remove.reused', { name }))
 }
 
 function say({ out, io, texts }: Context, key: TextKey, values?: TextValues): void {
-  if (out.form !== 'json') io.stderr.write(wrapped(texts.get(key, values)))
+  if (out.form !== 'json') io.stderr.write(paragraphFor(io.stderr, texts.get(key, values)))
 }

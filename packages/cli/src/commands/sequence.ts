@@ -1,3 +1,4 @@
+import type { collect, Reader } from '@tranca/client/internal'
 import { prefixOf } from '@tranca/protocol/internal'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
@@ -5,7 +6,7 @@ import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { complaint } from '../errors.ts'
-import { collectFor } from '../lists.ts'
+import { collectFor, printList } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { addConfigure } from './sequence-configure.ts'
@@ -168,15 +169,15 @@ async function list(context: Context, options: ListOptions): Promise<void> {
   const { prefix = '', held = false } = options
   if (held && !isCsv && out.form === 'table')
     return listHeld(context, { namespace: options.namespace, prefix, limit })
-  const { rows, total } = await context.withAdmin((admin) =>
-    collectFor(context)(
+  const read = (collector: typeof collect, admin: Reader, namespace: string) =>
+    collector(
       admin,
       { op: 'sequence.list', namespace, prefix, ...(held && { only: 'held' as const }) },
       'sequences',
       { limit, where: ({ heldFrom }) => !held || heldFrom !== undefined },
-    ),
-  )
+    )
   if (isCsv) {
+    const { rows, total } = await context.withAdmin((admin) => read(collectFor(context), admin, namespace))
     const lines = rows.map(({ name, scope, last = '' }) => [
       name,
       scope.company,
@@ -186,27 +187,38 @@ async function list(context: Context, options: ListOptions): Promise<void> {
     ])
     out.raw(formatCsv(['name', 'company', 'branch', 'period', 'value'], lines))
     if (rows.some(({ heldFrom }) => heldFrom !== undefined)) out.warn('held.exported')
-  } else {
-    out.data(rows, () => {
-      out.table(
-        ['name', 'company', 'branch', 'period', 'kind', 'last', 'next', 'free', 'reserved', 'gaps', 'held'],
-        rows.map(({ name, scope, spec, last, next: coming, free, reserved, gaps: count, heldFrom }) => [
-          name,
-          scope.company,
-          scope.branch,
-          scope.period,
-          spec.kind,
-          last === undefined ? undefined : prefixOf(spec, scope.period) + last,
-          coming === '' ? undefined : prefixOf(spec, scope.period) + coming,
-          free,
-          reserved,
-          count,
-          heldFrom,
-        ]),
-      )
-    })
+    return warnOfMore(out, limit, total)
   }
-  warnOfMore(out, limit, total)
+  await printList(context, {
+    limit,
+    read,
+    columns: [
+      'name',
+      'company',
+      'branch',
+      'period',
+      'kind',
+      'last',
+      'next',
+      'free',
+      'reserved',
+      'gaps',
+      'held',
+    ],
+    cells: ({ name, scope, spec, last, next: coming, free, reserved, gaps: count, heldFrom }) => [
+      name,
+      scope.company,
+      scope.branch,
+      scope.period,
+      spec.kind,
+      last === undefined ? undefined : prefixOf(spec, scope.period) + last,
+      coming === '' ? undefined : prefixOf(spec, scope.period) + coming,
+      free,
+      reserved,
+      count,
+      heldFrom,
+    ],
+  })
 }
 
 async function get(context: Context, options: ScopeOptions, name: string): Promise<void> {

@@ -58,6 +58,7 @@ export function addSession(kit: Kit, program: Command): void {
             each.software,
             formatMoment(each.openedMs),
           ]),
+          { minor: ['client', 'namespace', 'locks', 'grants', 'reservations', 'address', 'installation'] },
         )
       })
       warnOfMore(out, limit, total)

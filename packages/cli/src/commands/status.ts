@@ -164,7 +164,7 @@ async function watch(context: Context, admin: Admin, intervalMs: number, stop: A
     if (out.form === 'json') out.jsonLine(status)
     else {
       io.stdout.write(clear)
-      if (status instanceof CliError) io.stdout.write(`${explain(status, context.texts).text}\n`)
+      if (status instanceof CliError) out.text(explain(status, context.texts).text)
       else show(context, status)
       if (clear === '') io.stdout.write('\n')
     }
@@ -316,15 +316,15 @@ function strangerRow(said: NodeStatus): MemberRow {
 const tellingStates: ReadonlySet<string> = new Set(['snapshot', 'stuck', 'forked', 'doubted'])
 
 function show(context: Context, status: JudgedStatus): void {
-  const { out, texts, io } = context
+  const { out, texts } = context
   out.data(status, () => {
     const { cluster, term, commit, revision, upgrade } = status
     const leader = status.leader?.name ?? texts.get('say.nobody')
     showVerdict(context, status)
-    io.stdout.write(`${votesLine(context, status)}\n`)
+    out.text(votesLine(context, status))
     const facts = { cluster, leader, term, commit, revision, level: upgrade.level }
-    io.stdout.write(`${texts.get('say.clusterLine', facts)}\n`)
-    io.stdout.write(`${texts.get('say.countsLine', status.counts)}\n`)
+    out.text(texts.get(out.isForPerson ? 'say.clusterLeader' : 'say.clusterLine', facts))
+    out.text(texts.get('say.countsLine', status.counts))
     if (status.license !== undefined) {
       sayValidity(context, status.license)
       sayValidated(context, status.license)
@@ -332,14 +332,14 @@ function show(context: Context, status: JudgedStatus): void {
     sayUpgrade(context, upgrade)
     for (const member of status.members) if (member.drained) sayDrained(context, member)
     for (const { name, preferred, witness } of status.members) {
-      if (preferred) io.stdout.write(`${texts.get('say.preferred', { name })}\n`)
-      if (witness) io.stdout.write(`${texts.get('say.declaredWitness', { name })}\n`)
+      if (preferred) out.text(texts.get('say.preferred', { name }))
+      if (witness) out.text(texts.get('say.declaredWitness', { name }))
     }
-    for (const line of faultLines(context, status)) io.stdout.write(`${line}\n`)
+    for (const line of faultLines(context, status)) out.text(line)
     sayHardlocks(context, status)
     saySilent(context, status)
     sayPaths(context, status)
-    io.stdout.write('\n')
+    out.line('')
     const hasPlaces = status.members.some((member) => member.place !== undefined)
     const isAsked = status.members.some((member) => member.hardlock !== undefined)
     out.table(
@@ -380,14 +380,14 @@ function saySilent({ out, texts }: Context, { silent }: ClusterStatus): void {
 }
 
 /** Nobody notices a cable that is out while another works: here somebody may. */
-function sayPaths({ io, texts }: Context, { paths }: ClusterStatus): void {
+function sayPaths({ out, texts }: Context, { paths }: ClusterStatus): void {
   if (paths.length === 0) return
   const broken = paths.filter(({ works }) => !works)
   const counts = { all: paths.length, works: paths.length - broken.length }
-  io.stdout.write(`${texts.get('say.paths', counts)}\n`)
+  out.text(texts.get('say.paths', counts))
   for (const { from, to, address, reason: words = '', problem } of broken) {
     const reason = problem ? texts.problem(problem) : texts.phrase(words)
-    io.stdout.write(`${texts.get('say.pathBroken', { from, to, address, reason })}\n`)
+    out.text(texts.get('say.pathBroken', { from, to, address, reason }))
   }
 }
 
@@ -405,32 +405,28 @@ export function votesLine(
 }
 
 /** Nothing, unless the cluster waits for a member before it uses what the newer version can do. */
-function sayUpgrade({ texts, io }: Context, { older, unheard }: UpgradeState): void {
-  if (older.length > 0) io.stdout.write(`${texts.get('say.older', { names: older.join(', ') })}\n`)
-  if (unheard.length > 0) io.stdout.write(`${texts.get('say.unheard', { names: unheard.join(', ') })}\n`)
+function sayUpgrade({ out, texts }: Context, { older, unheard }: UpgradeState): void {
+  if (older.length > 0) out.text(texts.get('say.older', { names: older.join(', ') }))
+  if (unheard.length > 0) out.text(texts.get('say.unheard', { names: unheard.join(', ') }))
 }
 
 /** Of a member that is not there, the table says enough. */
-function sayHardlocks({ texts, io }: Context, { members, isEmergency }: ClusterStatus): void {
+function sayHardlocks({ out, texts }: Context, { members, isEmergency }: ClusterStatus): void {
   if (isEmergency) {
     const names = members.flatMap(({ name, hardlock }) => (hardlock?.may ? [name] : [])).join(', ')
-    io.stdout.write(
-      `${texts.get(names === '' ? 'say.nobodyAfterEmergency' : 'say.leadersAfterEmergency', { names })}\n`,
-    )
+    out.text(texts.get(names === '' ? 'say.nobodyAfterEmergency' : 'say.leadersAfterEmergency', { names }))
   }
   for (const { name: node, role, hardlock, witness } of members) {
     if (witness) continue
     if (hardlock === undefined || hardlock.may || role === 'unreachable' || role === 'slow') continue
     const why = troubleText({ texts }, hardlock)
-    io.stdout.write(
-      `${texts.get(isEmergency ? 'say.notAfterEmergency' : 'cause.notProved', { node, why })}\n`,
-    )
+    out.text(texts.get(isEmergency ? 'say.notAfterEmergency' : 'cause.notProved', { node, why }))
   }
 }
 
 /** One that is forgotten in that state leaves one machine less that leads. */
-function sayDrained({ texts, io }: Context, { name, drainedMs = 0, drainForMs = 0 }: MemberRow): void {
+function sayDrained({ out, texts }: Context, { name, drainedMs = 0, drainForMs = 0 }: MemberRow): void {
   const since = formatMoment(drainedMs)
   const key = drainForMs === 0 ? 'say.drainedSince' : 'say.drainedUntil'
-  io.stdout.write(`${texts.get(key, { node: name, since, until: formatMoment(drainedMs + drainForMs) })}\n`)
+  out.text(texts.get(key, { node: name, since, until: formatMoment(drainedMs + drainForMs) }))
 }

@@ -4,7 +4,7 @@ import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { findingText } from '../findings.ts'
-import { wrapped } from '../numbering/wrapped.ts'
+import { paragraphFor } from '../numbering/wrapped.ts'
 
 const ERASE_LINE = '\r\u001b[K'
 /** Matches the space before a `tranca` command in advice. The command gets its own line, so that it is not wrapped. */
@@ -49,7 +49,7 @@ export class LiveLine {
   say(text: string): void {
     const { io, out } = this.#context
     this.erase()
-    if (out.form !== 'json' || io.stderr.isTTY) io.stderr.write(wrapped(text))
+    if (out.form !== 'json' || io.stderr.isTTY) io.stderr.write(paragraphFor(io.stderr, text))
   }
 
   /** Returns a wrapper of `command` that hides the progress line while it runs, because both share the terminal. */

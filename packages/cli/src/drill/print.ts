@@ -1,17 +1,17 @@
 import { causeText, type DrillReport, lostText, verdictNotes, verdictText } from '@tranca/drill/internal'
 import { formatTable, printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
-import { wrapped } from '../numbering/wrapped.ts'
+import { paragraphFor } from '../numbering/wrapped.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 
 /** Prints the report for people. It ends with the verdict, and with the counts of lost and doubled answers. */
-export function printReport({ out, texts }: Context, report: DrillReport): void {
+export function printReport({ io, out, texts }: Context, report: DrillReport): void {
   const { language } = texts
   const number = (value: number) => value.toLocaleString(language, { maximumFractionDigits: 1 })
   const ms = (value: number | null) => (value === null ? '-' : `${number(value)} ms`)
   const seconds = (valueMs: number) => `${number(valueMs / 1_000)} s`
   const name = (member: string | null) => member ?? texts.get('drill.unknown')
-  const paragraph = (key: TextKey, values?: TextValues) => wrapped(texts.get(key, values))
+  const paragraph = (key: TextKey, values?: TextValues) => paragraphFor(io.stdout, texts.get(key, values))
   const table = (left: readonly TextKey[], right: readonly TextKey[], rows: readonly string[][]) =>
     formatTable(
       [
@@ -85,7 +85,7 @@ export function printReport({ out, texts }: Context, report: DrillReport): void 
     ),
   ].join('')
   const verdict = [verdictText(report, language), ...verdictNotes(report, language)]
-    .map((text) => wrapped(text))
+    .map((text) => paragraphFor(io.stdout, text))
     .join('')
   const end =
     verdict + paragraph('drill.end', { lost: lostText(report, language), twice: number(report.twice) })

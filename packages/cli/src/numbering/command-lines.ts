@@ -2,7 +2,7 @@ import type { Line } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
-import { wrapped } from './wrapped.ts'
+import { paragraphFor } from './wrapped.ts'
 
 const LINE_WIDTH = 80
 
@@ -22,7 +22,7 @@ export function commandLines(command: string, words: readonly string[]): string 
  * Returns a paragraph with the commands that make gaps of the numbers of rejected and unanswered invoices. The result
  * is empty if `lines` has no such numbers.
  */
-export function declareAdvice({ texts }: Context, namespace: string, lines: readonly Line[]): string {
+export function declareAdvice({ io, texts }: Context, namespace: string, lines: readonly Line[]): string {
   const unsent = lines.filter(({ code }) => code === 'rejected' || code === 'unanswered')
   const commands = unsent.map(({ name, scope, from, to }) =>
     commandLines('tranca sequence declare', [
@@ -35,5 +35,7 @@ export function declareAdvice({ texts }: Context, namespace: string, lines: read
       `--reason ${shellWord(texts.get('reconcile.declareReason'))}`,
     ]),
   )
-  return commands.length === 0 ? '' : `\n${wrapped(texts.get('reconcile.declare'))}${commands.join('')}`
+  return commands.length === 0
+    ? ''
+    : `\n${paragraphFor(io.stdout, texts.get('reconcile.declare'))}${commands.join('')}`
 }

@@ -1,10 +1,22 @@
 import { printable } from '@tranca/tool'
+import { fold, type Screen, terminalWidth } from '@tranca/tool/internal/fold'
 
 const LINE_WIDTH = 80
 
-/** A paragraph in lines that fit a terminal, each with its line end. An indented line is a command, and stays whole. */
+/** A paragraph for a stream: folded at the width of a terminal, and in lines of 80 characters for a pipe or a file. */
+export function paragraphFor(screen: Screen, text: string): string {
+  const width = terminalWidth(screen)
+  return width === undefined ? wrapped(text) : `${fold(linesOf(text).join('\n'), width)}\n`
+}
+
+/** A paragraph in lines of a fixed width, each with its line end. An indented line is a command, and stays whole. */
 export function wrapped(text: string, width = LINE_WIDTH): string {
   const piece = new RegExp(`(\\S.{0,${width - 1}}|\\S+)(?: +|$)`, 'g')
-  const lines = text.split(/\n(?= {2}tranca )/).map(printable)
-  return lines.map((line) => (line.startsWith('  ') ? `${line}\n` : line.replace(piece, '$1\n'))).join('')
+  return linesOf(text)
+    .map((line) => (line.startsWith('  ') ? `${line}\n` : line.replace(piece, '$1\n')))
+    .join('')
+}
+
+function linesOf(text: string): string[] {
+  return text.split(/\n(?= {2}tranca )/).map(printable)
 }

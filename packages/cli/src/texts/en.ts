@@ -229,6 +229,7 @@ export const en = {
   'option.tokenFile': 'file with your token, if the cluster requires one',
   'option.serverName': "name that the nodes' certificates must have (default: their address)",
   'option.keypairOut': 'folder for borrow-private.pem and borrow-public.pem',
+  'option.doctorAll': 'at a terminal, also list the checks that passed',
   'option.beforeStop': 'only answer whether the cluster continues if this member stops',
   'option.removeForce': 'remove it even if the cluster then has no majority',
   'option.promoteDryRun': 'change nothing: show who could take over now, and why others could not',
@@ -775,6 +776,9 @@ export const en = {
   'say.setMany': 'Set: {set}. Continued without a change: {accepted}.',
   'say.warning': 'Warning of {node}: {warning}',
   'say.none': 'Nothing to show.',
+  'say.columnsLeftOut': 'Columns left out: {titles}.',
+  'say.allColumns': 'To see them, widen the window or add: {words}',
+  'say.checksPassed': 'Checks passed: {count}. To see them: tranca doctor --all',
   'say.noneHere':
     'Nothing to show in namespace {here}. There are entries in: {others}.\nTo see them, add: -n {other:arg}',
   'say.rowsRead': '{count} rows read…',
@@ -927,6 +931,7 @@ export const en = {
   'say.votesBridge': '{there} of {all} voters are up, but if {name} fails, the cluster stops',
   'say.votesOne': '{there} of {all} voters are up: one machine may fail',
   'say.votesMany': '{there} of {all} voters are up: {spare} machines may fail',
+  'say.clusterLeader': 'Cluster {cluster}, leader {leader}.',
   'say.clusterLine':
     'cluster {cluster}  leader {leader}  term {term}  commit {commit}  revision {revision}  level {level}',
   'say.older':

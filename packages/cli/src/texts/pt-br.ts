@@ -234,6 +234,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.tokenFile': 'arquivo com o seu token, se o cluster exigir',
   'option.serverName': 'nome que os certificados dos nós devem ter (padrão: o endereço)',
   'option.keypairOut': 'pasta para borrow-private.pem e borrow-public.pem',
+  'option.doctorAll': 'em um terminal, lista também as verificações sem problema',
   'option.beforeStop': 'só responde se o cluster continua quando este membro para',
   'option.removeForce': 'remove mesmo se o cluster ficar sem maioria',
   'option.promoteDryRun': 'não muda nada: mostra quem poderia assumir agora, e por que os outros não',
@@ -789,6 +790,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.setMany': 'Definidos: {set}. Liberados sem alteração: {accepted}.',
   'say.warning': 'Aviso de {node}: {warning}',
   'say.none': 'Nada a mostrar.',
+  'say.columnsLeftOut': 'Colunas omitidas: {titles}.',
+  'say.allColumns': 'Para vê-las, alargue a janela ou acrescente: {words}',
+  'say.checksPassed': 'Verificações sem problema: {count}. Para vê-las: tranca doctor --all',
   'say.noneHere':
     'Nada a mostrar no namespace {here}. Há registros em: {others}.\nPara vê-los, acrescente: -n {other:arg}',
   'say.rowsRead': '{count} linhas lidas…',
@@ -943,6 +947,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.votesBridge': '{there} de {all} membros com voto no ar, mas, se {name} falhar, o cluster para',
   'say.votesOne': '{there} de {all} membros com voto no ar: uma máquina pode falhar',
   'say.votesMany': '{there} de {all} membros com voto no ar: {spare} máquinas podem falhar',
+  'say.clusterLeader': 'Cluster {cluster}, líder {leader}.',
   'say.clusterLine':
     'cluster {cluster}  líder {leader}  mandato {term}  confirmado {commit}  revisão {revision}  nível {level}',
   'say.older':

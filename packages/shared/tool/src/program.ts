@@ -1,5 +1,6 @@
 import { Command, CommanderError } from 'commander'
 import { Exit } from './exit.ts'
+import { foldFor, terminalWidth } from './fold.ts'
 
 export { ask, askBesidePipe, askSecret, hasInput } from './terminal.ts'
 export { Exit }
@@ -50,12 +51,12 @@ export function newProgram(
     .exitOverride()
     .showSuggestionAfterError()
     .configureOutput({
-      writeOut: (text) => io.stdout.write(text),
-      writeErr: (text) => io.stderr.write(text),
+      writeOut: (text) => io.stdout.write(foldFor(io.stdout, text)),
+      writeErr: (text) => io.stderr.write(foldFor(io.stderr, text)),
       // The one who runs the program says what is wrong, in the language and the form that was asked for.
       outputError: () => undefined,
-      getOutHelpWidth: () => io.stdout.columns ?? HELP_WIDTH,
-      getErrHelpWidth: () => io.stderr.columns ?? HELP_WIDTH,
+      getOutHelpWidth: () => terminalWidth(io.stdout) ?? io.stdout.columns ?? HELP_WIDTH,
+      getErrHelpWidth: () => terminalWidth(io.stderr) ?? io.stderr.columns ?? HELP_WIDTH,
       // The output has no colors, so NO_COLOR needs no handling.
       getOutHasColors: () => false,
       getErrHasColors: () => false,
@@ -117,7 +118,8 @@ export async function runProgram(
     const { code, text, detail, exitCode, stack } =
       error instanceof CommanderError ? wrongLine(error, phrase) : explain(error)
     if (json) io.stderr.write(`${JSON.stringify({ error: { code, message: text, detail } })}\n`)
-    else io.stderr.write(`${name}: ${text}\n${stack === undefined ? '' : `${stack}\n`}`)
+    else
+      io.stderr.write(`${foldFor(io.stderr, `${name}: ${text}`)}\n${stack === undefined ? '' : `${stack}\n`}`)
     return exitCode
   }
 }

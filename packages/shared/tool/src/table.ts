@@ -1,24 +1,89 @@
+import { displayWidth, fold } from './fold.ts'
+
 export interface Column {
   readonly title: string
   /** Numbers are aligned to the right. */
   readonly align?: 'left' | 'right'
 }
 
+export interface FittedColumn extends Column {
+  /** A column with a rank is left out if there is no room for it. The lowest rank gets room first. */
+  readonly minorRank?: number | undefined
+  /** True if the cells are sentences or lists, which may take several lines. */
+  readonly canFold?: boolean
+}
+
+type Rows = readonly (readonly string[])[]
+
+const GAP = '  '
+/** Sentences in a narrower column are hard to read. */
+const FOLDED_WIDTH_MIN = 20
+
 /** Columns of plain text, two spaces apart, each line ended; no line longer than its content. */
-export function formatTable(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
-  const widths = columns.map((column, at) =>
-    rows.reduce((most, row) => Math.max(most, width(row[at] ?? '')), width(column.title)),
-  )
+export function formatTable(columns: readonly Column[], rows: Rows): string {
+  return aligned(columns, rows, (text) => [...text].length)
+}
+
+/**
+ * Formats a table for a terminal, and returns the titles of the minor columns that it has left out. No cell is cut. If
+ * the major columns alone are too wide, each row becomes a block with one line for every column.
+ */
+export function fitTable(
+  columns: readonly FittedColumn[],
+  rows: Rows,
+  width: number,
+): { readonly text: string; readonly leftOut: readonly string[] } {
+  const widths = widthsOf(columns, rows, displayWidth)
+  const all = columns.map((column, at) => ({ ...column, at, width: widths[at]! }))
+  const shown = new Set(all.filter(({ minorRank }) => minorRank === undefined))
+  const room = (): number =>
+    [...shown].reduce((left, one) => left - one.width - GAP.length, width + GAP.length)
+
+  for (const column of [...shown].filter(({ canFold }) => canFold).sort((a, b) => b.width - a.width))
+    if (room() < 0) column.width = Math.max(column.width + room(), Math.min(column.width, FOLDED_WIDTH_MIN))
+  for (const column of all.filter((one) => !shown.has(one)).sort((a, b) => a.minorRank! - b.minorRank!))
+    if (column.width + GAP.length <= room()) shown.add(column)
+
+  const kept = all.filter((column) => shown.has(column))
+  const lines = rows.flatMap((row) => {
+    const cells = kept.map((column) => fold(row[column.at] ?? '', column.width).split('\n'))
+    const height = Math.max(...cells.map((cell) => cell.length))
+    return Array.from({ length: height }, (_, line) => cells.map((cell) => cell[line] ?? ''))
+  })
+  const text = aligned(kept, lines, displayWidth)
+  if (text.split('\n').some((line) => displayWidth(line) > width))
+    return { text: blocks(all, rows, width), leftOut: [] }
+  return { text, leftOut: all.filter((column) => !shown.has(column)).map(({ title }) => title) }
+}
+
+function blocks(columns: readonly FittedColumn[], rows: Rows, width: number): string {
+  const titleWidth = Math.max(...columns.map(({ title }) => displayWidth(title)))
+  const indent = ' '.repeat(titleWidth) + GAP
+  const line = ({ title, canFold }: FittedColumn, cell: string): string => {
+    const value = canFold ? fold(cell, Math.max(width - indent.length, FOLDED_WIDTH_MIN)) : cell
+    return `${title}${indent.slice(displayWidth(title))}${value.replaceAll('\n', `\n${indent}`)}\n`
+  }
+  return rows.map((row) => columns.map((column, at) => line(column, row[at] ?? '')).join('')).join('\n')
+}
+
+function aligned(columns: readonly Column[], rows: Rows, widthOf: (text: string) => number): string {
+  const widths = widthsOf(columns, rows, widthOf)
   const line = (cells: readonly string[]): string =>
     columns
       .map((column, at) => {
         const cell = cells[at] ?? ''
-        const gap = ' '.repeat(widths[at]! - width(cell))
+        const gap = ' '.repeat(widths[at]! - widthOf(cell))
         return column.align === 'right' ? gap + cell : cell + gap
       })
-      .join('  ')
+      .join(GAP)
       .trimEnd()
   return [columns.map((column) => column.title), ...rows].map((cells) => `${line(cells)}\n`).join('')
+}
+
+function widthsOf(columns: readonly Column[], rows: Rows, widthOf: (text: string) => number): number[] {
+  return columns.map((column, at) =>
+    rows.reduce((most, row) => Math.max(most, widthOf(row[at] ?? '')), widthOf(column.title)),
+  )
 }
 
 /** Control characters in foreign names must not reach the terminal. */
@@ -27,8 +92,4 @@ export function printable(text: string): string {
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
   })
-}
-
-function width(text: string): number {
-  return [...text].length
 }

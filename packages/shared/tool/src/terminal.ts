@@ -4,6 +4,7 @@ import { createInterface, type Interface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { ReadStream } from 'node:tty'
 import { Exit } from './exit.ts'
+import { foldFor } from './fold.ts'
 
 /** As shells have it for a program that Ctrl-C has ended. */
 const INTERRUPTED = 130
@@ -21,7 +22,7 @@ export async function ask(question: string): Promise<string> {
 
 /** The same, for what nobody may read over the shoulder. */
 export async function askSecret(question: string): Promise<string> {
-  process.stderr.write(question)
+  process.stderr.write(foldFor(process.stderr, question))
   // The terminal shows what is written to the output: here, nothing.
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() })
   const terminal = createInterface({ input: process.stdin, output: silent, terminal: true })
@@ -69,7 +70,8 @@ async function answerOf(terminal: Interface, question: string): Promise<string> 
   })
   closed.catch(() => {})
   try {
-    return await Promise.race([terminal.question(question).catch(() => closed), closed])
+    const answer = terminal.question(foldFor(process.stderr, question))
+    return await Promise.race([answer.catch(() => closed), closed])
   } finally {
     terminal.close()
   }

@@ -1,0 +1,93 @@
+// Measures text in the columns of a terminal, and folds sentences at its width.
+
+/** What a stream says about its terminal. */
+export interface Screen {
+  readonly isTTY?: boolean | undefined
+  readonly columns?: number | undefined
+}
+
+/** A serial console or a new container may report 0 columns. */
+const USUAL_WIDTH = 80
+const WIDTH_MIN = 20
+
+/** Returns the number of columns to fill, or undefined if the stream is a pipe or a file. */
+export function terminalWidth({ isTTY, columns }: Screen): number | undefined {
+  return isTTY ? Math.max(columns || USUAL_WIDTH, WIDTH_MIN) : undefined
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a color code begins with the escape character
+const COLOR_CODE = /\u001b\[[\d;]*m/g
+const LATIN = /^[ -~\u00a0-\u024f]*$/
+const INVISIBLE = /^[\p{M}\p{Cf}]+$/u
+/** Emoji, and the characters of Chinese, Japanese and Korean, take two columns. */
+const WIDE =
+  /\p{Emoji_Presentation}|\ufe0f|[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]/u
+
+let graphemes: Intl.Segmenter | undefined
+
+/** Returns how many columns of a terminal the text takes. */
+export function displayWidth(text: string): number {
+  if (LATIN.test(text)) return text.length
+  graphemes ??= new Intl.Segmenter()
+  let width = 0
+  for (const { segment } of graphemes.segment(text.replace(COLOR_CODE, '')))
+    if (!INVISIBLE.test(segment)) width += WIDE.test(segment) ? 2 : 1
+  return width
+}
+
+/** Folds the text if the stream is a terminal. A pipe or a file gets the text unchanged. */
+export function foldFor(screen: Screen, text: string): string {
+  const width = terminalWidth(screen)
+  return width === undefined ? text : fold(text, width)
+}
+
+/**
+ * Breaks long lines at spaces. A word, a quoted name and a command are never broken, so they can be copied. If one of
+ * them is wider than the terminal, it stays on a line of its own, which the terminal continues in the next row.
+ */
+export function fold(text: string, width: number): string {
+  return text
+    .split('\n')
+    .map((line) => (displayWidth(line) <= width ? line : foldLine(line, width)))
+    .join('\n')
+}
+
+/** Matches the start of a list item: a dash, or a label that two spaces set apart, such as a severity or a time. */
+const LABEL = /^ *(?:- |\S+(?: \S+){0,2} {2,}(?=[^ #])(?:- )?)/
+/** By the convention of our texts, a slightly indented line is a command unless it is a list item or begins with "name:". */
+const INDENTED_COMMAND = /^ {1,4}(?!\S+: )\S/
+
+function foldLine(line: string, width: number): string {
+  const label = LABEL.exec(line)?.[0]
+  if (label === undefined && INDENTED_COMMAND.test(line)) return line
+  const start = label ?? /^ */.exec(line)![0]
+  const indent = displayWidth(start) <= width / 2 ? ' '.repeat(displayWidth(start)) : '  '
+  const lines = [start]
+  for (const [at, piece] of piecesOf(line.slice(start.length)).entries()) {
+    const last = lines.pop()!
+    const pieceWidth = displayWidth(piece.trimEnd())
+    if (at === 0 || displayWidth(last) + pieceWidth <= width) lines.push(last + piece)
+    else lines.push(last.trimEnd(), indent.length + pieceWidth <= width ? indent + piece : piece)
+  }
+  return lines.join('\n')
+}
+
+/** Matches a word and the spaces after it. A quotation counts as one word, also with the shell's `'\''` inside. */
+const WORD = /(?:(?:\(|[\w-]+=)?(?:'(?:'\\''|[^']|'(?=\p{L}))*'|"[^"]*"))?[^ ]* */gu
+/** Matches the name of a program that our texts suggest. */
+const PROGRAM =
+  /^\(?(?:tranca(?:-vendor)?|sudo|npx|systemctl|journalctl|chown|chmod|install(?= -)|scp|openssl|docker|kubectl|sc\.exe|schtasks|powershell|more(?= [A-Z]:)) /
+/** Matches a word whose punctuation ends the command in a sentence. */
+const END_OF_COMMAND = /(?:[^ .][.,)?]|;) +$/
+
+/** Splits a sentence into the pieces between which a line may end. */
+function piecesOf(sentence: string): string[] {
+  const pieces: string[] = []
+  let isInCommand = false
+  for (const { 0: word, index } of sentence.matchAll(WORD)) {
+    if (word === '') continue
+    pieces.push(isInCommand ? pieces.pop() + word : word)
+    isInCommand = (isInCommand || PROGRAM.test(sentence.slice(index))) && !END_OF_COMMAND.test(word)
+  }
+  return pieces
+}
