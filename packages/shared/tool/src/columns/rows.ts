@@ -47,6 +47,7 @@ export class DocumentRows {
   readonly #items = new Items()
   /** The model of each counter's first document. */
   readonly #models = new Map<string, string>()
+  #last: { readonly row: Row; readonly counter: string } | undefined
   #knownCodes: ReadonlySet<string> | undefined
 
   /** @param words undefined for a trial that only feeds `watch`, and neither asks nor refuses */
@@ -104,7 +105,7 @@ export class DocumentRows {
       this.counts[isAsked ? 'ofModel' : 'ofOtherModels'] += 1
       if (!isAsked) return false
     }
-    const counter = this.#fields.length === 0 ? '' : counterOf(row)
+    const counter = this.#counterOf(row)
     if (isCompared && model !== '' && this.#words !== undefined) this.#checkModel(counter, model, row.line)
     if (item !== undefined) {
       const document = [counter, row.period, row.series, model, row.number].join('\0')
@@ -112,6 +113,19 @@ export class DocumentRows {
     }
     if (isCompared) this.watch.add(counter, row.number, (at) => cells.cellAt(at))
     return true
+  }
+
+  /** Returns a key for the row's counter. Most rows reuse the last key, because a map is slow to look up a new string. */
+  #counterOf(row: Row): string {
+    const last = this.#last?.row
+    if (
+      last === undefined ||
+      row.sequence !== last.sequence ||
+      row.company !== last.company ||
+      row.branch !== last.branch
+    )
+      this.#last = { row, counter: `${sequenceOf(row)}\0${row.company}\0${row.branch}` }
+    return this.#last!.counter
   }
 
   #checkModel(counter: string, model: string, line: number): void {
@@ -148,5 +162,3 @@ const modelIn = (cell: string): string => modelOf(cell) ?? loose(cell)
 /** A column `sequence` with only digits is the ERP's own, such as the position of an item. */
 const sequenceOf = ({ sequence }: Row): string | undefined =>
   /\D/.test(sequence ?? '') ? sequence : undefined
-
-const counterOf = (row: Row): string => `${sequenceOf(row)}\0${row.company}\0${row.branch}`

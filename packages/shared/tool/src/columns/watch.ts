@@ -74,10 +74,8 @@ export class ColumnWatch {
       if (/^\D{0,10}[\d.]{1,12}$/.test(cell) && digitsOf(cell) !== value) values.push(cell)
     }
     for (const column of this.#watched) {
-      const cell = cellAt(column.at)
-      if (column.values.add(cell).size > VALUES_MAX)
-        this.#watched = this.#watched.filter((one) => one !== column)
-      else addToRange(column, counter, cell, value)
+      addToRange(column, counter, cellAt(column.at), value)
+      if (column.values.size > VALUES_MAX) this.#watched = this.#watched.filter((one) => one !== column)
     }
   }
 
@@ -124,7 +122,10 @@ function addToRange(column: Watched, counter: string, cell: string, value: numbe
     range.min = Math.min(range.min, value)
     range.max = Math.max(range.max, value)
     range.count += 1
-  } else if (column.ranges < RANGES_MAX) {
+    return
+  }
+  column.values.add(cell)
+  if (column.ranges < RANGES_MAX) {
     column.ranges += 1
     const ranges = column.counters.get(counter) ?? new Map<string, Range>()
     column.counters.set(counter, ranges.set(cell, { min: value, max: value, count: 1 }))
