@@ -2342,6 +2342,7 @@ OPERATIONS = {
                                 ListOf(Keyed("serial", "model", "forMs", "trouble", "outdatedClone")),
                             ),
                             ("members", ListOf(Keyed("id", "serial", "mayLead", "agoMs"))),
+                            "enrolled",
                         ),
                     ),
                     (
@@ -2353,6 +2354,7 @@ OPERATIONS = {
                                 ListOf(Keyed("serial", "model", "forMs", "trouble", "outdatedClone")),
                             ),
                             ("members", ListOf(Keyed("id", "serial", "mayLead", "agoMs"))),
+                            "enrolled",
                         ),
                     ),
                     ("tpms", ListOf(Keyed("serial", "storageKey", "trouble"))),
@@ -2362,6 +2364,25 @@ OPERATIONS = {
                         Keyed(
                             "hasKey",
                             ("stops", ListOf(Keyed("service", "cause", "isTotal", "sinceMs", "count", "of"))),
+                            (
+                                "refusedUsers",
+                                Keyed(
+                                    (
+                                        "causes",
+                                        ListOf(
+                                            Keyed(
+                                                "cause",
+                                                "users",
+                                                "sinceMs",
+                                                "programs",
+                                                "otherHolders",
+                                                "otherGrantAgeMs",
+                                            ),
+                                        ),
+                                    ),
+                                    "holders",
+                                ),
+                            ),
                             "siteDuplicates",
                             "lateLeases",
                         ),
@@ -2392,6 +2413,25 @@ OPERATIONS = {
                         Keyed(
                             "hasKey",
                             ("stops", ListOf(Keyed("service", "cause", "isTotal", "sinceMs", "count", "of"))),
+                            (
+                                "refusedUsers",
+                                Keyed(
+                                    (
+                                        "causes",
+                                        ListOf(
+                                            Keyed(
+                                                "cause",
+                                                "users",
+                                                "sinceMs",
+                                                "programs",
+                                                "otherHolders",
+                                                "otherGrantAgeMs",
+                                            ),
+                                        ),
+                                    ),
+                                    "holders",
+                                ),
+                            ),
                             "siteDuplicates",
                             "lateLeases",
                         ),
@@ -2895,6 +2935,7 @@ OPERATIONS = {
                                         "digest",
                                         ("failures", ListOf(Keyed("kind", "address", "reason"))),
                                         "ageMs",
+                                        "receivers",
                                     ),
                                 ),
                             ),
@@ -3076,6 +3117,8 @@ OPERATIONS = {
                             ),
                         ),
                     ),
+                    "refusedPrograms",
+                    ("load", ListOf(Keyed("atMs", "units", "connections", "commandsPerS", "delayMs"))),
                     (
                         "capacity",
                         Keyed(
@@ -3187,6 +3230,7 @@ OPERATIONS = {
                     "digest",
                     ("failures", ListOf(Keyed("kind", "address", "reason"))),
                     "memory",
+                    "receivers",
                 ),
             ),
             "wantsTurn",

@@ -23,12 +23,14 @@ import {
 import { idOf, StateFile } from './saved-memory.ts'
 import type { AlarmSettings, Target } from './settings.ts'
 import { type JobFacts, type Nodes, SharedMemory } from './shared-memory.ts'
-import { digestOfTargets, receiverIds, targetId } from './target-ids.ts'
+import { digestOfTargets, nameOfTarget, receiverIds, targetId } from './target-ids.ts'
 import { type Look, lookOf, lookOfSilence, needsWitness, troubleOf } from './troubles.ts'
 
 // Every member runs this job each minute. The first one that finds news for a target sends it, and tells the others.
 
 /** In characters: with three bytes for each, a report's fields still hold them. */
+/** The limit on the targets that a job names in its report to the members. */
+const RECEIVERS_MAX = 32
 const ADDRESS_LENGTH_MAX = 160
 const REASON_LENGTH_MAX = 300
 
@@ -152,9 +154,7 @@ class Run {
   }
 
   send(target: Target, letter: Letter): Promise<boolean> {
-    const { command, mail, webhook } = target
-    const address = mail ?? command?.[0] ?? new URL(webhook!).host
-    const receiver = { kind: 'target', target: targetId(target), address } as const
+    const receiver = { kind: 'target', target: targetId(target), address: nameOfTarget(target) } as const
     return this.#attempt(receiver, () => deliver(target, letter, this.settings))
   }
 
@@ -232,7 +232,8 @@ function withRun(
   return withNodes(context, job.own, async (nodes) => {
     const ids = receiverIds(job.settings)
     const digest = digestOfTargets(job.settings)
-    const memory = await memoryOf(context, nodes, job, { targets: targets.length, digest })
+    const receivers = targets.slice(0, RECEIVERS_MAX).map((one) => cut(nameOfTarget(one), ADDRESS_LENGTH_MAX))
+    const memory = await memoryOf(context, nodes, job, { targets: targets.length, digest, receivers })
     memory.update({ failures: memory.own.failures.filter(({ target }) => ids.has(target)) })
     return work(new Run(context, nodes, memory, job))
   })
@@ -280,14 +281,17 @@ async function memoryOf(
 }
 
 function failureOf(receiver: Omit<Failure, 'reason'>, reason: string): Failure {
-  const cut = (text: string, length: number) =>
-    text
-      .replace(/\s+/g, ' ')
-      .slice(0, length)
-      .replace(/\p{Cs}/gu, '')
   return {
     ...receiver,
     address: cut(receiver.address, ADDRESS_LENGTH_MAX),
     reason: cut(reason, REASON_LENGTH_MAX),
   }
+}
+
+/** Shortens a text to one line of at most this length, and leaves no half of a surrogate pair. */
+function cut(text: string, length: number): string {
+  return text
+    .replace(/\s+/g, ' ')
+    .slice(0, length)
+    .replace(/\p{Cs}/gu, '')
 }

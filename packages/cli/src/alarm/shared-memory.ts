@@ -15,6 +15,7 @@ export interface JobFacts {
   readonly member: number
   readonly targets: number
   readonly digest?: string
+  readonly receivers?: readonly string[]
 }
 
 /** The nodes that have answered, and the way to them. */

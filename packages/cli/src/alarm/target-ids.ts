@@ -7,6 +7,11 @@ export function targetId({ command, mail, webhook }: Target): string {
   return idOf(mail ?? webhook ?? command!.join(' '))
 }
 
+/** Returns a name for the target that contains no secret: the mail address, the program, or the webhook's host. */
+export function nameOfTarget({ command, mail, webhook }: Target): string {
+  return mail ?? command?.[0] ?? new URL(webhook!).host
+}
+
 /** The ids of the targets and of the watcher. */
 export function receiverIds({ targets, watcher }: Receivers): Set<string> {
   return new Set([...targets.map(targetId), ...(watcher === undefined ? [] : [idOf(watcher)])])

@@ -420,7 +420,8 @@ function sayHardlocks({ out, texts }: Context, { members, isEmergency }: Cluster
     if (witness) continue
     if (hardlock === undefined || hardlock.may || role === 'unreachable' || role === 'slow') continue
     const why = troubleText({ texts }, hardlock)
-    out.text(texts.get(isEmergency ? 'say.notAfterEmergency' : 'cause.notProved', { node, why }))
+    const today = role === 'leader' ? 'say.leadsWithoutHardlock' : 'cause.notProved'
+    out.text(texts.get(isEmergency ? 'say.notAfterEmergency' : today, { node, why }))
   }
 }
 

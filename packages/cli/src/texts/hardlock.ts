@@ -87,6 +87,7 @@ export const hardlockEn = {
   'say.hardlockEmergency': 'Today an emergency key lets every member lead. After midnight:',
   'say.leadersAfterEmergency': 'An emergency key holds today. After midnight, these may lead: {names}.',
   'say.nobodyAfterEmergency': 'An emergency key holds today. After midnight, no member may lead.',
+  'say.leadsWithoutHardlock': '{node} leads without a hardlock: {why}.',
   'say.notAfterEmergency': '{node} may not lead after midnight: {why}.',
   'say.keyHardlockAdded': 'Hardlock added: {serial}.',
   'say.keyHardlockClone': 'Hardlock with a new clone: {serial}.',
@@ -194,6 +195,7 @@ export const hardlockPtBr: Readonly<Record<keyof typeof hardlockEn, string>> = {
     'Hoje vale uma chave de emergência. Depois da meia-noite, podem liderar: {names}.',
   'say.nobodyAfterEmergency':
     'Hoje vale uma chave de emergência. Depois da meia-noite, nenhum membro pode liderar.',
+  'say.leadsWithoutHardlock': '{node} lidera sem hardlock: {why}.',
   'say.notAfterEmergency': '{node} não poderá liderar depois da meia-noite: {why}.',
   'say.keyHardlockAdded': 'Entra o hardlock {serial}.',
   'say.keyHardlockClone': 'Novo clone para o hardlock {serial}.',

@@ -29,7 +29,7 @@ const byReason = {
   'About the contract, which all tenants share': `
     license licenseEnds licenseEnded licenseEmergency licenseGap licenseRestricted licenseNotValidated
     licenseMissing validationFails vendorRefuses vendorKeyUnknown noUnits productNearlyFull homologationFull
-    productFull licenseUnknown`,
+    productFull licenseUnknown everybodyRefused`,
   'About the members, their machines and their configuration': `
     noLeader votes votesNone votesInvited votesSingle members memberSilent complaint connections roundTrips
     lineCut placeCutOff unreached pathBroken addresses configuredAlone configuredOther configuredStranger
@@ -51,7 +51,7 @@ const byReason = {
     notServed notServedFrom balancerSilent balancerSkips balancerAsksNobody balancerNotCertified
     addressNotCertified probeFailed memberAdminRevoked memberSlow memberDiskFull membersUnknown
     nothingExamined diskUnknown containerUnsupervised containerRenewalIdle containerAlarmIdle timerIdle
-    unitDisabled heapTight findingsUnknown`,
+    unitDisabled hardlockAway heapTight findingsUnknown`,
 }
 
 export const notPlanted: readonly string[] = Object.values(byReason).flatMap((codes) =>

@@ -56,7 +56,7 @@ const families: readonly Family[] = [
     applies: (all) => all.some(({ code }) => code === 'votesNone'),
   },
   {
-    heads: ['noHardlock'],
+    heads: ['hardlockAway', 'noHardlock'],
     details: ['cannotLead', 'complaint'],
     belongs: ({ code, problem }) =>
       code !== 'complaint' || ['noHardlock', 'noHardlockOver'].includes(problem?.code ?? ''),
@@ -71,6 +71,11 @@ const families: readonly Family[] = [
     details: ['numbersMaybeLost', 'moreNumbersLost', 'lostNumbersUnknown'],
     belongs: ({ values }, head) =>
       values.database === head.values.database && values.namespace === head.values.namespace,
+  },
+  {
+    heads: ['everybodyRefused'],
+    details: ['usersRefused'],
+    belongs: ({ values }, head) => values.cause === head.values.cause,
   },
   {
     heads: ['productQueued', 'productFull'],

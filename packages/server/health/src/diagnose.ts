@@ -12,6 +12,7 @@ import * as cluster from './rules/cluster.ts'
 import { checkHealth, checkOldMembers } from './rules/complaints.ts'
 import { checkDatabases } from './rules/databases.ts'
 import { checkDirectory } from './rules/directory.ts'
+import { checkEverybodyRefused } from './rules/everybody-refused.ts'
 import { checkGateUnits } from './rules/gate-units.ts'
 import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
 import { checkHistory } from './rules/history.ts'
@@ -73,6 +74,7 @@ export const checks: (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkClones],
   ['license', checkLicense],
   ['license', checkValidation],
+  ['products', checkEverybodyRefused],
   ['products', checkLeases],
   ['products', checkProducts],
   ['products', checkBlocked],

@@ -132,3 +132,51 @@ t.test('a probe speaks for its machine', async (t) => {
   t.equal(states({ health, failure: { step: 'license' } }), 'works,works,partly')
   t.equal(states({}), 'unknown,unknown,unknown')
 })
+
+function refusing(cause: string, users: number, { holders = 0, ...more }: Record<string, number> = {}) {
+  const causes = [{ cause, users, sinceMs: nowMs - 9_000, programs: 1, otherHolders: 0, ...more }]
+  return { ...service, refusedUsers: { causes, holders } }
+}
+
+t.test('licenses do not work while everybody is refused', async (t) => {
+  const report = refusing('invalid', 22)
+  const facts = cluster({
+    status: { 1: { service: report } },
+    examination: { 1: { refusedPrograms: ['erp'] } },
+  })
+  t.equal(
+    said(facts),
+    'Licenses are STOPPED for some since -9s: the last 22 users who asked got no license (refused: erp). Numbers and locks work.',
+  )
+  t.strictSame(causes(facts), ['everybodyRefused'])
+  const health = { ok: true, leader: true, reasons: [], warnings: [], service: report }
+  t.equal(verdictOfProbe({ address: '', passed: [], tookMs: 1, health }).licenses.state, 'partly')
+})
+
+t.test('some refused users are not everybody', async (t) => {
+  const cases = [
+    ['a rule for one user', refusing('excluded', 1), 'works'],
+    ['a rule for all', refusing('excluded', 3), 'partly'],
+    ['the limit of a rule is reached', refusing('overMax', 30, { holders: 5 }), 'works'],
+    ['a few try a module that was not bought', refusing('unknownFeature', 4, { holders: 20 }), 'works'],
+    ['a test program at night', refusing('invalid', 200, { holders: 2, otherHolders: 2 }), 'works'],
+    ['a test program between short grants', refusing('invalid', 200, { otherGrantAgeMs: 5_000 }), 'works'],
+    ['the ERP has a new name', refusing('invalid', 22, { otherGrantAgeMs: 60_000 }), 'partly'],
+    ['one user is left from before', refusing('invalid', 22, { holders: 1 }), 'partly'],
+    ['two servers of three', refusing('invalid', 22, { programs: 2, holders: 2, otherHolders: 2 }), 'partly'],
+  ] as const
+  for (const [name, report, state] of cases)
+    t.equal(verdictOf(cluster({ status: { 1: { service: report } } })).licenses.state, state, name)
+  const stops = [{ service: 'licenses', cause: 'expired', isTotal: true }]
+  const expired = cluster({ status: { 1: { service: { ...refusing('expired', 22), stops } } } })
+  t.strictSame(verdictOf(expired).licenses.reasons, [{ code: 'expired' }])
+})
+
+t.test('without a hardlock, the member that has one comes first', async (t) => {
+  const hardlock = { devices: [], members: [], enrolled: [2] }
+  const [first] = byCause(diagnose(cluster({ away: [2], status: { 1: { service, hardlock } } })))
+  t.match(first, {
+    finding: { code: 'hardlockAway', values: { name: 'n2' } },
+    details: [{ code: 'noHardlock' }],
+  })
+})

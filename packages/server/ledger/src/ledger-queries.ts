@@ -36,6 +36,7 @@ import { type Unfiled, unfiledGaps } from './sequence/filing.ts'
 import { hexOf } from './session/open.ts'
 import type { Counts, State } from './state.ts'
 import { RefusedRequests } from './stops/refused-requests.ts'
+import { RefusedUsers, type RefusedUsersReport } from './stops/refused-users.ts'
 import { type Stop, stopsOf } from './stops/stops.ts'
 
 /**
@@ -46,11 +47,13 @@ export abstract class LedgerQueries {
   readonly #core: Core
   readonly #state: State
   readonly #refused: RefusedRequests
+  readonly #refusedUsers: RefusedUsers
 
   constructor(state: State) {
     this.#core = state.core
     this.#state = state
     this.#refused = new RefusedRequests(state)
+    this.#refusedUsers = new RefusedUsers(state)
   }
 
   /** The number of events that the ledger has emitted so far. */
@@ -272,10 +275,16 @@ export abstract class LedgerQueries {
 
   /**
    * Records a command that the leader has refused. Returns whether the result of {@link stops} (the list of work that
-   * is blocked) may have changed.
+   * is blocked) or of {@link refusedUsers} may have changed.
    */
   noteRefusal(session: number, command: CommandRequest, refusal: Refusal): boolean {
-    return this.#refused.note(session, command, refusal)
+    const isNewUser = this.#refusedUsers.note(session, command, refusal)
+    return this.#refused.note(session, command, refusal) || isNewUser
+  }
+
+  /** Counts the users of production who were refused a license since the last grant. It changes no row. */
+  refusedUsers(wallMs: number): RefusedUsersReport | undefined {
+    return this.#refusedUsers.report(wallMs)
   }
 
   /** Returns the kinds of work that the cluster refuses until a person intervenes. It changes no row. */

@@ -217,3 +217,33 @@ t.test('licenses stop with the key or the hardlock, and not with a full pool', a
   world.pass(HOUR_MS)
   t.strictSame(stops(world), ['numbers noHardlock all', 'locks noHardlock all', 'licenses noHardlock all'])
 })
+
+t.test('refused users are counted until somebody gets in, or they would get in themselves', async (t) => {
+  const world = new LicenseWorld()
+  const products = [{ id: 1, quantity: 2 }]
+  granted(world.install(keyBody(products)))
+  const [erp, test] = [world.open('erp'), world.open('test')]
+  const counted = () => {
+    stops(world)
+    const { figures, programs } = world.ledger.refusedUsers(world.wallMs) ?? {}
+    t.equal(world.ledger.changedRows, 0)
+    const causes = figures?.causes.map(
+      ({ cause, users, otherHolders }) => `${users} ${cause} beside ${otherHolders}`,
+    )
+    return figures && `${causes} of ${programs}; ${figures.holders} hold`
+  }
+  checkOut(erp, 'ana')
+  for (const user of ['t1', 't2', 't2']) checkOut(test, user, 9)
+  t.equal(counted(), '2 notInContract beside 1 of test; 1 hold')
+  checkOut(erp, 'davi', -1)
+  t.equal(counted(), '2 notInContract beside 1,1 invalid beside 0 of test,erp; 1 hold')
+  t.equal(world.ledger.refusedUsers(world.wallMs + 5_000)?.figures.causes[0]?.otherGrantAgeMs, 5_000)
+  t.strictSame([checkOut(erp, 'bia'), checkOut(erp, 'caio')], ['ok', 'exhausted'])
+  t.equal(counted(), undefined, 'somebody got in, and a full product does not count')
+  checkOut(erp, 'ana', 9)
+  t.equal(counted(), '1 notInContract beside 0 of erp; 1 hold')
+  granted(world.install(keyBody([...products, { id: 9, quantity: 1 }], {}, { serial: 2 })))
+  t.equal(counted(), undefined, 'the cause has ended')
+  checkOut(erp, 'ana', 8)
+  t.equal(world.ledger.refusedUsers(world.wallMs + HOUR_MS), undefined, 'nobody has tried again')
+})

@@ -71,6 +71,34 @@ t.test('a rule is removed although the page has read the rules again meanwhile',
   t.same(missingIn([rule(1)], [rule(1), rule(2)]), [rule(2)])
 })
 
+function readingsWith(history: readonly object[], loads: readonly (readonly object[])[]): Readings {
+  const reading = (value: unknown) => ({ get: async () => ({ value, atMs: 0 }) })
+  const machines = new Map(loads.map((load, id) => [id, { examination: { load } }]))
+  return { history: reading(history), machines: reading(machines) } as unknown as Readings
+}
+
+t.test("the members' samples fill the curves before somebody looks, also across a failover", async (t) => {
+  const sample = (seconds: number, commandsPerS: number, delayMs?: number) => ({
+    atMs: seconds * 1_000,
+    units: seconds,
+    connections: 1,
+    commandsPerS,
+    delayMs,
+  })
+  const follower = [sample(10, 5), sample(20, 6), sample(40, 7), sample(50, 8)]
+  const restarted = [sample(40, 900), sample(50, 9, 2)]
+  const recent = new Recent()
+  recent.note({ atMs: 45_000, leader: 'n2', figures: { used: 45, connections: 1 } } as unknown as Now)
+  const { units, load } = await recent.read(
+    undefined as never,
+    readingsWith([], [follower, restarted]),
+    50_000,
+  )
+  t.strictSame(units, [10, 20, null, 40, 45])
+  t.strictSame(load.requestsPerS, [5, 6, null, 7, 9])
+  t.strictSame(load.delayMs, [null, null, null, null, 2])
+})
+
 t.test('the curve of the last minutes forgets, and has a hole where nobody led', async (t) => {
   const recent = new Recent()
   const now = (atMs: number, leader?: string) =>
@@ -80,18 +108,22 @@ t.test('the curve of the last minutes forgets, and has a hole where nobody led',
     { kind: 'member.drained', atMs: recentMs + 2_500, name: 'n1', value: '' },
     { kind: 'leader.changed', atMs: 1, name: 'n1', value: '' },
   ]
-  const readings = { history: { get: async () => ({ value: history, atMs: 0 }) } } as unknown as Readings
+  const readings = readingsWith(history, [])
   for (let atMs = 1_000; atMs < recentMs; atMs += 50_000) recent.note(now(atMs, 'n1'))
   for (const [more, leader] of [[0, 'n1'], [100, 'n1'], [2_000], [4_000, 'n2']] as const) {
     recent.note(now(recentMs + 2_000 + more, leader))
   }
-  const { times, units, leaders } = await recent.read(undefined as never, readings)
+  const { times, units, leaders } = await recent.read(undefined as never, readings, recentMs + 6_000)
   t.equal(times[0], 51_000, 'ten minutes')
   t.same(times.slice(-3), [recentMs + 2_000, recentMs + 4_000, recentMs + 6_000])
   t.same(units.slice(-3), [recentMs + 2_000, null, recentMs + 6_000])
   t.same(leaders, [{ atMs: recentMs + 2_500, name: 'n2', silentMs: 93 }])
   recent.note(now(recentMs + 70_000, 'n2'))
-  t.same((await recent.read(undefined as never, readings)).times, [recentMs + 70_000], 'nobody looked')
+  t.same(
+    (await recent.read(undefined as never, readings, recentMs + 70_000)).times,
+    [recentMs + 70_000],
+    'nobody looked',
+  )
   recent.note(now(5_000, 'n2'))
-  t.same((await recent.read(undefined as never, readings)).times, [5_000], 'the clock was set back')
+  t.same((await recent.read(undefined as never, readings, 5_000)).times, [5_000], 'the clock was set back')
 })

@@ -21,6 +21,7 @@ t.test('the metric comes from the leader, or from a member that has had none for
       counts: () => ({ held: 3 }),
       hasKey: true,
       stops: () => [stop],
+      refusedUsers: () => undefined,
       query: () => ({ ok: true, value: sites }),
     }),
     replica: () => node,
@@ -36,6 +37,10 @@ t.test('the metric comes from the leader, or from a member that has had none for
   t.equal(await values({}), undefined, 'a follower')
   t.equal(await values({ isServing: true }), '1,0,0')
   t.strictSame(report.health(), { service: { hasKey: true, stops: [unnamed] } }, '/readyz is open to all')
+  report.evaluated({ findings: [{ code: 'everybodyRefused' }] } as never)
+  t.equal(await values({}), '1,0,1')
+  report.evaluated({ findings: [] } as never)
+  t.equal(await values({}), '1,0,0')
   const kinds = (...all: string[]) => all.map((kind) => ({ kind }))
   sites = { leases: kinds('late', 'loans'), conflicts: kinds('twice', 'next', 'outside') }
   node.nowMs += 60_000

@@ -42,6 +42,26 @@ export function checkAlarms({ best, patients }: Facts): Finding[] {
   return [ok('alarms', { names: running.map(({ name }) => name).join(', ') })]
 }
 
+export interface AlarmOutline {
+  /** The names of the members whose alarm job runs and has a target. Empty if no alarm would be sent. */
+  readonly senders: readonly string[]
+  /** The names of the targets. Jobs of release 0.5.0 and older do not report them. */
+  readonly receivers: readonly string[]
+}
+
+/** Returns which members send alarms, and who gets them. */
+export function alarmOutlineOf({ best, patients }: Facts): AlarmOutline {
+  const jobs = patients
+    .flatMap(({ examination }) => examination?.alarms?.jobs ?? [])
+    .filter(({ ageMs, targets }) => ageMs < IDLE_MS && targets > 0)
+  return {
+    senders: best.members
+      .filter(({ id }) => jobs.some(({ member }) => member === id))
+      .map(({ name }) => name),
+    receivers: [...new Set(jobs.flatMap(({ receivers = [] }) => receivers))],
+  }
+}
+
 /**
  * Warns if the members' alarm jobs have different recipients. Each member sends only to the recipients in its own
  * configuration, so the other members could not deliver an alarm that it failed to send.

@@ -35,7 +35,9 @@ export function checkHardlocks(facts: Facts): Finding[] {
     .filter(({ id }) => (hardlockOf(statusOf(id))?.devices.length ?? 0) > 0)
     .map(({ name }) => warn('cannotLead', { name }))
   if (names.length === 0) {
-    return [best.hardlock === undefined ? bad('noHardlockTomorrow') : outage('noHardlock'), ...unproved]
+    if (best.hardlock === undefined) return [bad('noHardlockTomorrow'), ...unproved]
+    const away = best.members.find((one) => !there.includes(one) && hardlock.enrolled?.includes(one.id))
+    return [outage('noHardlock'), ...(away ? [outage('hardlockAway', { name: away.name })] : []), ...unproved]
   }
   if (only !== undefined && best.members.length > 1) return [warn('oneHardlock', { name: only }), ...unproved]
   return [ok('hardlocks', { names: names.join(', ') }), ...unproved]

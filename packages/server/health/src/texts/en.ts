@@ -201,8 +201,10 @@ export const en = {
     'No member has a hardlock that works. When the emergency key ends at midnight, nobody may lead. Run: tranca hardlock status',
   hardlockOld:
     'A few power cuts can lock the TPM of {name}, because its clone is of the older kind. Run tranca hardlock tpm request --all --out FILE, send the file to the vendor, and install the answer: tranca key install',
+  hardlockAway:
+    '{name} has a hardlock, but is down or cut off: start {name}. If it runs, mend its connection.',
   cannotLead:
-    '{name} has not proved a hardlock of the key. It cannot lead without an emergency key. Run: tranca hardlock status',
+    '{name} has not proved a hardlock of the key. Without one, it leads only as a last resort, and then gives no new licenses. Run: tranca hardlock status',
   licenseMissing:
     'No license key is installed. Nobody gets a license until you install the file that the vendor sent: tranca key install FILE',
   validationFails:
@@ -223,6 +225,8 @@ export const en = {
     '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
   usersWaiting:
     '{name} ({product}): {count:number} {count:request waits|requests wait} for a unit in {installation:said}, because {cause:said}. For details, run: tranca license explain {wanted:arg}{request:options}',
+  everybodyRefused:
+    'Nobody gets a license, because {cause:said}. The last {count:number} users who asked were refused. Check what has changed in the ERP, the license rules or the key. The ERP gets the details with each refusal.',
   usersRefused:
     '{name} ({product}): {count:number} {count:user is|users are} refused in {installation:said}, because {cause:said}. For details, run: tranca license explain {wanted:arg}{request:options}',
   siteLeaseLate:
@@ -512,6 +516,7 @@ export const wordsEn = {
   notAssigned: 'they are not named users',
   metricExceeded: 'a metric is over its limit',
   notInContract: 'the key lacks the product',
+  unknownFeature: 'the key lacks the requested feature or module',
   theCenter: 'the center',
   notDistributed: 'this type of installation has no units',
   invalid: 'the request lacks a field that the product counts by',

@@ -201,8 +201,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Nenhum membro tem um hardlock que funcione. Quando a chave de emergência acabar, à meia-noite, ninguém poderá liderar. Execute: tranca hardlock status',
   hardlockOld:
     'Algumas quedas de energia podem bloquear o TPM de {name}, porque o clone dele é do tipo antigo. Execute tranca hardlock tpm request --all --out ARQUIVO, envie o arquivo ao fornecedor e instale a resposta: tranca key install',
+  hardlockAway:
+    '{name} tem um hardlock, mas está fora do ar ou sem conexão: inicie {name}. Se ele estiver rodando, restabeleça a conexão.',
   cannotLead:
-    '{name} não comprovou um hardlock da chave. Ele não pode liderar sem uma chave de emergência. Execute: tranca hardlock status',
+    '{name} não comprovou um hardlock da chave. Sem um, ele só lidera em último caso, e então não concede novas licenças. Execute: tranca hardlock status',
   licenseMissing:
     'Nenhuma chave de licença está instalada. Ninguém recebe licença até você instalar o arquivo que o fornecedor enviou: tranca key install ARQUIVO',
   validationFails:
@@ -223,6 +225,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} ({product}): {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
   usersWaiting:
     '{name} ({product}): {count:number} {count:pedido espera|pedidos esperam} por uma unidade em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
+  everybodyRefused:
+    'Ninguém recebe licença, porque {cause:said}. Os últimos {count:number} usuários que pediram foram recusados. Confira o que mudou no ERP, nas regras de licença ou na chave. O ERP recebe os detalhes em cada recusa.',
   usersRefused:
     '{name} ({product}): {count:number} {count:usuário recusado|usuários recusados} em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
   siteLeaseLate:
@@ -515,6 +519,7 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   notAssigned: 'o produto é só para usuários nomeados',
   metricExceeded: 'uma métrica passou do limite',
   notInContract: 'a chave não tem o produto',
+  unknownFeature: 'a chave não tem a funcionalidade ou o módulo pedido',
   theCenter: 'o centro',
   notDistributed: 'esse tipo de instalação não tem unidades',
   invalid: 'falta no pedido um campo pelo qual o produto conta',

@@ -5,6 +5,7 @@ import type { Facts } from '../facts.ts'
 import type { Finding, FindingCode } from '../finding.ts'
 import type { ProbeResult } from '../probe/steps.ts'
 import { problemsOf } from '../problems/problem.ts'
+import { everybodyRefused, refusedProgramsIn } from '../rules/everybody-refused.ts'
 import { isUnreached } from '../rules/service.ts'
 import { isSurelyDown } from '../silence.ts'
 import { votersOf, votesOf } from '../survival.ts'
@@ -62,6 +63,7 @@ export function verdictWith(facts: Facts | undefined, findings: readonly Finding
   const isUnexamined = patients.some(({ status, examination }) => status.hasUnservedClients && !examination)
   const evidence = [
     ...evidenceFromLeader(service, health, license?.state),
+    ...evidenceFromRefusals(service, refusedProgramsIn(facts)),
     ...findings.flatMap((finding) => evidenceFromFinding(finding, facts)),
     ...(votesOf(best, true, new Set()).spare < 0 ? [{ code: 'leaderUnconfirmed' }] : []),
     ...(isUnexamined ? [{ code: 'accessInDoubt' }] : []),
@@ -85,7 +87,10 @@ function withCaveat(verdict: ServiceVerdict, code: string): ServiceVerdict {
 export function verdictOfProbe({ failure, health, license }: ProbeResult): ClusterVerdict {
   if (failure !== undefined && failure.step !== 'license')
     return judge([{ code: 'probeFailed', isTotal: true }])
-  const evidence = evidenceFromLeader(health?.service, health, license)
+  const evidence = [
+    ...evidenceFromLeader(health?.service, health, license),
+    ...evidenceFromRefusals(health?.service),
+  ]
   if (failure !== undefined && !evidence.some(({ service, isTotal }) => service === 'licenses' && isTotal))
     evidence.push({ service: 'licenses', code: 'probeFailed', isTotal: false })
   return judge(evidence, license !== 'unlicensed')
@@ -165,6 +170,26 @@ function evidenceFromLeader(
   return health?.leader && !health.service
     ? evidenceFromOlderLeader(health, license)
     : [{ code: 'leaderUnconfirmed' }]
+}
+
+/**
+ * Returns the evidence that everybody who asks for a license is refused. The stop is never total, because another kind
+ * of request might still be granted.
+ */
+function evidenceFromRefusals(service: NodeHealth['service'], clients: readonly string[] = []): Evidence[] {
+  const found = everybodyRefused(service)
+  if (found === undefined) return []
+  const { users: count, sinceMs } = found
+  return [
+    {
+      service: 'licenses',
+      code: 'everybodyRefused',
+      isTotal: false,
+      count,
+      sinceMs,
+      ...(clients.length > 0 && { clients }),
+    },
+  ]
 }
 
 /**

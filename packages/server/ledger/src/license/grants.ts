@@ -35,6 +35,8 @@ export interface GrantTerms {
 
 /** Creates and ends the license grants of owners, and manages their idle timeouts. */
 export class Grants {
+  /** The callback that runs for each new grant. It must not change replicated state. */
+  onGranted: (grant: Grant) => void = () => {}
   readonly #core: Core
   readonly #waiters: Waiters
   readonly #seats: Seats
@@ -158,6 +160,7 @@ export class Grants {
   }
 
   #granted(grant: Grant, units: number): void {
+    this.onGranted(grant)
     const { pool, owner, token, status } = grant
     const { session } = owner
     this.#core.emitLicense(

@@ -135,7 +135,7 @@ export function isForTests(
  * query that takes no unit. A block of numbers may be refused while single numbers are still available. Returns
  * undefined for requests that are not tracked.
  */
-function minimalRequestOf(command: CommandRequest, { detail }: Refusal): Request | undefined {
+export function minimalRequestOf(command: CommandRequest, { detail }: Refusal): Request | undefined {
   const request = (
     command.op === 'bundle' ? { ...command.parts[Number(detail.part)], owner: command.owner } : command
   ) as CommandRequest

@@ -157,7 +157,7 @@ function pageOf({
   if (topic === 'numbers') return ['numbers']
   if (topic === 'locks') return ['locks', values.lock === undefined ? {} : { name: String(values.lock) }]
   if (code === 'gateHasUnit' || code === 'moreGateUnits') return ['named']
-  if (code === 'usersRefused' || code === 'moreBlocked') return ['refusals']
+  if (['everybodyRefused', 'usersRefused', 'moreBlocked'].includes(code)) return ['refusals']
   return values.product === undefined
     ? ['licenses', { sort: '-percent' }]
     : ['connections', { productId: String(values.product) }]

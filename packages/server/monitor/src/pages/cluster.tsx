@@ -4,6 +4,7 @@ import type { DescribedLine as Line } from '../server/lists/history.ts'
 import type { Member, Now } from '../server/now.ts'
 import { to, useMonitor } from './context.ts'
 import { DrainDialog } from './drain-dialog.tsx'
+import { LoadCurves } from './load-curves.tsx'
 import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import { Places } from './places.tsx'
@@ -27,6 +28,7 @@ export function ClusterPage() {
       <div class="stack">
         <Votes now={now} />
         <Members now={now} onAsk={(action, member) => setAsked({ action, member })} />
+        <LoadCurves />
         <Places />
         <div class="cols-2">
           <LeaderChanges now={now} />
@@ -188,7 +190,9 @@ function Members({ now, onAsk }: { now: Now; onAsk: (action: Action, member: Mem
                         {now.needsHardlock && !hardlock?.mayLead ? words.no : words.lastResort}
                       </span>
                     ) : (
-                      <Badge tone={able ? 'ok' : 'warn'}>{able ? words.yes : words.no}</Badge>
+                      <Badge tone={able ? 'ok' : 'warn'}>
+                        {able ? words.yes : isLeader ? words.lastResort : words.no}
+                      </Badge>
                     )}
                   </td>
                   <td role="cell" class="num low" data-label={words.uptime}>

@@ -86,7 +86,9 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
   const { overview, causes } = texts
   const number = (value: number | undefined) =>
     value !== undefined ? format.number(value) : now === undefined ? <span class="bone short" /> : '–'
-  const outside = now?.shortages?.people
+  // The verdict also counts refusals that the list of shortages lacks, such as those for an unknown module.
+  const stop = now?.verdict.licenses.reasons.find(({ code }) => code === 'everybodyRefused')
+  const outside = now?.shortages && Math.max(now.shortages.people, stop?.count ?? 0)
   const fullest = figures?.fullest
   const [most] = Object.entries(figures?.refusedBy ?? {}).toSorted(([, a], [, b]) => b - a)
   return (
@@ -96,7 +98,7 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
         href={to('refusals')}
         value={number(outside)}
         tone={outside ? 'is-bad' : ''}
-        note={outside !== undefined && overview.outsideNote}
+        note={outside !== undefined && (outside === 0 ? overview.noneOutside : overview.outsideNote)}
       />
       <Figure
         label={overview.fullest}

@@ -37,7 +37,8 @@ export function Places({ foot }: { foot?: ComponentChildren }) {
                     <Badge tone="ok">{words.continues}</Badge>
                   ) : (
                     <>
-                      <Badge tone="warn">{words.stops}</Badge> <span class="quiet">{words.why[ifLost]}</span>
+                      <Badge tone="warn">{words.stops}</Badge>{' '}
+                      <span class="quiet">({words.why[ifLost]})</span>
                     </>
                   )}
                 </p>

@@ -1,6 +1,6 @@
 import type { ResultOf } from '@tranca/client'
 import { forSystem } from '@tranca/tool/internal/system-advice'
-import { Dialog, Notice, Panel, Problem, SelectField, TextField, toast, useAnswer } from '@tranca/web'
+import { Dialog, Notice, Pairs, Panel, Problem, SelectField, TextField, toast, useAnswer } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
 import { Loading } from './loading.tsx'
@@ -87,13 +87,25 @@ function Keeping() {
 
 /** Messages leave from the members: their addresses and secrets stand in a file there, not in the cluster. */
 function Alarms() {
-  const words = useMonitor().texts.policy
+  const { texts, now } = useMonitor()
+  const words = texts.policy
+  if (now?.alarms === undefined) return null
+  const { senders, receivers } = now.alarms
+  const steps = senders.length > 0 ? words.alarmChanges : words.alarmSteps
   return (
     <Panel title={words.alarms}>
       <div class="panel-body stack tight">
+        {senders.length > 0 && (
+          <Pairs
+            pairs={[
+              [words.alarmReceivers, receivers.join(', ')],
+              [words.alarmSenders, senders.join(', ')],
+            ]}
+          />
+        )}
         <p>{words.alarmsHint}</p>
         <ul class="dots">
-          {words.alarmSteps.map(([what, command = '']) => (
+          {steps.map(([what, command = '']) => (
             <li key={command}>
               {what} <span class="code">{command}</span>
               {/* The steps are for each member, and a cluster may have members on both systems. */}

@@ -1,9 +1,10 @@
 import { Curve, Empty, Panel, useLive } from '@tranca/web'
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { LeaderChange, RecentUse } from '../server/recent.ts'
+import { useMemo, useState } from 'preact/hooks'
+import type { LeaderChange } from '../server/recent.ts'
 import { to, useMonitor } from './context.ts'
 import { halfHourMs, useHistory } from './history-data.ts'
 import { Loading } from './loading.tsx'
+import { useRecent } from './use-recent.ts'
 
 const modes = ['recent', 'day'] as const
 type Mode = (typeof modes)[number]
@@ -66,23 +67,9 @@ function DayCurve() {
 
 /** Moves while people look at it. */
 function RecentCurve() {
-  const { texts, format, server } = useMonitor()
-  const { beat } = useLive()
+  const { texts, format } = useMonitor()
   const { overview } = texts
-  const [recent, setRecent] = useState<RecentUse>()
-  const isBusy = useRef(false)
-  useEffect(() => {
-    // Two at a time could answer in the other order.
-    if (isBusy.current) return
-    isBusy.current = true
-    const end = () => {
-      isBusy.current = false
-    }
-    server
-      .ask<RecentUse>('/v1/monitor/recent')
-      .then(setRecent, () => undefined)
-      .then(end)
-  }, [server, beat])
+  const recent = useRecent()
   const lines = useMemo(
     () =>
       recent === undefined

@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Admin, NodeReport, NodeStatus } from '@tranca/client'
 import { type Assessment, assess, type Finding, factsOf, sessionsMayLive } from '@tranca/health'
 import {
+  type AlarmOutline,
+  alarmOutlineOf,
   checkBackups,
   isLeaderBehindCut,
   isLeaderSlow,
@@ -11,6 +13,7 @@ import {
   slowMembers,
   votersOf,
 } from '@tranca/health/internal'
+import { hasUnits, totalUseOf } from '@tranca/license-key/internal'
 import type { MemberGroup } from '../api/places.ts'
 import {
   type Attention,
@@ -25,7 +28,6 @@ import { placesOf } from './places.ts'
 import type { Aged, Reading } from './reading.ts'
 import type { Product, Readings } from './readings.ts'
 import type { Shortages } from './shortages.ts'
-import { hasUnits } from './supply.ts'
 
 /** A reading that waits for a leader must not keep the verdict from the page. */
 const UNLED_WAIT_MS = 500
@@ -99,6 +101,8 @@ export interface Now extends Assessment {
   readonly cards: readonly Card[]
   /** What `tranca doctor` says of the last backup. */
   readonly backup: Finding | undefined
+  /** Who sends alarms, and who gets them. Undefined: no member answers. */
+  readonly alarms: AlarmOutline | undefined
 }
 
 /** What each page hears every second. */
@@ -238,6 +242,7 @@ export class Watch {
       verdict,
       worstFinding,
       backup: shown && checkBackups(shown)[0],
+      alarms: shown && alarmOutlineOf(shown),
     }
   }
 }
@@ -305,12 +310,12 @@ function figuresOf(
   const [fullest] = counted
     .filter(({ total }) => total > 0)
     .toSorted((a, b) => b.used / b.total - a.used / a.total || b.total - a.total)
-  const used = sum((product) => product.used)
+  const { units: used, connections } = totalUseOf(all)
   return {
     used,
     total: sum((product) => product.total),
     products: counted.filter(({ total }) => total > 0).length,
-    connections: all.reduce((total, { inUse, waived, query }) => total + inUse + waived + query, 0),
+    connections,
     queued: all.reduce((total, { queued }) => total + queued, 0),
     peak: Math.max(peak?.peak ?? 0, used),
     peakHourMs: peak === undefined ? 0 : Date.parse(peak.key),

@@ -1,4 +1,5 @@
 import type { Admin } from '@tranca/client'
+import { type Load, loadOf } from './load.ts'
 import type { Now } from './now.ts'
 import type { Readings } from './readings.ts'
 
@@ -9,6 +10,7 @@ export interface RecentUse {
   readonly units: readonly (number | null)[]
   readonly connections: readonly (number | null)[]
   readonly leaders: readonly LeaderChange[]
+  readonly load: Load
 }
 
 /** A member began to lead. */
@@ -23,10 +25,10 @@ type Sample = readonly [atMs: number, units: number | null, connections: number 
 
 export const recentMs = 10 * 60_000
 const everyMs = 1_500
-/** After such a time without anybody who looked, the curve begins again. */
+/** The time without a viewer after which the monitor's own samples are dropped. The members' samples replace them. */
 const holeMs = 60_000
 
-/** Remembers what the pages were told. Nothing more is read from the cluster for it. */
+/** Remembers what the pages were told. The members' coarser samples fill the time before somebody looked. */
 export class Recent {
   #samples: Sample[] = []
 
@@ -40,14 +42,20 @@ export class Recent {
     this.#samples = this.#samples.filter(([at]) => at > atMs - recentMs)
   }
 
-  async read(admin: Admin, readings: Readings): Promise<RecentUse> {
-    const samples = this.#samples
-    const fromMs = samples[0]?.[0] ?? Date.now()
+  async read(admin: Admin, readings: Readings, nowMs = Date.now()): Promise<RecentUse> {
+    const load = loadOf((await readings.machines.get(admin)).value, nowMs - recentMs, nowMs)
+    const own = nowMs - (this.#samples.at(-1)?.[0] ?? 0) > holeMs ? [] : this.#samples
+    const earlier = load.times
+      .map((atMs, at): Sample => [atMs, load.units[at] ?? null, load.connections[at] ?? null])
+      .filter(([atMs]) => atMs < (own[0]?.[0] ?? nowMs))
+    const samples = [...earlier, ...own]
+    const fromMs = samples[0]?.[0] ?? nowMs
     return {
       times: samples.map(([atMs]) => atMs),
       units: samples.map(([, units]) => units),
       connections: samples.map(([, , connections]) => connections),
       leaders: await leaderChanges(admin, readings, fromMs),
+      load,
     }
   }
 }

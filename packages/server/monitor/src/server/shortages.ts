@@ -1,6 +1,7 @@
 import { isShortage } from '@tranca/license-key'
+import { hasUnits } from '@tranca/license-key/internal'
 import { type Ask, type Explained, type ExplainRequest, explainAgain, requestOf } from './explain-again.ts'
-import { hasUnits, naturesOf, type Supply, supplyOf, wantedKey, wantedName, whoOf } from './supply.ts'
+import { naturesOf, type Supply, supplyOf, wantedKey, wantedName, whoOf } from './supply.ts'
 import type { Denial, KeyNames, Product } from './views.ts'
 
 /** People who cannot work for one cause: in one module, or in all those that lack the same products. */

@@ -1,3 +1,4 @@
+import { hasUnits } from '@tranca/license-key/internal'
 import type { Explained } from './explain-again.ts'
 import type { Denial, KeyNames, Product } from './views.ts'
 
@@ -17,9 +18,6 @@ const closed: ReadonlySet<string> = new Set([
   'invalid',
   'metricExceeded',
 ])
-
-export const hasUnits = (nature: Product['nature'] | undefined): boolean =>
-  nature !== undefined && nature !== 'enabling' && nature !== 'onDemand'
 
 export const naturesOf = (products: readonly Product[]): ReadonlyMap<number, Product['nature']> =>
   new Map(products.map(({ product, nature }) => [product, nature]))

@@ -59,8 +59,8 @@ export const en: Texts = {
     rooms: 'Rooms',
     machines: 'Machines',
     ifLost: { place: 'If this room fails:', member: 'If this machine fails:' },
-    continues: 'continues',
-    stops: 'stops',
+    continues: 'the cluster continues',
+    stops: 'the cluster stops',
     why: {
       noMajority: 'too few votes remain',
       lineCut: 'the others do not reach each other',
@@ -192,7 +192,8 @@ export const en: Texts = {
     why: 'Why was this user refused?',
     used: 'Units in use',
     outside: 'Without a license now',
-    outsideNote: `refused in the last 15${nb}min`,
+    outsideNote: `tried in the last 15${nb}min, and would still be refused`,
+    noneOutside: 'nobody is still kept out',
     fullest: 'Fullest product',
     of: (total) => `of ${total}`,
     refused: 'People refused today',
@@ -214,7 +215,7 @@ export const en: Texts = {
     curveFoot: 'Peak of each hour.',
     curves: { recent: 'now', day: '24 hours' },
     recentLabel: 'Units in use and connections in the last ten minutes',
-    recentFoot: 'The last ten minutes, while somebody looks.',
+    recentFoot: 'The last ten minutes.',
     leaderMark: (at, name, silent) =>
       `Dashed line, ${at}: ${name} began to lead${silent === '' ? '' : `; ${silent} without a leader`}.`,
     noCurve: 'No use has been recorded yet',
@@ -433,6 +434,19 @@ export const en: Texts = {
     role: 'Role',
     roles: { leader: 'leader', follower: 'follower', learner: 'learner', witness: 'witness' },
     preferred: 'preferred',
+    load: {
+      requestsPerS: {
+        title: 'Requests per second',
+        line: 'Requests',
+        foot: 'The last ten minutes. Requests that only read are not counted.',
+      },
+      delayMs: {
+        title: 'Delay of requests, in ms',
+        line: 'Mean',
+        foot: 'From arrival at the leader to the answer, without the wait for a lock or license.',
+      },
+      none: 'The members have no measurement yet',
+    },
     lastResort: 'as a last resort',
     allButWitness: 'a witness is not counted',
     state: 'State',
@@ -903,6 +917,12 @@ export const en: Texts = {
     alarms: 'Alarms by e-mail and webhook',
     alarmsHint:
       'The cluster tells you once when something lasts longer than two minutes, and once when it is over. The addresses are at each member.',
+    alarmReceivers: 'Sent to',
+    alarmSenders: 'Sent by',
+    alarmChanges: [
+      ['To change who gets them, edit', '/etc/tranca/alarm.yml'],
+      ['Send a test:', 'tranca alarm --test'],
+    ],
     alarmSteps: [
       ['Write the targets into', '/etc/tranca/alarm.yml'],
       ['Send a test:', 'tranca alarm --test'],

@@ -59,8 +59,8 @@ export const ptBr = {
     rooms: 'Salas',
     machines: 'Máquinas',
     ifLost: { place: 'Se esta sala falhar:', member: 'Se esta máquina falhar:' },
-    continues: 'continua',
-    stops: 'para',
+    continues: 'o cluster continua',
+    stops: 'o cluster para',
     why: {
       noMajority: 'faltam votos',
       lineCut: 'os outros não se alcançam',
@@ -200,7 +200,8 @@ export const ptBr = {
     why: 'Por que este usuário foi recusado?',
     used: 'Unidades em uso',
     outside: 'Sem licença agora',
-    outsideNote: `recusados nos últimos 15${nb}min`,
+    outsideNote: `tentaram nos últimos 15${nb}min e ainda seriam recusados`,
+    noneOutside: 'ninguém continua de fora',
     fullest: 'Produto mais cheio',
     of: (total: string) => `de ${total}`,
     refused: 'Pessoas recusadas hoje',
@@ -222,7 +223,7 @@ export const ptBr = {
     curveFoot: 'Pico de cada hora.',
     curves: { recent: 'agora', day: '24 horas' },
     recentLabel: 'Unidades em uso e conexões nos últimos dez minutos',
-    recentFoot: 'Os últimos dez minutos, enquanto alguém olha.',
+    recentFoot: 'Os últimos dez minutos.',
     leaderMark: (at: string, name: string, silent: string) =>
       `Traço vertical, ${at}: ${name} assumiu${silent === '' ? '' : `; ${silent} sem líder`}.`,
     noCurve: 'Ainda não há uso registrado',
@@ -453,6 +454,19 @@ export const ptBr = {
     role: 'Papel',
     roles: { leader: 'líder', follower: 'seguidor', learner: 'aprendiz', witness: 'testemunha' },
     preferred: 'preferido',
+    load: {
+      requestsPerS: {
+        title: 'Pedidos por segundo',
+        line: 'Pedidos',
+        foot: 'Os últimos dez minutos. Pedidos só de leitura não entram na conta.',
+      },
+      delayMs: {
+        title: 'Tempo de resposta, em ms',
+        line: 'Média',
+        foot: 'Da chegada ao líder até a resposta, sem a espera por uma trava ou licença.',
+      },
+      none: 'Os membros ainda não têm medições',
+    },
     lastResort: 'em último caso',
     allButWitness: 'a testemunha não entra na conta',
     state: 'Estado',
@@ -934,6 +948,12 @@ export const ptBr = {
     alarms: 'Avisos por e-mail e webhook',
     alarmsHint:
       'O cluster avisa uma vez quando algo dura mais de dois minutos, e outra quando passa. Os endereços ficam em cada membro.',
+    alarmReceivers: 'Quem recebe',
+    alarmSenders: 'Quem envia',
+    alarmChanges: [
+      ['Para mudar quem recebe, edite', '/etc/tranca/alarm.yml'],
+      ['Mande um aviso de teste:', 'tranca alarm --test'],
+    ],
     alarmSteps: [
       ['Escreva os destinos em', '/etc/tranca/alarm.yml'],
       ['Mande um aviso de teste:', 'tranca alarm --test'],

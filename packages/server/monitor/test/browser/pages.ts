@@ -808,7 +808,7 @@ await t.test('the leader is killed while somebody looks: the page says so, and g
   const page = await signIn(t, 'admin')
   await go(page, 'cluster')
   const outlooks = (text: string) => page.locator('.places .badge', { hasText: text })
-  await outlooks('continua').nth(2).waitFor()
+  await outlooks('o cluster continua').nth(2).waitFor()
   const before = await scene.cluster.leader()
   const follower = scene.cluster.members.find(({ name }) => name !== before.name)!.name
   const rowOf = (name: string) => page.locator('tbody tr', { hasText: name })
@@ -826,7 +826,11 @@ await t.test('the leader is killed while somebody looks: the page says so, and g
   await page.locator('tbody tr', { hasText: before.name }).getByText('não responde').waitFor()
   const after = await scene.cluster.leader()
   await page.locator('.facts b', { hasText: after.name }).waitFor()
-  await outlooks('para').nth(1).waitFor()
+  await outlooks('o cluster para').nth(1).waitFor()
+  await page
+    .getByRole('img', { name: /^Pedidos por segundo/ })
+    .locator('canvas')
+    .waitFor()
   await rowOf(after.name).getByRole('button', { name: 'Drenar' }).click()
   await dialog.getByText(`Não pare ${after.name}`).waitFor()
   t.equal(await drain.isDisabled(), true)

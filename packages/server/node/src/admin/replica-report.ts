@@ -12,6 +12,8 @@ import { say } from '../texts/reports.ts'
  * `health`.
  */
 export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' | 'committed'> {
+  /** The number of client commands that this member has applied since its start. */
+  appliedCommands = 0
   readonly #context: NodeContext
   readonly #entries
   readonly #commands
@@ -84,6 +86,7 @@ export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' 
   entriesApplied(entries: number, commands: number): void {
     this.#entries.inc(entries)
     this.#commands.inc(commands)
+    this.appliedCommands += commands
   }
 
   committed(latencyMs: number): void {

@@ -1,4 +1,6 @@
+import type { Ledger } from '@tranca/ledger'
 import type { Stop } from '@tranca/ledger/internal'
+import type { FindingRound } from '../environment/evaluator.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership } from '../replica/replica.ts'
@@ -15,6 +17,8 @@ export class ServiceReport implements Part {
   readonly #context: NodeContext
   readonly #sites: SiteReport
   #leaderLostMs: number | undefined
+  /** True if the last evaluation of the health rules has found that everybody is refused a license. */
+  #refusesEverybody = false
 
   constructor(context: NodeContext) {
     this.#context = context
@@ -32,9 +36,10 @@ export class ServiceReport implements Part {
         const isLeaderless = (this.#leaderlessMs() ?? 0) >= ELECTION_MS_MAX
         const stops = isLeaderless ? stopsOfAll('noLeader') : this.#stops()
         if (stops === undefined) return []
+        const all = this.#refusesEverybody ? [...stops, { service: 'licenses', isTotal: false }] : stops
         return services.map((service) => [
           { service },
-          METRIC_VALUES[stateOf(stops.filter((stop) => stop.service === service))],
+          METRIC_VALUES[stateOf(all.filter((stop) => stop.service === service))],
         ])
       },
     )
@@ -43,6 +48,11 @@ export class ServiceReport implements Part {
   leadershipChanged({ leader }: Leadership): void {
     if (leader === 0) this.#leaderLostMs ??= this.#context.environment.clock.nowMs()
     else this.#leaderLostMs = undefined
+    this.#refusesEverybody = false
+  }
+
+  evaluated({ findings }: FindingRound): void {
+    this.#refusesEverybody = findings.some(({ code }) => code === 'everybodyRefused')
   }
 
   status(): object {
@@ -54,10 +64,12 @@ export class ServiceReport implements Part {
     const stops = this.#stops()?.map(withoutNames)
     if (stops === undefined) return {}
     const { lateLeases, siteDuplicates } = this.#sites
+    const refused = this.#refusedUsers()
     return {
       service: {
         hasKey: this.#context.ledger().hasKey,
         stops,
+        ...(refused && { refusedUsers: refused.figures }),
         ...(lateLeases > 0 && { lateLeases }),
         ...(siteDuplicates > 0 && { siteDuplicates }),
       },
@@ -66,7 +78,14 @@ export class ServiceReport implements Part {
 
   examine(): object {
     const stops = this.#stops()
-    return stops === undefined ? {} : { stops }
+    if (stops === undefined) return {}
+    const refused = this.#refusedUsers()
+    return { stops, ...(refused && { refusedPrograms: refused.programs }) }
+  }
+
+  #refusedUsers(): ReturnType<Ledger['refusedUsers']> {
+    const { environment, ledger } = this.#context
+    return ledger().refusedUsers(environment.clock.wallMs())
   }
 
   #leaderlessMs(): number | undefined {

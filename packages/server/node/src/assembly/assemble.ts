@@ -5,6 +5,7 @@ import { GapsToDeclare } from '../admin/gaps-to-declare.ts'
 import { LedgerMemory } from '../admin/ledger-memory.ts'
 import { Machine } from '../admin/machine.ts'
 import { NumbersInDoubt } from '../admin/numbers-in-doubt.ts'
+import { RecentLoad } from '../admin/recent-load.ts'
 import { ServiceProbe } from '../admin/service-probe.ts'
 import { ServiceReport } from '../admin/service-report.ts'
 import { StuckLocks } from '../admin/stuck-locks.ts'
@@ -106,6 +107,7 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
     new MetricConflicts(context),
     new GapsToDeclare(context),
     new ServiceReport(context),
+    new RecentLoad(context, () => replicaReport.appliedCommands),
     new StuckLocks(context, () => clocks.dateMs(context.replica()!.confState.voters)),
     heapReports,
     memoryGuard,

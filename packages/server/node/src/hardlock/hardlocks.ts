@@ -321,6 +321,14 @@ export class Hardlocks implements Part {
     const nowMs = this.#context.environment.clock.nowMs()
     return {
       ready: this.#isReady(book),
+      enrolled: this.#context.members
+        .all()
+        .map(({ id }) => id)
+        .filter((id) =>
+          [...book.enrolled].some(
+            ([serial, member]) => member === id && typeof consentTo(book, serial) !== 'string',
+          ),
+        ),
       devices: this.#own.all.map((own) => {
         const { serial, model, sinceMs, isCloneOutdated } = own.device
         const isCopy = this.#rivals(book, this.#context.config.id, serial).length > 0

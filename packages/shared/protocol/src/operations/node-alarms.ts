@@ -22,6 +22,8 @@ export const alarmJobFields = {
   failures: documented(list(failure, { max: 32 }), 'The targets whose last delivery has failed.'),
 }
 
+export const alarmReceivers = documented(list(word, { max: 32 }), 'Names the targets, without their secrets.')
+
 export const alarmAgeMs = documented(count, 'Time since this node heard from that job.')
 
 const memory = documented(
@@ -41,7 +43,10 @@ export const nodeAlarms = operation({
   scope: 'cluster',
   doc: 'Leaves the report of one `tranca alarm` at this node, and returns the last report of each member.',
   fields: {
-    report: optional(map({ ...alarmJobFields, memory }), 'Absent: only read.'),
+    report: optional(
+      map({ ...alarmJobFields, memory, receivers: optional(alarmReceivers) }),
+      'Absent: only read.',
+    ),
     wantsTurn: byDefault(boolean, false, 'The job wants to send. A report without this ends its turn.'),
   },
   result: {

@@ -2,12 +2,12 @@ import { operation } from '../operation.ts'
 import { map } from '../schema/containers.ts'
 import { dictionary } from '../schema/free.ts'
 import { clusterOnly, owned } from '../schema/ownership.ts'
-import { boolean, count, word } from '../schema/scalars.ts'
+import { boolean, count, float, word } from '../schema/scalars.ts'
 import { byDefault, documented, optional } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
 import { capacity } from './capacity-shapes.ts'
 import { delivery } from './history-shapes.ts'
-import { alarmAgeMs, alarmJobFields } from './node-alarms.ts'
+import { alarmAgeMs, alarmJobFields, alarmReceivers } from './node-alarms.ts'
 import { databaseView } from './sequence-databases.ts'
 import { namedStop } from './service-shapes.ts'
 import { many, memberId, wallMs } from './shapes.ts'
@@ -75,6 +75,14 @@ const metricConflict = map({
   other: metricReport,
 })
 
+const loadSample = map({
+  atMs: documented(wallMs, 'A multiple of 10 s.'),
+  units: documented(count, 'License units that production uses.'),
+  connections: documented(count, 'License grants.'),
+  commandsPerS: documented(float, 'Commands of clients per second, since the sample before.'),
+  delayMs: optional(float, 'Their mean time at this node; absent: it did not lead, or there were none.'),
+})
+
 const examination = map({
   wallMs: documented(wallMs, 'Wall clock of this machine.'),
   runtime: documented(word, 'Version of Node.js.'),
@@ -106,7 +114,13 @@ const examination = map({
   foreignFiles: byDefault(many(word), [], 'Files of its data that belong to another user.'),
   alarms: optional(
     map({
-      jobs: many(map({ ...alarmJobFields, ageMs: alarmAgeMs })),
+      jobs: many(
+        map({
+          ...alarmJobFields,
+          ageMs: alarmAgeMs,
+          receivers: optional(clusterOnly(alarmReceivers)),
+        }),
+      ),
       isConfigured: optional(boolean, 'This machine has `alarm.yml`; absent: not installed by the package.'),
     }),
     'The alarm jobs that have reported to this node.',
@@ -205,6 +219,14 @@ const examination = map({
   stops: optional(
     many(namedStop),
     'At the leader: the stops of `status`, with up to ten names of each kind that the caller may see.',
+  ),
+  refusedPrograms: optional(
+    clusterOnly(many(word)),
+    'At the leader: up to ten programs of `service.refusedUsers` in `status`.',
+  ),
+  load: optional(
+    clusterOnly(many(loadSample)),
+    'The last ten minutes in which it knew a leader, the oldest first.',
   ),
   capacity: optional(capacity, 'The memory that the data takes. It may be a few seconds old.'),
   platform: optional(word, 'Its operating system, as Node.js names it: `linux`, `win32`.'),

@@ -16,6 +16,20 @@ const stopFields = {
   of: optional(count, 'How many counters there are.'),
 }
 
+const refusedUsers = map({
+  causes: many(
+    map({
+      cause: word,
+      users: count,
+      sinceMs: documented(count, 'Wall clock of the first of these refusals.'),
+      programs: documented(count, 'How many programs asked for these users.'),
+      otherHolders: documented(count, 'Those of `holders` who use none of these programs.'),
+      otherGrantAgeMs: optional(count, 'Time since the last grant, if it went to none of these programs.'),
+    }),
+  ),
+  holders: documented(count, 'Users who hold a license and were not refused. The count ends at 256.'),
+})
+
 /**
  * The leader's report on which services (numbers, locks, licenses) are stopped, and why. It names no sequence, product
  * or client, because `/readyz` shows it without authentication.
@@ -24,6 +38,10 @@ export const serviceReport = optional(
   map({
     hasKey: documented(boolean, 'A license key is installed.'),
     stops: many(map(stopFields)),
+    refusedUsers: optional(
+      refusedUsers,
+      'Users of production who were refused a license since the last grant, and would be refused again. A full product does not count.',
+    ),
     siteDuplicates: optional(
       count,
       'Counters whose numbers two places have issued, or are about to: see `site.check`.',

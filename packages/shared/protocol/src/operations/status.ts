@@ -71,6 +71,7 @@ const hardlock = map({
     ),
     'Hardlocks that members have shown recently, including this member.',
   ),
+  enrolled: optional(many(memberId), 'Members that were the last to prove a hardlock that is still valid.'),
 })
 
 const tpm = map({

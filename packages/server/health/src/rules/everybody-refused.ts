@@ -1,0 +1,59 @@
+import type { NodeHealth } from '@tranca/client'
+import { examinationsOf, type Facts } from '../facts.ts'
+import { type Finding, outage } from '../finding.ts'
+
+type Refusals = NonNullable<NonNullable<NodeHealth['service']>['refusedUsers']>['causes'][number]
+
+export interface EverybodyRefused {
+  readonly users: number
+  /** The cause for which most of the users are refused. */
+  readonly cause: string
+  readonly sinceMs: number
+}
+
+/** The smallest number of refused users that counts as everybody. One or two may be refused for personal reasons. */
+const USERS_MIN = 3
+/** The time after a grant for which its program counts as working, even if it has returned the license. */
+const WORKING_MS = 60_000
+/**
+ * The causes of refusals that an administrator's rule or decision produces. Such refusals are intended as long as any
+ * user holds a license.
+ */
+const BY_RULE = ['excluded', 'overMax', 'reservedForOthers', 'notAssigned', 'coolDown']
+
+/**
+ * Decides from the leader's report whether everybody who asks for a license is refused. Returns undefined if not, or if
+ * the leader already reports a stop for these refusals, as it does for an expired key.
+ */
+export function everybodyRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
+  if (service?.refusedUsers === undefined) return undefined
+  const { causes, holders } = service.refusedUsers
+  const stops = service.stops.filter((stop) => stop.service === 'licenses')
+  if (stops.some(({ isTotal }) => isTotal)) return undefined
+  const counted = causes
+    .filter(({ cause }) => holders === 0 || !BY_RULE.includes(cause))
+    .filter(({ cause }) => !stops.some((stop) => stop.cause === cause))
+    .filter((one) => !isFromTestProgram(one))
+    .toSorted((one, other) => other.users - one.users)
+  const users = counted.reduce((sum, one) => sum + one.users, 0)
+  if (users < USERS_MIN || users <= holders) return undefined
+  return { users, cause: counted[0]!.cause, sinceMs: Math.min(...counted.map(({ sinceMs }) => sinceMs)) }
+}
+
+/**
+ * Returns true if the refusals with one cause come from a single program, while another program works. The refused
+ * program is then taken for a faulty test program, however many users it makes up.
+ */
+function isFromTestProgram({ otherGrantAgeMs = WORKING_MS, otherHolders, programs }: Refusals): boolean {
+  return programs === 1 && (otherHolders > 0 || otherGrantAgeMs < WORKING_MS)
+}
+
+/** Returns the names of the programs whose users the leader refuses a license, as far as the caller may see them. */
+export function refusedProgramsIn(facts: Facts): readonly string[] {
+  return examinationsOf(facts).find(({ name }) => name === facts.best.name)?.refusedPrograms ?? []
+}
+
+export function checkEverybodyRefused({ best }: Facts): Finding[] {
+  const found = everybodyRefused(best.service)
+  return found ? [outage('everybodyRefused', { count: found.users, cause: found.cause })] : []
+}

@@ -1,0 +1,38 @@
+import type { MemberFacts } from '@tranca/health'
+
+/** The members' samples of the last minutes, the oldest first. A value is null where no member has a sample. */
+export interface Load {
+  readonly times: readonly number[]
+  readonly units: readonly (number | null)[]
+  readonly connections: readonly (number | null)[]
+  readonly requestsPerS: readonly (number | null)[]
+  readonly delayMs: readonly (number | null)[]
+}
+
+/** The time between two samples of a member. */
+const stepMs = 10_000
+
+/** Merges the samples that the members have taken between `fromMs` and `toMs` into one series. */
+export function loadOf(members: MemberFacts, fromMs: number, toMs: number): Load {
+  // For each moment, the last sample in this list is used. That is the leader's, which alone has a delay, or else that of
+  // the member with the most samples: a member that has just started counts the commands that it catches up on.
+  const samples = [...members.values()]
+    .map(({ examination }) => examination?.load ?? [])
+    .toSorted((one, other) => one.length - other.length)
+    .flat()
+    .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
+    .toSorted((one, other) => Number(one.delayMs !== undefined) - Number(other.delayMs !== undefined))
+  const byTime = new Map(samples.map((one) => [one.atMs, one]))
+  const times: number[] = []
+  const lastMs = Math.max(...byTime.keys())
+  for (let atMs = Math.min(...byTime.keys()); atMs <= lastMs; atMs += stepMs) times.push(atMs)
+  const valuesOf = (field: keyof (typeof samples)[number]) =>
+    times.map((atMs) => byTime.get(atMs)?.[field] ?? null)
+  return {
+    times,
+    units: valuesOf('units'),
+    connections: valuesOf('connections'),
+    requestsPerS: valuesOf('commandsPerS'),
+    delayMs: valuesOf('delayMs'),
+  }
+}

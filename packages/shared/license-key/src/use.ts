@@ -1,0 +1,24 @@
+interface ProductInUse {
+  readonly nature: string
+  readonly installation: string
+  readonly used: number
+  readonly inUse: number
+  readonly waived: number
+  readonly query: number
+}
+
+/** Returns true if products of this nature have units. An enabled feature has none, and a metric counts something else. */
+export function hasUnits(nature: string | undefined): boolean {
+  return nature !== undefined && nature !== 'enabling' && nature !== 'onDemand'
+}
+
+/** Adds up the units that production uses, and the connections (grants) of all installations. */
+export function totalUseOf(products: readonly ProductInUse[]): { units: number; connections: number } {
+  const counted = products.filter(
+    ({ nature, installation }) => installation === 'production' && hasUnits(nature),
+  )
+  return {
+    units: counted.reduce((sum, { used }) => sum + used, 0),
+    connections: products.reduce((sum, { inUse, waived, query }) => sum + inUse + waived + query, 0),
+  }
+}
