@@ -1655,6 +1655,7 @@ OPERATIONS = {
                             ),
                         ),
                     ),
+                    ("undistributed", ListOf(Row("product", "name", "units"))),
                 ),
             ),
         ),
@@ -1949,6 +1950,7 @@ OPERATIONS = {
                     ),
                 ),
             ),
+            ("undistributed", ListOf(Row("product", "name", "units"))),
         ),
     ),
     "license.rulesGet": Operation(
@@ -2737,6 +2739,7 @@ OPERATIONS = {
                             ),
                         ),
                     ),
+                    ("undistributed", ListOf(Row("product", "name", "units"))),
                 ),
             ),
             "signature",

@@ -35,7 +35,7 @@ export async function openService(
     store,
     signer,
     now: () => Date.now(),
-    settings: { url, vendor, phone, language },
+    settings: { url, vendor, phone, language, lacksMail: config.mail === undefined },
     hooks,
     log,
     close: async () => {
@@ -48,6 +48,7 @@ export async function openService(
 /** Starts the vendor's service: pages, protocol, and what it does by itself. */
 export async function startPortal(config: Config, log: Logger): Promise<PortalServer> {
   const post = config.mail && postOf(config.mail)
+  if (post === undefined) log.warn('no e-mail is sent: the configuration has no `mail`')
   const credentials = config.tls && certificateFiles(config.tls, (line) => log.warn(line))
   const service = await openService(config, log, false)
   const findUnknownKeys = findUnknownKeysOnce(service)

@@ -23,6 +23,8 @@ export interface Settings {
   readonly phone: string
   /** Of letters to people whose language is not known. */
   readonly language: Language
+  /** True if no mail server is set up, so e-mails stay in the queue. */
+  readonly lacksMail?: boolean
 }
 
 /** A program of the vendor that wants to know what happens. */

@@ -32,6 +32,8 @@ for (const { commit: release } of releasesWith('portal')) {
         rows.map((row) => JSON.stringify(columns.map((column) => Reflect.get(row, column)))).sort()
       t.strictSame(texts(found), texts(released), name)
     }
+    const following = store.db.selectFrom('installations').select('id').where('hasWholeContract', '=', true)
+    t.strictSame(await following.execute(), [], 'no installation begins to follow its contract')
     const { isWhole, lines } = await checkAudit(store.db)
     t.strictSame({ isWhole, lines }, { isWhole: true, lines: tables.audit.length })
   })

@@ -112,3 +112,34 @@ t.test('old things go, and backups are kept in number', async (t) => {
   t.same(await service.store.db.selectFrom('mails').selectAll().where('state', '!=', 'waiting').execute(), [])
   t.ok((await service.store.db.selectFrom('audit').select('seq').execute()).length > 0, 'the audit stays')
 })
+
+t.test('the desk sees the link of an invitation only if no mail brings it', async (t) => {
+  const clerk = await hands.person('ivo@vendor.example', { desk: 'clerk' })
+  const supervisor = await hands.person('sara@vendor.example', { desk: 'supervisor' })
+  const email = 'nova@acme.example'
+  const invite = (to: string) =>
+    clerk.do('setFirstAdministrator', { customer: 'acme', email: to, name: 'Nova', proof: 'called back' })
+  await invite(email)
+  await t.rejects(clerk.do('passOnLink', { email }), { code: 'unknown' }, 'a mail server will send it')
+  await service.store.db
+    .updateTable('mails')
+    .set({ state: 'failed' })
+    .where('recipient', '=', email)
+    .execute()
+  t.match((await clerk.do('passOnLink', { email })).link, /password\?token=/, 'all tries have failed')
+
+  Object.assign(service.settings, { lacksMail: true })
+  t.teardown(() => void Object.assign(service.settings, { lacksMail: false }))
+  t.equal((await clerk.ask('me', {})).lacksMail, true)
+  await invite(email)
+  const token = new URL((await clerk.do('passOnLink', { email })).link).searchParams.get('token')!
+  const lists = [await clerk.fetch('list/mails'), await clerk.fetch('list/audit'), hands.log]
+  t.notOk(JSON.stringify(lists).includes(token), 'no list and no log has the link')
+  t.match(JSON.stringify(lists[1]), '"action":"passOnLink"')
+  t.strictSame(await clerk.do('setPassword', { token, password: 'outra senha comprida' }), { email })
+  await t.rejects(clerk.do('passOnLink', { email }), { code: 'linkEnded' })
+
+  await invite('sara@vendor.example')
+  await t.rejects(clerk.do('passOnLink', { email: 'sara@vendor.example' }), { code: 'denied' })
+  t.ok((await supervisor.do('passOnLink', { email: 'sara@vendor.example' })).link)
+})

@@ -12,7 +12,7 @@ import { extraUnitsOf } from '@tranca/license-key/internal'
 import { addDevice, type Register } from '@tranca/vendor'
 import { type Signer, Signing } from '@tranca/vendor/signing'
 import t from 'tap'
-import type { InstallationType } from '../src/api/index.ts'
+import type { ImportedContract, InstallationType, NewInstallation } from '../src/api/index.ts'
 import { casesOf } from '../src/desk/cases.ts'
 import { compose, type Template } from '../src/mail/texts.ts'
 import { warnOfEnds } from '../src/rounds/warnings.ts'
@@ -211,6 +211,76 @@ await t.test(
     )
   },
 )
+
+await t.test('the whole contract follows each change, until somebody distributes by hand', async (t) => {
+  const acme = await Customer.open('whole', desk)
+  const wish = { contract: acme.contract, alias: 'Matriz', type: 'shared', takesFreeUnits: true } as const
+  const activated = async ({ id, code }: NewInstallation) => {
+    const cluster = Object.assign(new TestCluster(hands, 'Matriz', id), { namesKeys: true })
+    await cluster.activate(code)
+    return cluster
+  }
+  const change = async (contract: ImportedContract, preview = false) =>
+    (await desk.do('importContracts', { contracts: [contract], preview })).changes[0]!
+  const head = await activated(await acme.admin.do('createInstallation', wish))
+  const { shares, undistributed } = await change(acme.terms(25), true)
+  t.strictSame([shares?.map(({ from, to }) => [from, to]), undistributed], [[[20, 25]], undefined])
+  t.equal(await renewed(head), 20, 'a preview changes nothing')
+  await change(acme.terms(25))
+  t.equal(await renewed(head), 25)
+  t.strictSame((await change(acme.terms(10))).over, [])
+  t.equal(await renewed(head), 10)
+
+  const second = await acme.admin.do('createInstallation', { ...wish, alias: 'Filial' })
+  t.equal(second.units, 0)
+  const products = [
+    { id: 10, quantity: 12 },
+    { id: 20, quantity: 3 },
+  ]
+  await change({ ...acme.terms(12), validUntil: '2028-11-30', products })
+  t.strictSame([await renewed(head), head.units(20)], [12, 3], 'a renewal with a new product')
+  t.strictSame((await change(acme.terms(12))).over, [], 'the product leaves again')
+
+  const moved = await activated(await acme.admin.do('moveInstallation', { installation: head.installation }))
+  await change(acme.terms(30))
+  t.equal(await renewed(moved), 30, 'the choice moves with the installation')
+  t.equal((await letters('undistributed', acme)).length, 0)
+
+  await acme.distribute([moved, 28])
+  await change(acme.terms(35))
+  t.equal(await renewed(moved), 28)
+})
+
+await t.test('units that are not distributed are named in the preview, a mail and the answer', async (t) => {
+  const acme = await Customer.open('byhand', desk)
+  const head = await acme.activate('Matriz', 20)
+  const earlier = (await letters('undistributed', acme)).length
+  const five = [{ product: 10, name: 'Full user', units: 5 }]
+  const preview = await desk.do('importContracts', { contracts: [acme.terms(25)], preview: true })
+  t.strictSame(preview.changes[0]!.undistributed, five)
+  await desk.do('importContracts', { contracts: [acme.terms(25)] })
+  await desk.do('importContracts', { contracts: [{ ...acme.terms(25), validUntil: '2028-11-30' }] })
+  const written = (await letters('undistributed', acme)).slice(earlier)
+  t.strictSame(
+    written.map((text) => text.includes('\n  Full user: 5\n')),
+    [true],
+    'one mail, and none for the renewal',
+  )
+  t.equal(await renewed(head), 20, 'an older cluster accepts the answer')
+  head.readsUndistributed = true
+  t.strictSame((await head.refresh()).undistributed, five)
+
+  const branch = await acme.activate('Filial', 0)
+  const choose = async ({ installation: wholeContractTo }: TestCluster) => {
+    const { version } = await acme.admin.ask('licenses', {})
+    return acme.admin.do('distribute', { contract: acme.contract, version, cells: [], wholeContractTo })
+  }
+  const offered = { installation: head.installation, alias: 'Matriz' }
+  t.strictSame((await acme.admin.ask('licenses', {})).wholeContractFor, [offered])
+  await t.rejects(choose(branch), { code: 'invalid', field: 'wholeContractTo' })
+  t.strictSame((await choose(head)).wholeContract, offered)
+  t.strictSame([(await head.refresh()).undistributed, head.units(10)], [undefined, 25])
+})
 
 await t.test('an original and its copy have different marks, and each its last attempt', async (t) => {
   const acme = await Customer.open('cloned', desk)

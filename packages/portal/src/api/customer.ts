@@ -179,6 +179,13 @@ export interface ShareChange {
   readonly to: number
 }
 
+/** Units of one product of a contract that no installation has. */
+export interface Undistributed {
+  readonly product: number
+  readonly name: string
+  readonly units: number
+}
+
 export interface ContractChoice {
   readonly contract: string
   readonly company: string
@@ -198,6 +205,10 @@ export interface Licenses {
   /** Installations that were given up, and whose clusters still have units. */
   readonly gone: readonly (HeldUnits & { readonly installation: string; readonly alias: string })[]
   readonly mayDistribute: boolean
+  /** The installation whose share follows every change of the contract. Absent: none. */
+  readonly wholeContract?: { readonly installation: string; readonly alias: string }
+  /** The installations that `distribute` accepts as `wholeContractTo`. Absent: none. */
+  readonly wholeContractFor?: readonly { readonly installation: string; readonly alias: string }[]
   /** Units for a time that has not ended. They are not in the rows. Absent: none. */
   readonly extraUnits?: readonly {
     readonly product: number
@@ -431,6 +442,8 @@ export interface CustomerActions {
       readonly contract: string
       readonly version: number
       readonly preview?: boolean
+      /** The installation that gets the whole contract, also after it changes, until somebody changes a cell. */
+      readonly wholeContractTo?: string
       readonly cells: readonly {
         readonly installation: string
         readonly use: 'production' | 'development'
@@ -445,7 +458,7 @@ export interface CustomerActions {
       readonly contract: string
       readonly alias: string
       readonly type: InstallationType
-      /** It gets all units that are not distributed yet. */
+      /** It gets all units that are not distributed yet. If that is the whole contract, its share follows the contract. */
       readonly takesFreeUnits?: boolean
     }
     readonly answer: NewInstallation

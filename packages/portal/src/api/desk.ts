@@ -12,6 +12,7 @@ import type {
   Licenses,
   PortalPerson,
   ShareChange,
+  Undistributed,
 } from './customer.ts'
 import type { DeskRole } from './person.ts'
 
@@ -118,6 +119,8 @@ export interface MailRow {
   readonly state: 'waiting' | 'sent' | 'failed'
   readonly tries: number
   readonly error?: string
+  /** True if `passOnLink` may show its link; absent: it has none, or the mail server takes care of it. */
+  readonly canPassOn?: boolean
   readonly atMs: number
 }
 
@@ -166,6 +169,8 @@ export interface ContractChange {
   readonly over: readonly number[]
   /** The installations that would get other units; absent: none. */
   readonly shares?: readonly ShareChange[]
+  /** The units that no installation would have; absent: none, or the contract stays the same. */
+  readonly undistributed?: readonly Undistributed[]
 }
 
 /** The contract as an ERP exports it: see docs/vendor-service.md. */
@@ -271,7 +276,13 @@ export interface DeskReads {
   readonly desk: {
     readonly question: Nothing
     readonly answer: {
-      readonly people: readonly { readonly email: string; readonly name: string; readonly role: DeskRole }[]
+      readonly people: readonly {
+        readonly email: string
+        readonly name: string
+        readonly role: DeskRole
+        /** True until the person has chosen a password. */
+        readonly isInvited?: boolean
+      }[]
     }
   }
   /** Whether no line of the audit was changed or taken out. */
@@ -451,6 +462,14 @@ export interface DeskActions {
     readonly answer: HardlockRow
   }
   readonly retryMail: { readonly question: { readonly id: number }; readonly answer: undefined }
+  /**
+   * The link to choose a password, from the newest e-mail to this address that cannot be sent: no mail server is set up, or all
+   * tries have failed. The audit has who saw it. Only a supervisor gets the link of a person of the desk.
+   */
+  readonly passOnLink: {
+    readonly question: { readonly email: string; readonly mail?: number }
+    readonly answer: { readonly link: string; readonly untilMs: number }
+  }
   /** For somebody who has lost the telephone: all sign-ins end, and the next one sets up a new second factor. */
   readonly resetSecondFactor: {
     readonly question: { readonly email: string; readonly proof: string }

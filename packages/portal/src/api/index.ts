@@ -74,6 +74,7 @@ export type RefusalType =
   | 'wrongState'
   /** 409: the contract is of the old kind: its units cannot be distributed. */
   | 'legacyContract'
+  | 'linkEnded'
   /** 409: about devices: see docs/hardlock.md. */
   | 'noHardlock'
   | 'termMissing'

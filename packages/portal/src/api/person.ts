@@ -57,6 +57,8 @@ export interface Me {
   readonly eulaPending: boolean
   /** Of this customer, the earliest first; absent: none. */
   readonly contractEnds?: readonly ContractEnd[]
+  /** True if the service has no mail server, and sends no e-mail; absent: it has one. */
+  readonly lacksMail?: boolean
 }
 
 export interface PersonReads {
@@ -87,7 +89,7 @@ export interface PersonActions {
     readonly question: Record<never, string>
     readonly answer: { readonly token: string }
   }
-  /** Always succeeds, whether the address is known or not: a letter with a link is sent. */
+  /** Always succeeds, whether the address is known or not: an e-mail with a link is queued. */
   readonly forgotPassword: { readonly question: { readonly email: string }; readonly answer: undefined }
   /** With the token of the link `/portal/password?token=...`, from an invitation or after `forgotPassword`. */
   readonly setPassword: {

@@ -1,21 +1,25 @@
 import { sharesOf, totalOf } from '@tranca/vendor/shares'
 import type { InstallationType, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
-import { refusal, unknown } from '../refusals.ts'
+import { invalid, refusal, unknown } from '../refusals.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
 import { mustBeAsSeen } from '../versions.ts'
-import { usesOf } from './grid.ts'
-import { type ContractRow, type StoredContract, sharedContract } from './shares.ts'
+import { type ContractRow, type StoredContract, sharedContract, undistributedOf, usesOf } from './shares.ts'
+import { endWholeContract, giveWholeContract, wholeCandidatesOf, wholeHolderOf } from './whole-contract.ts'
 
 type Cells = Question<'distribute'>['cells']
 
-/** Changes cells of the grid. The contract must be locked. @returns the contract with its new version */
+/**
+ * Changes cells of the grid, which ends the choice "the whole contract", or makes that choice. The contract must be locked.
+ *
+ * @returns the contract with its new version
+ */
 export async function distribute(
   service: Service,
   tx: Tx,
   contract: ContractRow,
-  { version, cells }: Pick<Question<'distribute'>, 'version' | 'cells'>,
+  { version, cells, wholeContractTo }: Omit<Question<'distribute'>, 'contract' | 'preview'>,
   by: string,
 ): Promise<ContractRow> {
   if (contract.modality === 'legacy') {
@@ -30,21 +34,33 @@ export async function distribute(
     const own = cells.filter((cell) => cell.product === product)
     moves.push(...(await distributeProduct(tx, shared, product, own)))
   }
+  if (cells.length > 0) await endWholeContract(tx, contract.id)
+  if (wholeContractTo !== undefined) {
+    await chooseWholeContract(tx, await sharedContract(tx, contract, service.now()), wholeContractTo)
+  }
   const next = { ...contract, version: version + 1 }
   await tx.updateTable('contracts').set({ version: next.version }).where('id', '=', contract.id).execute()
   const changes = cells.map(
     ({ installation, use, product, units }) => `${installation} ${use} ${product}: ${units}`,
   )
-  const detail = { changes, moves }
-  await record(
-    tx,
-    { by, action: 'distribute', customer: contract.customer, target: contract.id, detail },
-    service.now(),
-  )
+  const entry = { by, customer: contract.customer, target: contract.id }
+  if (cells.length > 0 || wholeContractTo === undefined) {
+    await record(tx, { ...entry, action: 'distribute', detail: { changes, moves } }, service.now())
+  }
+  if (wholeContractTo !== undefined) {
+    await record(
+      tx,
+      { ...entry, action: 'giveWholeContract', detail: { installation: wholeContractTo } },
+      service.now(),
+    )
+  }
   return next
 }
 
-/** Gives a new installation all units that are not distributed. The contract must be locked. */
+/**
+ * Gives a new installation all units that are not distributed. If that is the whole contract, its share follows the contract
+ * from now on. The contract must be locked.
+ */
 export async function distributeFreeUnits(
   service: Service,
   tx: Tx,
@@ -53,13 +69,25 @@ export async function distributeFreeUnits(
   by: string,
 ): Promise<void> {
   const [use] = usesOf(type)
-  if (use === undefined || contract.modality === 'legacy') return
+  if (use === undefined) return
   const shared = await sharedContract(tx, contract, service.now())
-  const cells = shared.products.flatMap((product) => {
-    const units = sharesOf(shared, product).reduce((free, share) => free - totalOf(share), product.quantity)
-    return units === 0 ? [] : [{ installation, use, product: product.id, units }]
-  })
-  if (cells.length > 0) await distribute(service, tx, contract, { version: contract.version, cells }, by)
+  const cells = undistributedOf(shared).map(({ product, units }) => ({ installation, use, product, units }))
+  const isWhole = wholeCandidatesOf(shared).some(({ id }) => id === installation)
+  if (cells.length === 0 && !isWhole) return
+  const question = { version: contract.version, cells, ...(isWhole && { wholeContractTo: installation }) }
+  await distribute(service, tx, contract, question, by)
+}
+
+/** Gives an installation the whole contract. It is refused if another installation would lose units. */
+async function chooseWholeContract(tx: Tx, contract: StoredContract, installation: string): Promise<void> {
+  const holder = [wholeHolderOf(contract), ...wholeCandidatesOf(contract)].find(
+    (one) => one?.id === installation,
+  )
+  if (holder === undefined) {
+    const expected = 'an installation of this contract, while no other one has units'
+    throw invalid('wholeContractTo', installation, expected)
+  }
+  await giveWholeContract(tx, contract, holder)
 }
 
 /** The cells that are not named keep the shares that the grid shows, also if these have shrunk with the contract. */

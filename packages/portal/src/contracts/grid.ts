@@ -1,25 +1,20 @@
 import { allot } from '@tranca/vendor'
 import { homologationUnits, totalOf } from '@tranca/vendor/shares'
-import type { InstallationState, InstallationType, LicenseRow, Licenses, ShareColumn } from '../api/index.ts'
+import type { InstallationState, LicenseRow, Licenses, ShareColumn } from '../api/index.ts'
 import { heldUnits } from '../installations/losses.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import { UNKNOWN } from '../installations/unknown-keys.ts'
 import { heldOf } from './held.ts'
-import type { StoredContract, StoredSharer } from './shares.ts'
+import { type StoredContract, type StoredSharer, usesOf } from './shares.ts'
+import { wholeCandidatesOf, wholeHolderOf } from './whole-contract.ts'
 
 type Use = ShareColumn['use']
-
-/** The kinds of units that an administrator distributes to an installation. */
-export function usesOf(type: InstallationType): readonly Use[] {
-  if (type === 'shared') return ['production', 'development']
-  return type === 'homologation' ? [] : [type]
-}
 
 /** What each installation of a contract should have, has, and gets with its next key. */
 export function gridOf(
   contract: StoredContract,
   stateOf: (row: InstallationRow) => InstallationState,
-): Pick<Licenses, 'columns' | 'rows' | 'homologations' | 'gone'> {
+): Pick<Licenses, 'columns' | 'rows' | 'homologations' | 'gone' | 'wholeContract' | 'wholeContractFor'> {
   const { installations, products, today } = contract
   const named = ({ id, row }: StoredSharer) => ({ installation: id, alias: row.alias })
   const cells = installations.flatMap((one, at) =>
@@ -27,7 +22,11 @@ export function gridOf(
       ? usesOf(one.row.type).map((use, place) => ({ at, use, isFirst: place === 0 }))
       : [],
   )
+  const holder = wholeHolderOf(contract)
+  const candidates = wholeCandidatesOf(contract)
   return {
+    ...(holder && { wholeContract: named(holder) }),
+    ...(candidates.length > 0 && { wholeContractFor: candidates.map(named) }),
     columns: cells.map(({ at, use }) => ({
       ...named(installations[at]!),
       use,

@@ -48,6 +48,7 @@ export const licenseActions: Pick<ActionRoutes, 'distribute'> = {
       contract: anyId,
       version: integer({ min: 0, max: Number.MAX_SAFE_INTEGER }),
       preview: optional(boolean),
+      wholeContractTo: optional(anyId),
       cells: list(
         shape<Question<'distribute'>['cells'][number]>({
           installation: anyId,

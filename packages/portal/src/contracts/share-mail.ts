@@ -1,4 +1,4 @@
-import type { ShareChange } from '../api/index.ts'
+import type { ShareChange, Undistributed } from '../api/index.ts'
 import { tell } from '../mail/tell.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
@@ -14,9 +14,22 @@ export async function tellOfShares(
   changes: readonly ShareChange[],
 ): Promise<void> {
   if (changes.length === 0) return
-  const lines = changes
-    .slice(0, LINES_MAX)
-    .map(({ alias, name, from, to }) => `  ${alias}, ${name}: ${from} → ${to}`)
-  if (changes.length > LINES_MAX) lines.push(`  … (+${changes.length - LINES_MAX})`)
-  await tell(service, tx, customer, 'sharesChanged', { contract: id, changes: lines.join('\n') })
+  const lines = changes.map(({ alias, name, from, to }) => `${alias}, ${name}: ${from} → ${to}`)
+  await tell(service, tx, customer, 'sharesChanged', { contract: id, changes: listOf(lines) })
+}
+
+/** Writes to the people of a customer which units of their contract no installation has. */
+export async function tellOfUndistributed(
+  service: Service,
+  tx: Tx,
+  { id, customer }: Pick<ContractRow, 'id' | 'customer'>,
+  undistributed: readonly Undistributed[],
+): Promise<void> {
+  const lines = undistributed.map(({ name, units }) => `${name}: ${units}`)
+  await tell(service, tx, customer, 'undistributed', { contract: id, units: listOf(lines) })
+}
+
+function listOf(lines: readonly string[]): string {
+  const rest = lines.length > LINES_MAX ? [`… (+${lines.length - LINES_MAX})`] : []
+  return [...lines.slice(0, LINES_MAX), ...rest].map((line) => `  ${line}`).join('\n')
 }

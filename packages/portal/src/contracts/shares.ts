@@ -1,8 +1,8 @@
 import { dayOf } from '@tranca/license-key'
-import { allot, type Order, productsOf } from '@tranca/vendor'
+import { allot, type Catalog, type Order, productsOf } from '@tranca/vendor'
 import { homologationUnits, type SharedContract, type Sharer, sharesOf, totalOf } from '@tranca/vendor/shares'
 import type { Selectable } from 'kysely'
-import type { ShareChange } from '../api/index.ts'
+import type { InstallationType, ShareChange, ShareColumn, Undistributed } from '../api/index.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import type { Db } from '../store/store.ts'
 import type { Tables } from '../store/tables.ts'
@@ -23,15 +23,40 @@ export interface StoredContract extends SharedContract {
   readonly installations: readonly StoredSharer[]
 }
 
+/** The kinds of units that an administrator distributes to an installation. */
+export function usesOf(type: InstallationType): readonly ShareColumn['use'][] {
+  if (type === 'shared') return ['production', 'development']
+  return type === 'homologation' ? [] : [type]
+}
+
 /** A contract with its installations, their shares and their keys. */
 export async function sharedContract(db: Db, contract: ContractRow, nowMs: number): Promise<StoredContract> {
+  return sharedAmong(await sharersOf(db, contract.id), contract, await catalogOf(db), nowMs)
+}
+
+/** A contract with installations that were read before. */
+export function sharedAmong(
+  installations: readonly StoredSharer[],
+  contract: ContractRow,
+  catalog: Catalog,
+  nowMs: number,
+): StoredContract {
   const order = orderOf(contract, { id: contract.customer, name: contract.customer }, 'none')
   return {
-    products: productsOf(await catalogOf(db), order),
+    products: productsOf(catalog, order),
     isLegacy: contract.modality === 'legacy',
-    installations: await sharersOf(db, contract.id),
+    installations,
     today: dayOf(nowMs, contract.utcOffsetMinutes),
   }
+}
+
+/** The units of a contract that no installation has. Nobody can distribute those of a legacy contract, so it has none. */
+export function undistributedOf(contract: StoredContract): readonly Undistributed[] {
+  if (contract.isLegacy) return []
+  return contract.products.flatMap((product) => {
+    const units = sharesOf(contract, product).reduce((free, share) => free - totalOf(share), product.quantity)
+    return units === 0 ? [] : [{ product: product.id, name: product.name, units }]
+  })
 }
 
 /** The installations that may have units: an id that was given up counts until its units are free, see `losses.ts`. */
@@ -59,13 +84,7 @@ export async function sharersOf(db: Db, contract: string): Promise<readonly Stor
 }
 
 /** The shares that another version of a contract changes. */
-export async function sharesAfter(
-  db: Db,
-  before: ContractRow,
-  after: ContractRow,
-  nowMs: number,
-): Promise<readonly ShareChange[]> {
-  const [old, next] = [await sharedContract(db, before, nowMs), await sharedContract(db, after, nowMs)]
+export function shareChangesOf(old: StoredContract, next: StoredContract): readonly ShareChange[] {
   const counted = [...old.products, ...next.products].filter(({ nature }) => nature !== 'enabling')
   const unitsIn = (contract: StoredContract, id: number): readonly number[] => {
     const product = contract.products.find((one) => one.id === id)

@@ -18,15 +18,15 @@ import {
   optional,
   record as shape,
 } from '@tranca/license-key/shape'
-import { checkOrder, type OrderProduct } from '@tranca/vendor'
+import { type Catalog, checkOrder, type OrderProduct } from '@tranca/vendor'
 import { checkExtraUnits } from '@tranca/vendor/internal'
 import type { ContractChange, ImportedContract, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line } from '../checks.ts'
 import { catalogOf } from '../contracts/catalog.ts'
+import { followChange } from '../contracts/follow-change.ts'
 import { distributedIn } from '../contracts/licenses.ts'
-import { tellOfShares } from '../contracts/share-mail.ts'
-import { type ContractRow, orderOf, sharesAfter } from '../contracts/shares.ts'
+import { type ContractRow, orderOf } from '../contracts/shares.ts'
 import { invalidField } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
@@ -101,6 +101,8 @@ interface ImportOptions {
   readonly kept?: readonly Kept[]
   /** The contract is that of a site, which may have no units of its own. */
   readonly delegation?: Delegation | undefined
+  /** True if the contract comes from an order, which also says who gets its units. */
+  readonly isOrder?: boolean
   /** What the caller has seen: see `contractsVersion`. */
   readonly version?: string | undefined
 }
@@ -140,7 +142,9 @@ async function importAll(
   if (options.version !== undefined) {
     mustBeAsSeen('a contract', 'version', options.version, await contractsVersion(tx, contracts))
   }
-  const check = checkOrder(await catalogOf(tx))
+  const { isOrder = false } = options
+  const catalog = await catalogOf(tx)
+  const check = checkOrder(catalog)
   const done: { readonly change: ContractChange; readonly customer: string }[] = []
   // All imports lock in the same order, and the audit comes last: nobody waits for each other.
   const sorted = [...contracts.entries()].sort(([, one], [, other]) =>
@@ -153,7 +157,8 @@ async function importAll(
       const delegation = options.delegation ?? contract.terms.delegation
       const order = orderOf(contract, { id: contract.customer, name: after.customerName }, 'any')
       check({ ...order, ...(delegation && { delegation }) }, '')
-      done.push({ change: await apply(service, tx, before, after), customer: contract.customer })
+      const change = await apply(service, tx, before, after, { catalog, isOrder })
+      done.push({ change, customer: contract.customer })
     } catch (error) {
       if (!(error instanceof FieldError)) throw error
       throw invalidField(Object.assign(error, { field: `contracts[${at}].${error.field}` }))
@@ -243,23 +248,32 @@ export async function findCustomer(
     .executeTakeFirst()
 }
 
-async function apply(service: Service, tx: Tx, before: Stored, after: Named): Promise<ContractChange> {
+async function apply(
+  service: Service,
+  tx: Tx,
+  before: Stored,
+  after: Named,
+  source: { readonly catalog: Catalog; readonly isOrder: boolean },
+): Promise<ContractChange> {
   const { contract } = after
   const changes = differencesOf(before, after)
-  const over = (await distributedIn(tx, contract.id)).flatMap(({ product, units }) =>
-    units > (productOf(contract, product)?.quantity ?? 0) ? [product] : [],
-  )
   const hasSameLimits = contract.products.every(({ id, limitPerHost, capacity }) => {
     const old = productOf(before.contract, id)
     return old?.limitPerHost === limitPerHost && isDeepStrictEqual(old?.capacity, capacity)
   })
   const isSame = changes.length === 0 && hasSameLimits
   const kind = before.contract === undefined ? 'new' : isSame ? 'same' : 'changed'
-  if (kind === 'same') return { contract: contract.id, kind, changes, over }
-  const shares = before.contract ? await sharesAfter(tx, before.contract, contract, service.now()) : []
+  if (kind === 'same') return { contract: contract.id, kind, changes, over: await overIn(tx, contract) }
   await write(service, tx, after)
-  await tellOfShares(service, tx, contract, shares)
-  return { contract: contract.id, kind, changes, over, ...(shares.length > 0 && { shares }) }
+  const effects = await followChange(service, tx, { before: before.contract, after: contract, ...source })
+  return { contract: contract.id, kind, changes, over: await overIn(tx, contract), ...effects }
+}
+
+/** The products of which more is distributed than the contract has. */
+async function overIn(tx: Tx, contract: ContractRow): Promise<readonly number[]> {
+  return (await distributedIn(tx, contract.id)).flatMap(({ product, units }) =>
+    units > (productOf(contract, product)?.quantity ?? 0) ? [product] : [],
+  )
 }
 
 async function write(service: Service, tx: Tx, { contract, customerName, company }: Named): Promise<void> {

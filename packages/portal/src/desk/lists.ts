@@ -5,6 +5,7 @@ import { casesOf, peaksOf } from './cases.ts'
 import { deskContracts } from './contract-reads.ts'
 import { customerRows } from './customers.ts'
 import { latestFirst } from './latest-first.ts'
+import { canPassOn } from './unsent-links.ts'
 
 const kinds = [
   'duplicate',
@@ -176,7 +177,7 @@ export const deskLists: Omit<ListRoutes, 'usage'> = {
         error: { of: ({ error }) => error },
       },
     },
-    rows: ({ service: { store } }) =>
+    rows: ({ service: { store, settings } }) =>
       latestFirst(
         store.db,
         'mails',
@@ -188,7 +189,11 @@ export const deskLists: Omit<ListRoutes, 'usage'> = {
             .orderBy('id', 'desc')
             .limit(size)
             .execute()
-          return rows.map(({ error, ...row }) => ({ ...row, ...(error !== '' && { error }) }))
+          return rows.map(({ error, ...row }) => ({
+            ...row,
+            ...(error !== '' && { error }),
+            ...(canPassOn(settings, row) && { canPassOn: true }),
+          }))
         },
         ({ id }) => id,
       ),

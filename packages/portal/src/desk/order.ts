@@ -3,6 +3,7 @@ import { type Check, FieldError, record as shape } from '@tranca/license-key/sha
 import { checkOrder, checkPlan, type Order, type Plan } from '@tranca/vendor'
 import type { SplitKey } from '../api/index.ts'
 import { catalogOf } from '../contracts/catalog.ts'
+import { endWholeContract } from '../contracts/whole-contract.ts'
 import { download } from '../installations/routes.ts'
 import { refusal } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
@@ -127,7 +128,7 @@ async function keepContract({ service, email }: Visit, order: Order): Promise<vo
   const validUntil = before?.validUntil ?? NO_END
   const owner = { customer: known ?? customer, company: { taxId } }
   const contract = { contract: contractId, ...owner, validUntil, utcOffsetMinutes, products }
-  await importContracts(service, [contract], { by: email, isPreview: false, delegation })
+  await importContracts(service, [contract], { by: email, isPreview: false, isOrder: true, delegation })
   const toleranceDays = order.onlineValidation?.toleranceDays
   const terms = {
     ...{ validDays: 30, offlineDays: 90, ...before?.terms },
@@ -196,6 +197,7 @@ async function keepInstallation(
       .values({ id, ...of, alias: id, type: 'shared', state: 'bound', ...made })
       .execute()
   }
+  await endWholeContract(tx, contract)
   await tx.deleteFrom('shares').where('installation', '=', id).execute()
   for (const { id: product, production, development = 0, overdraft = 0 } of shares) {
     if (production + development === 0) continue

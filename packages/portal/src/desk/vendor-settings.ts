@@ -81,11 +81,17 @@ export const vendorSettingReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' |
     answer: async ({ service }) => {
       const rows = await service.store.db
         .selectFrom('people')
-        .select(['email', 'name', 'desk'])
+        .select(['email', 'name', 'desk', 'password'])
         .where('desk', 'is not', null)
         .orderBy('name')
         .execute()
-      return { people: rows.map(({ desk, ...person }) => ({ ...person, role: desk! })) }
+      return {
+        people: rows.map(({ desk, password, ...person }) => ({
+          ...person,
+          role: desk!,
+          ...(password === '' && { isInvited: true }),
+        })),
+      }
     },
   },
   auditCheck: { for: 'desk.reader', check: nothing, answer: ({ service }) => checkAudit(service.store.db) },

@@ -196,10 +196,10 @@ export const installationActions: Pick<
           .where('installation', '=', row.id)
           .execute()
         // The hardlock goes along: its devices know no installation.
-        const { hardlock, clones } = row
+        const { hardlock, clones, hasWholeContract } = row
         await tx
           .updateTable('installations')
-          .set({ hardlock: hardlock && json(hardlock), clones: json(clones) })
+          .set({ hardlock: hardlock && json(hardlock), clones: json(clones), hasWholeContract })
           .where('id', '=', made.id)
           .execute()
         const held = await giveUpLost(visit.service, tx, row, of)

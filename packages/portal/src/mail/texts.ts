@@ -16,6 +16,7 @@ export type Template =
   | 'revoked'
   | 'silentUsage'
   | 'sharesChanged'
+  | 'undistributed'
   | 'unconfirmed'
   | 'keyUpgrade'
   | 'keyDeclare'
@@ -57,6 +58,16 @@ Quando um contrato tem menos unidades do que foi distribuído, todas as partes d
 Cada cluster recebe a nova parte na próxima atualização. Quem já usa uma unidade continua com ela até sair.
 
 Um administrador pode distribuir as unidades de outra forma no portal: {link}`,
+    },
+    undistributed: {
+      subject: 'Contrato {contract}: há unidades não distribuídas',
+      text: `O contrato {contract} tem unidades que nenhuma instalação recebeu:
+
+{units}
+
+Ninguém pode usá-las até que um administrador as distribua no portal, na página Distribuição: {link}
+
+Depois disso, cada cluster recebe a sua parte na próxima atualização.`,
     },
     keyUpgrade: {
       subject: '{alias}: atualize o Tranca para acompanhar a nova chave de {vendor}',
@@ -216,6 +227,16 @@ When a contract has fewer units than were distributed, all shares shrink in the 
 Each cluster gets its new share with its next refresh. Users who have a unit keep it until they leave.
 
 An administrator can distribute the units in another way in the portal: {link}`,
+    },
+    undistributed: {
+      subject: 'Contract {contract}: units are not distributed',
+      text: `The contract {contract} has units that no installation has received:
+
+{units}
+
+Nobody can use them until an administrator distributes them in the portal, on the page Distribution: {link}
+
+After that, each cluster gets its share with its next refresh.`,
     },
     keyUpgrade: {
       subject: '{alias}: upgrade Tranca to follow the new key of {vendor}',

@@ -1,5 +1,5 @@
 import type { Format } from '@tranca/web'
-import type { ContractChange, History } from '../api/index.ts'
+import type { ContractChange, History, Undistributed } from '../api/index.ts'
 import type { Texts } from '../texts/index.ts'
 
 /** What turns the ids and codes of the audit into words. */
@@ -30,6 +30,7 @@ const personal = new Set([
   'changeRole',
   'removePerson',
   'resetSecondFactor',
+  'passOnLink',
   'setDeskPerson',
 ])
 
@@ -96,6 +97,14 @@ export function sharesText(shares: readonly Share[], { texts, format }: Wording)
     places.set(place, [...(places.get(place) ?? []), `${name} ${units}`])
   }
   return sentences([...places].map(([place, products]) => `${place}: ${products.join(', ')}`))
+}
+
+/** `5 × Full user, 2 × Light user` */
+export function unitsText(
+  products: readonly Pick<Undistributed, 'name' | 'units'>[],
+  format: Format,
+): string {
+  return products.map(({ name, units }) => `${format.number(units)} × ${name}`).join(', ')
 }
 
 /** The audit is never rewritten, so older lines have their changes as short texts. */

@@ -111,7 +111,7 @@ async function replace(service: Service, tx: Tx, { installation }: Found, old: s
   const { id, customer, contract } = installation
   const before = await tx
     .selectFrom('installations')
-    .select('id')
+    .select('hasWholeContract')
     .where('id', '=', old)
     .where('contract', '=', contract)
     .where('state', '=', 'bound')
@@ -127,6 +127,9 @@ async function replace(service: Service, tx: Tx, { installation }: Found, old: s
     .executeTakeFirst()
   if (own === undefined) {
     await tx.updateTable('shares').set({ installation: id }).where('installation', '=', old).execute()
+    if (before.hasWholeContract && installation.type !== 'homologation') {
+      await tx.updateTable('installations').set({ hasWholeContract: true }).where('id', '=', id).execute()
+    }
   } else await tx.deleteFrom('shares').where('installation', '=', old).execute()
   await release(service, tx, old, 'returned')
   const detail = { replacedBy: id }

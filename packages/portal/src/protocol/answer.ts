@@ -9,9 +9,10 @@ import {
   type SignedRequest,
   verifyRequest,
 } from '@tranca/license-key/activation'
-import { isFollowerNonce, withSuccessions } from '@tranca/license-key/internal'
+import { isFollowerNonce, UNDISTRIBUTED_MAX, withSuccessions } from '@tranca/license-key/internal'
 import { record } from '../audit.ts'
 import { needsUsage } from '../contracts/eula.ts'
+import { sharedContract, undistributedOf } from '../contracts/shares.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { emergencyKey } from '../installations/emergency.ts'
 import { release } from '../installations/losses.ts'
@@ -30,15 +31,22 @@ export interface Answered {
   readonly answer: SignedAnswer
 }
 
+/** How a request has arrived. */
+interface Arrival {
+  /** True if a person carries request and answer, so the authorization lasts longer. */
+  readonly isOffline: boolean
+  /** True if the cluster has asked for the contract's undistributed units. */
+  readonly readsUndistributed?: boolean
+}
+
 /**
  * Answers the request of a cluster: every answer that is about the license is signed.
  *
- * @param isOffline a person carries request and answer, so the authorization lasts longer
  * @throws HttpError a request that cannot be read, or that its cluster did not sign
  */
-export async function answerCluster(service: Service, text: string, isOffline: boolean): Promise<Answered> {
+export async function answerCluster(service: Service, text: string, arrival: Arrival): Promise<Answered> {
   const request = requestIn(text)
-  return signed(service, request.body, await outcomeOf(service, request, isOffline))
+  return signed(service, request.body, await outcomeOf(service, request, arrival))
 }
 
 /** The outcome of a request, signed. */
@@ -79,7 +87,11 @@ export function requestIn(text: string): SignedRequest {
   throw invalid(field, value, expected)
 }
 
-async function outcomeOf(service: Service, request: SignedRequest, isOffline: boolean): Promise<Outcome> {
+async function outcomeOf(
+  service: Service,
+  request: SignedRequest,
+  { isOffline, readsUndistributed = false }: Arrival,
+): Promise<Outcome> {
   const { installationId: id, kind } = request.body
   if (kind === 'emergency') {
     const found = await service.store.change((tx) => lockInstallation(tx, id))
@@ -97,7 +109,14 @@ async function outcomeOf(service: Service, request: SignedRequest, isOffline: bo
     // Only a cluster that names its trusted keys is new enough to read what the terms say.
     const readsTerms = request.body.trustedKeys !== undefined && (kind === 'activate' || kind === 'refresh')
     if (!readsTerms || outcome.refusal !== undefined) return outcome
-    return { ...outcome, needsUsage: await needsUsage(tx, found.installation.customer, service.now()) }
+    const undistributed = readsUndistributed
+      ? undistributedOf(await sharedContract(tx, found.contract, service.now())).slice(0, UNDISTRIBUTED_MAX)
+      : []
+    return {
+      ...outcome,
+      needsUsage: await needsUsage(tx, found.installation.customer, service.now()),
+      ...(undistributed.length > 0 && { undistributed }),
+    }
   })
 }
 

@@ -45,7 +45,7 @@ export const offlineActions: Pick<ActionRoutes, 'offlineRequest'> = {
 async function fromFile(visit: Visit, text: string): Promise<Answered> {
   const { installationId } = requestIn(text).body
   await checkOwn(visit, installationId)
-  return answerCluster(visit.service, text, true)
+  return answerCluster(visit.service, text, { isOffline: true })
 }
 
 /** A person who has signed in types the code, in place of the cluster's signature. */

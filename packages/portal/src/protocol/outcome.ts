@@ -1,5 +1,6 @@
 import { dayOf, type KeyFile, TEXT_BYTES_MAX } from '@tranca/license-key'
 import { type ActivationCause, type ActivationRefusal, nonceHashOf } from '@tranca/license-key/activation'
+import type { Undistributed } from '../api/index.ts'
 import type { ContractRow } from '../installations/authorize.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import type { Binding } from '../store/tables.ts'
@@ -11,6 +12,7 @@ export interface Outcome {
   readonly notice?: ActivationCause
   readonly emergencyLeft?: number
   readonly needsUsage?: boolean
+  readonly undistributed?: readonly Undistributed[]
 }
 
 export interface Found {

@@ -132,6 +132,7 @@ export async function meOf(visit: Visit): Promise<Me> {
     invitations: await invitationsOf(service.store.db, person.email),
     eulaPending: company !== undefined && (await pending(service, company.customer)),
     ...(contractEnds.length > 0 && { contractEnds }),
+    ...(service.settings.lacksMail && { lacksMail: true }),
   }
 }
 

@@ -10,6 +10,7 @@ import { deskInstallationActions, deskInstallationReads } from '../desk/installa
 import { deskLists } from '../desk/lists.ts'
 import { orderActions } from '../desk/order.ts'
 import { accountActions } from '../desk/people.ts'
+import { unsentLinkActions } from '../desk/unsent-links.ts'
 import { vendorSettingActions, vendorSettingReads } from '../desk/vendor-settings.ts'
 import { installationActions, installationReads } from '../installations/routes.ts'
 import { vendorServiceReads } from '../installations/vendor-service.ts'
@@ -38,6 +39,7 @@ export const actions: ActionRoutes = {
   ...licenseActions,
   ...requestActions,
   ...accountActions,
+  ...unsentLinkActions,
   ...caseActions,
   ...importActions,
   ...customerActions,

@@ -10,8 +10,27 @@ const ordinal = (number: string | number | undefined) =>
 export const deskEn: typeof deskPtBr = {
   ...recordsEn,
   onlySupervisor: 'Only supervisors do this.',
+  setup: {
+    mails: {
+      title: 'No mail server is set up: no e-mail is sent',
+      hint: 'Add the setting mail to portal.yml, and restart the service. Until then, pass on the links of invitations yourself, from the page E-mails.',
+    },
+    catalog: {
+      title: 'Your catalog is not published yet',
+      hint: 'Contracts can only have the products of the sample. Publish your catalog before the first contract.',
+    },
+  },
+  unsentLink: {
+    show: 'Show the link',
+    title: (email) => `Pass this link on to ${email}`,
+    sub: 'The e-mail was not sent.',
+    link: 'Link to choose the password',
+    secret: 'Whoever has the link can choose the password. Give it to this person only.',
+    until: (moment) => `It works once, until ${moment}. The audit records that you have seen it.`,
+    close: 'Close',
+  },
   today: {
-    none: 'Nothing waits for you',
+    none: 'No open cases',
     noneHint: 'When a customer needs somebody, the case appears here.',
     count: 'cases',
     weekday: (nowMs) => weekday.format(nowMs),
@@ -210,8 +229,12 @@ export const deskEn: typeof deskPtBr = {
     },
     overTitle: (count) =>
       `${count} ${plural(count, 'contract becomes', 'contracts become')} smaller than what is distributed.`,
-    overHint:
-      'The installations share the remaining units in proportion, as shown below. The administrators get an e-mail.',
+    overHint: 'The installations share the remaining units in proportion, as shown below.',
+    undistributedTitle: 'Units that are not distributed reach no cluster',
+    undistributedHint: 'An administrator of the customer must distribute them in the portal.',
+    mailed: 'An e-mail to the administrators will be queued.',
+    mailedIfMore: 'If their number grows, an e-mail to the administrators will be queued.',
+    notMailed: 'No mail server is set up: tell the customer yourself.',
   },
   deskInstallations: {
     none: 'No installations yet',
@@ -236,7 +259,7 @@ export const deskEn: typeof deskPtBr = {
         title: (alias, customer) => `Revoke ${alias} of ${customer}?`,
         will: [
           ['bad', 'The cluster stops renewing. It works until the end of the authorization that it has.'],
-          ['info', 'The administrators of the customer get the reason by e-mail.'],
+          ['info', 'An e-mail with the reason is queued for the administrators of the customer.'],
         ],
         done: 'Installation revoked.',
       },
@@ -420,6 +443,7 @@ export const deskEn: typeof deskPtBr = {
       ended: 'authorization ended',
       duplicate: 'duplicate id',
       revoked: 'revocation',
+      undistributed: 'units not distributed',
       sharesChanged: 'units changed',
       unconfirmed: 'authorization not installed',
       keyUpgrade: 'new key: upgrade',

@@ -13,8 +13,27 @@ const weekday = new Intl.DateTimeFormat('pt-BR', { weekday: 'long' })
 export const deskPtBr = {
   ...recordsPtBr,
   onlySupervisor: 'Só a supervisão faz isto.',
+  setup: {
+    mails: {
+      title: 'Falta configurar o servidor de e-mail: nenhum e-mail é enviado',
+      hint: 'Acrescente a opção mail ao portal.yml e reinicie o serviço. Até lá, repasse você os links dos convites, pela página E-mails.',
+    },
+    catalog: {
+      title: 'Falta publicar o seu catálogo',
+      hint: 'Os contratos só podem ter os produtos do exemplo. Publique o seu catálogo antes do primeiro contrato.',
+    },
+  },
+  unsentLink: {
+    show: 'Mostrar o link',
+    title: (email: string) => `Repasse este link a ${email}`,
+    sub: 'O e-mail não foi enviado.',
+    link: 'Link para escolher a senha',
+    secret: 'Quem tem o link pode escolher a senha. Entregue-o só a esta pessoa.',
+    until: (moment: string) => `Ele funciona uma vez, até ${moment}. A auditoria registra que você o viu.`,
+    close: 'Fechar',
+  },
   today: {
-    none: 'Nada espera por você',
+    none: 'Nenhum caso aberto',
     noneHint: 'Quando um cliente precisar de alguém, o caso aparece aqui.',
     count: 'casos',
     weekday: (nowMs: number) => weekday.format(nowMs),
@@ -213,8 +232,12 @@ export const deskPtBr = {
     } as Names,
     overTitle: (count: number) =>
       `${count} ${plural(count, 'contrato fica', 'contratos ficam')} menor do que o já distribuído.`,
-    overHint:
-      'As instalações dividem as unidades restantes na mesma proporção, como abaixo. Os administradores recebem um e-mail.',
+    overHint: 'As instalações dividem as unidades restantes na mesma proporção, como abaixo.',
+    undistributedTitle: 'Unidades não distribuídas não chegam a nenhum cluster',
+    undistributedHint: 'Um administrador do cliente precisa distribuí-las no portal.',
+    mailed: 'Um e-mail aos administradores entrará na fila de envio.',
+    mailedIfMore: 'Se a quantidade delas aumentar, um e-mail aos administradores entrará na fila de envio.',
+    notMailed: 'Não há servidor de e-mail configurado: avise você o cliente.',
   },
   deskInstallations: {
     none: 'Nenhuma instalação ainda',
@@ -239,7 +262,7 @@ export const deskPtBr = {
         title: (alias: string, customer: string) => `Revogar ${alias}, de ${customer}?`,
         will: [
           ['bad', 'O cluster deixa de renovar. Ele trabalha até o fim da autorização que tem.'],
-          ['info', 'Os administradores do cliente recebem o motivo por e-mail.'],
+          ['info', 'Um e-mail com o motivo entra na fila de envio, para os administradores do cliente.'],
         ] as Will,
         done: 'Instalação revogada.',
       },
@@ -432,6 +455,7 @@ export const deskPtBr = {
       contractEnded: 'contrato terminado',
       duplicate: 'id em duplicidade',
       revoked: 'revogação',
+      undistributed: 'unidades não distribuídas',
       sharesChanged: 'unidades mudaram',
       unconfirmed: 'autorização não instalada',
       keyUpgrade: 'nova chave: atualizar',

@@ -42,6 +42,7 @@ export const en: Texts = {
     changedMeanwhile: () => 'Somebody else has just changed this. Look at the new values, and save again.',
     lastAdministrator: () => 'This person is the only one with this role. Give it to somebody else first.',
     wrongState: () => 'The installation does not allow this in its state. See its page.',
+    linkEnded: () => 'The link was used already, or is older than three days. Invite the person again.',
     legacyContract: () => 'Units of an old contract cannot be distributed. Ask for a change of the contract.',
     noHardlock: () => 'This installation has no hardlock, so there is nothing to clone.',
     termMissing: () => 'The signed term is missing. The customer sends it in the portal.',
@@ -209,7 +210,7 @@ export const en: Texts = {
     send: 'Send the link',
     sent: 'Look at your e-mail',
     sentHint: (email) =>
-      `If ${email} has access to the portal, a link to choose the password arrives soon. It is good for three days.`,
+      `If ${email} has access to the portal, an e-mail with a link to choose the password is queued. The link is good for three days. If nothing arrives, ask the vendor.`,
     back: 'Back',
   },
   password: {
@@ -317,6 +318,14 @@ export const en: Texts = {
     holder: (alias, until) => `${alias}, until ${until} at the latest`,
     waitingHint:
       'Refresh the cluster that has the units, and then the one that waits. Both also do this by themselves, once a day.',
+    undistributed: (units) => `Not distributed: ${units}`,
+    undistributedHint:
+      'The contract has these units, but nobody can use them until they are given to an installation.',
+    whole: (alias) => `${alias} has the whole contract`,
+    wholeHint: 'Its units follow every change of the contract, until somebody distributes by hand.',
+    notWhole: (alias) => `The units of ${alias} do not follow the contract`,
+    notWholeHint: 'With the whole contract, it gets all units, and also those that you buy later.',
+    giveWhole: 'Give it the whole contract',
     reducedTitle: 'The contract became smaller, and all shares have shrunk in proportion',
     reduced: (name, from, to) => `${name}: ${from} were distributed, and the contract has ${to}.`,
     reducedHint:
@@ -351,7 +360,7 @@ export const en: Texts = {
     typeHint:
       'One cluster for everything? Choose production and development. Homologation gets its units automatically.',
     takes: {
-      all: 'the whole contract',
+      all: 'the whole contract, also after it changes',
       free: 'all that are not distributed',
       none: 'none yet: I distribute them later',
     },
@@ -472,7 +481,7 @@ export const en: Texts = {
     accept: 'Accept',
     change: 'Save the options',
     accepted: 'Terms accepted.',
-    mailed: (email) => `A copy goes to ${email}.`,
+    mailed: (email) => `A copy for ${email} is queued.`,
     decline: 'Decline',
     declineTitle: 'Decline the terms of use?',
     declineWill:
@@ -501,7 +510,9 @@ export const en: Texts = {
     foot: 'People who leave the company should leave this list on the same day. At least one administrator always stays.',
     onlyAdministrator: 'Only administrators of the company change this list.',
     isInvited: (name) => `${name} is invited.`,
-    inviteSent: (email) => `The link goes to ${email}.`,
+    inviteQueued: (email) => `The e-mail to ${email} is queued.`,
+    inviteUnsent:
+      'This portal sends no e-mail. Tell the person yourself. If they have no password yet, ask the vendor for their link.',
     roleTitle: (name) => `Change the role of ${name}`,
     roleChanged: (name, role) => `Role of ${name}: ${role}.`,
     removeTitle: (name) => `Remove ${name}?`,

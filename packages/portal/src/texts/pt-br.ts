@@ -34,6 +34,7 @@ const refusals: Readonly<Record<string, (facts: Facts) => string>> = {
   changedMeanwhile: () => 'Outra pessoa mudou isto agora. Confira os valores novos, e salve de novo.',
   lastAdministrator: () => 'Esta pessoa é a única com este papel. Dê o papel a outra antes.',
   wrongState: () => 'Nesta situação a instalação não permite isto. Veja a página dela.',
+  linkEnded: () => 'O link já foi usado, ou tem mais de três dias. Convide a pessoa de novo.',
   legacyContract: () => 'As unidades de um contrato antigo não se distribuem. Peça a troca do contrato.',
   noHardlock: () => 'Esta instalação não tem hardlock; não há o que clonar.',
   termMissing: () => 'Falta o termo assinado. O cliente o envia pelo portal.',
@@ -226,7 +227,7 @@ export const ptBr = {
     send: 'Enviar o link',
     sent: 'Veja o seu e-mail',
     sentHint: (email: string) =>
-      `Se ${email} tem acesso ao portal, chega em instantes um link para escolher a senha. Ele vale três dias.`,
+      `Se ${email} tem acesso ao portal, um e-mail com o link para escolher a senha entrou na fila de envio. O link vale três dias. Se nada chegar, fale com o fornecedor.`,
     back: 'Voltar',
   },
   password: {
@@ -334,6 +335,15 @@ export const ptBr = {
     holder: (alias: string, until: string) => `${alias}, no máximo até ${until}`,
     waitingHint:
       'Atualize o cluster que tem as unidades e, depois, o que aguarda. Os dois também fazem isso sozinhos, uma vez por dia.',
+    undistributed: (units: string) => `Unidades não distribuídas: ${units}`,
+    undistributedHint:
+      'O contrato tem estas unidades, mas ninguém pode usá-las até que sejam dadas a uma instalação.',
+    whole: (alias: string) => `${alias} tem o contrato inteiro`,
+    wholeHint: 'As unidades acompanham cada mudança do contrato, até que alguém distribua à mão.',
+    notWhole: (alias: string) => `As unidades de ${alias} não acompanham o contrato`,
+    notWholeHint:
+      'Com o contrato inteiro, a instalação recebe todas as unidades, e também as que você comprar depois.',
+    giveWhole: 'Dar o contrato inteiro',
     reducedTitle: 'O contrato diminuiu, e todas as partes foram reduzidas na mesma proporção',
     reduced: (name: string, from: string, to: string) =>
       `${name}: havia ${from} distribuídas, e o contrato tem ${to}.`,
@@ -371,7 +381,7 @@ export const ptBr = {
     typeHint:
       'Um cluster para tudo? Escolha produção e desenvolvimento. Homologação recebe as unidades automaticamente.',
     takes: {
-      all: 'o contrato inteiro',
+      all: 'o contrato inteiro, mesmo que ele mude',
       free: 'todas as que não foram distribuídas',
       none: 'nenhuma ainda: distribuo depois',
     },
@@ -496,7 +506,7 @@ export const ptBr = {
     accept: 'Aceitar',
     change: 'Salvar as opções',
     accepted: 'Termos aceitos.',
-    mailed: (email: string) => `Uma cópia vai para ${email}.`,
+    mailed: (email: string) => `Uma cópia para ${email} entrou na fila de envio.`,
     decline: 'Recusar',
     declineTitle: 'Recusar os termos de uso?',
     declineWill: 'Instalações novas não se ativam, e as atuais param de renovar depois do prazo.',
@@ -514,7 +524,7 @@ export const ptBr = {
     rolesHint:
       'Administração aceita termos e distribui unidades. Técnica ativa, renova e gera chaves de emergência. Só leitura vê tudo.',
     lastSignIn: 'Última entrada',
-    invited: 'convite enviado',
+    invited: 'convite pendente',
     never: 'nunca',
     factor: 'Duas etapas',
     on: 'ligada',
@@ -523,8 +533,10 @@ export const ptBr = {
     actionLabels: { role: 'Mudar papel', remove: 'Remover' },
     foot: 'Quem sai da empresa deve sair daqui no mesmo dia. Sempre fica pelo menos um administrador.',
     onlyAdministrator: 'Só administradores da empresa mudam esta lista.',
-    isInvited: (name: string) => `Convite para ${name} a caminho.`,
-    inviteSent: (email: string) => `O link vai para ${email}.`,
+    isInvited: (name: string) => `Convite para ${name} criado.`,
+    inviteQueued: (email: string) => `O e-mail para ${email} entrou na fila de envio.`,
+    inviteUnsent:
+      'Este portal não envia e-mails. Avise a pessoa. Se ela ainda não tem senha, peça o link ao fornecedor.',
     roleTitle: (name: string) => `Mudar o papel de ${name}`,
     roleChanged: (name: string, role: string) => `Papel de ${name}: ${role}.`,
     removeTitle: (name: string) => `Remover ${name}?`,

@@ -39,7 +39,7 @@ export const recordsEn: typeof recordsPtBr = {
     same: 'Nothing changes',
     save: 'Save the contract',
     saved: (id) => `Contract ${id} is saved.`,
-    savedHint: 'Each cluster gets the change at its next refresh.',
+    savedHint: 'At its next refresh, each cluster gets the units that are distributed to it.',
     over: (products) => `The customer has distributed more than the contract has: ${products}`,
     overHint: 'Until the customer distributes again, each installation gets its proportional part.',
   },
@@ -63,6 +63,8 @@ export const recordsEn: typeof recordsPtBr = {
   auditLines: {
     actions: {
       behind: 'had a newer key than the restored portal',
+      giveWholeContract: 'gave an installation the whole contract',
+      passOnLink: 'saw a link to pass on',
       issue: 'issued a key',
       settleDuplicate: 'settled the duplicate',
       resetSecondFactor: 'reset two steps',
@@ -77,6 +79,7 @@ export const recordsEn: typeof recordsPtBr = {
       email: 'e-mail',
       caller: 'caller',
       devices: 'devices',
+      installation: 'installation',
       installations: 'installations',
       replacedBy: 'replaced by',
       fromMs: 'in force from',

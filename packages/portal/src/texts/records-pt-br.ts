@@ -39,7 +39,7 @@ export const recordsPtBr = {
     same: 'Nada muda',
     save: 'Salvar o contrato',
     saved: (id: string) => `Contrato ${id} salvo.`,
-    savedHint: 'Cada cluster recebe a mudança na próxima atualização.',
+    savedHint: 'Na próxima atualização, cada cluster recebe as unidades distribuídas a ele.',
     over: (products: string) => `O cliente distribuiu mais do que o contrato tem: ${products}`,
     overHint: 'Até ele distribuir de novo, cada instalação recebe a sua parte proporcional.',
   },
@@ -63,6 +63,8 @@ export const recordsPtBr = {
   auditLines: {
     actions: {
       behind: 'tinha uma chave mais nova que o portal restaurado',
+      giveWholeContract: 'deu o contrato inteiro a uma instalação',
+      passOnLink: 'viu um link para repassar',
       issue: 'emitiu uma chave',
       settleDuplicate: 'resolveu a duplicidade',
       resetSecondFactor: 'redefiniu as duas etapas',
@@ -77,6 +79,7 @@ export const recordsPtBr = {
       email: 'e-mail',
       caller: 'quem ligou',
       devices: 'dispositivos',
+      installation: 'instalação',
       installations: 'instalações',
       replacedBy: 'substituída por',
       fromMs: 'em vigor desde',

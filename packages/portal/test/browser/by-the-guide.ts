@@ -82,6 +82,8 @@ export interface VendorSide {
   readonly url: string
   /** The first supervisor of the guide, and the link that the command has printed. */
   readonly supervisor: { readonly email: string; readonly link: string }
+  /** The smallest catalog, as the guide shows it. */
+  readonly catalog: string
   /** The link in the first e-mail to this address. */
   linkFor(email: string): Promise<string>
 }
@@ -116,7 +118,8 @@ export async function startVendor(t: Test): Promise<VendorSide> {
     }
   }
   if (supervisor === undefined) throw new Error('the guide makes no supervisor')
-  return { url, supervisor, linkFor: mailbox.linkFor }
+  const catalog = /^## Publish your catalog\n.*?^```json\n(.*?)^```/ms.exec(guide)![1]!
+  return { url, supervisor, catalog, linkFor: mailbox.linkFor }
 }
 
 async function openMailbox(t: Test): Promise<{ port: number; linkFor: VendorSide['linkFor'] }> {

@@ -26,12 +26,19 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   const open = (url: string) =>
     openPage(t, { browser, url, timeoutMs: 120_000, locale: 'en', ignoreHTTPSErrors: true })
 
-  // The vendor enters a contract, names the customer's administrator, and corrects the contract.
+  // The vendor publishes its catalog, enters a contract, names the customer's administrator, and corrects the contract.
   const staff = await open(vendor.url)
   await acceptInvitation(staff, vendor.supervisor)
+  const form = staff.getByRole('dialog')
+  await staff.getByText(texts.setup.catalog.title).waitFor()
+  await staff.locator('main').getByRole('link', { name: texts.pages.catalog }).click()
+  await press(staff, texts.catalog.publish)
+  const catalog = { name: 'catalog.json', mimeType: 'application/json', buffer: Buffer.from(vendor.catalog) }
+  await form.locator('input[type=file]').setInputFiles(catalog)
+  await press(form, texts.catalog.publish)
+  await form.waitFor({ state: 'detached' })
   await staff.locator('nav').getByRole('link', { name: texts.pages.contracts }).click()
   const { create, edit, fields, review, save } = texts.contractPage
-  const form = staff.getByRole('dialog')
   await press(staff, create)
   await fill(form, {
     [fields.contract]: '2026-0417',
@@ -39,7 +46,7 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
     [fields.customerName]: 'Serra Azul',
     [fields.taxId]: '12.345.678/0001-95',
     [fields.validUntil]: `${new Date().getFullYear() + 2}-03-31`,
-    'Full user': '20',
+    'Full user': '16',
   })
   await press(form, review)
   await press(form, save)
@@ -52,11 +59,14 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   })
   await press(form, texts.customers.administrator)
   await staff.getByRole('link', { name: '2026-0417' }).first().click()
-  await press(staff, edit)
-  await fill(form, { 'Full user': '24' })
-  await press(form, review)
-  await press(form, save)
-  await form.waitFor({ state: 'detached' })
+  const changeContract = async (units: number) => {
+    await press(staff, edit)
+    await fill(form, { 'Full user': String(units) })
+    await press(form, review)
+    await press(form, save)
+    await form.waitFor({ state: 'detached' })
+  }
+  await changeContract(20)
 
   // The customer follows the e-mail, and makes an id.
   const portal = await open(vendor.url)
@@ -84,11 +94,11 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   const files = { [download.suggestedFilename()]: await text(await download.createReadStream()) }
 
   const { session } = await cluster.post('sessions', { namespace: 'erp', client: 'erp-1', ttlMs: 600_000 })
-  const checkOut = () =>
+  const checkOut = (user = 'ana') =>
     cluster.post(
       'licenses/checkout',
-      { feature: 'backoffice', user: 'ana' },
-      { 'tranca-session': String(session), 'tranca-owner': 'ana', 'idempotency-key': randomUUID() },
+      { feature: 'backoffice', user },
+      { 'tranca-session': String(session), 'tranca-owner': user, 'idempotency-key': randomUUID() },
     )
   t.equal((await checkOut()).type, 'notLicensed')
 
@@ -109,16 +119,47 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   await look(monitor, 'activate')
   await press(dialog, 'Activate')
   await dialog.getByText('The cluster is activated').waitFor()
-  t.match(await dialog.innerText(), /Full user: 0\s→\s24/)
+  t.match(await dialog.innerText(), /Full user: 0\s→\s20/)
   await press(dialog, 'Close')
-  await monitor.locator('tbody').getByText('Full user: 0 → 24').waitFor()
+  await monitor.locator('tbody').getByText('Full user: 0 → 20').waitFor()
   await look(monitor, 'authorization')
 
   const { product, units, detail } = await checkOut()
-  t.strictSame({ product, units, detail }, { product: 10, units: 1, detail: undefined })
+  t.strictSame({ product, units, detail }, { product: 4000, units: 1, detail: undefined })
   t.strictSame(cluster.member(), member, 'no file was edited, and nothing was restarted')
   await portal.locator('nav').getByRole('link', { name: texts.pages.installations }).click()
   await portal.locator('tr', { hasText: 'Matriz' }).getByText(texts.states.active, { exact: true }).waitFor()
+
+  // The vendor sells five more units, and user 21 gets in after a refresh.
+  const refresh = async () => {
+    await monitor.getByRole('button', { name: 'Refresh licenses' }).filter({ visible: true }).click()
+    await press(dialog, 'Close')
+  }
+  for (let user = 2; user <= 20; user++) await checkOut(`user${user}`)
+  t.equal((await checkOut('user21')).type, 'exhausted')
+  await staff.reload()
+  await changeContract(25)
+  await refresh()
+  await monitor.locator('tbody').getByText('Full user: 20 → 25').waitFor()
+  t.equal((await checkOut('user21')).product, 4000)
+
+  // The customer distributes only 21 units by hand. The monitor then names the rest, and does not advise buying more.
+  await portal.locator('nav').getByRole('link', { name: texts.pages.licenses }).click()
+  await portal.getByText(texts.licenses.whole('Matriz')).waitFor()
+  await portal.locator('.dense-grid input').first().fill('21')
+  await portal.locator('.dense-grid input').first().press('Enter')
+  await portal.getByText(texts.licenses.undistributed('4 × Full user')).waitFor()
+  await look(portal, 'undistributed')
+  await refresh()
+  const undistributed = monitor.getByText('Units that are bought but not distributed: 4 × Full user')
+  await undistributed.waitFor()
+  t.equal((await checkOut('user22')).type, 'exhausted')
+  await monitor.locator('nav').getByRole('link').first().click()
+  await monitor.locator('.shortages').getByText('user22').waitFor()
+  await undistributed.waitFor()
+  t.notMatch(await monitor.locator('main').innerText(), /Ask for \d+ more/)
+  await look(monitor, 'shortage')
+  await monitor.locator('nav').getByRole('link', { name: 'Authorization' }).click()
 
   await portal.locator('nav').getByRole('link', { name: texts.pages.emergency }).click()
   await portal.getByText(texts.emergency.situations.down.title).click()

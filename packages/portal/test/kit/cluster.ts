@@ -25,6 +25,7 @@ import {
   newSuccessions,
   type Succession,
   trustedKeysOf,
+  UNDISTRIBUTED_PARAMETER,
 } from '@tranca/license-key/internal'
 import type { Hands } from './service.ts'
 
@@ -52,6 +53,8 @@ export class TestCluster {
   namesKeys = false
   /** It can follow successions. Older clusters refuse an answer that has them. */
   follows = false
+  /** It asks for the undistributed units. Older clusters refuse an answer that has them. */
+  readsUndistributed = false
 
   constructor(hands: Hands, name: string, installation: string) {
     this.hands = hands
@@ -128,7 +131,8 @@ export class TestCluster {
 
   /** Sends a request, and loses the answer. */
   async send(request: ActivationRequest): Promise<string> {
-    const response = await fetch(`${this.hands.server.url}/${activationPaths[request.kind]}`, {
+    const query = this.readsUndistributed ? `?${UNDISTRIBUTED_PARAMETER}` : ''
+    const response = await fetch(`${this.hands.server.url}/${activationPaths[request.kind]}${query}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(signRequest(request, this.ledger.privateKeyPem)),
@@ -139,6 +143,7 @@ export class TestCluster {
   /** Installs an answer if it is one to this request. */
   take(request: ActivationRequest, text: string): ActivationAnswer {
     if (!this.follows && text.includes('"successions"')) throw new Error('an unknown field')
+    if (!this.readsUndistributed && text.includes('"undistributed"')) throw new Error('an unknown field')
     const { followed = [] } = this.ledger
     const read = readAnswerTo(request, text, this.#trusted, followed)
     if (!read.ok) throw Object.assign(new Error(`${read.cause}: ${text}`), { code: read.cause })

@@ -139,7 +139,8 @@ export async function customerCases(t: Test, hands: Hands): Promise<void> {
       { installation: second, alias: 'Filial', ...product, from: 20, to: 17 },
     ]
     const { shares: found = [], ...change } = preview.changes[0]!
-    t.strictSame(change, { contract: 'acme-1', kind: 'changed', changes, over: [10] })
+    const undistributed = [{ product: 20, name: 'Web service', units: 10 }]
+    t.strictSame(change, { contract: 'acme-1', kind: 'changed', changes, over: [10], undistributed })
     t.strictSame(
       [...found].sort((one, other) => other.from - one.from),
       shares,

@@ -10,8 +10,8 @@ import { Signing } from '@tranca/vendor/signing'
 import { sql } from 'kysely'
 import type { Demand } from '../../src/api/index.ts'
 import { distribute } from '../../src/contracts/distribute.ts'
-import { usesOf } from '../../src/contracts/grid.ts'
 import { licensesOf } from '../../src/contracts/licenses.ts'
+import { usesOf } from '../../src/contracts/shares.ts'
 import { importContracts } from '../../src/desk/contracts.ts'
 import { createInstallation } from '../../src/installations/routes.ts'
 import { findUnknownKeys } from '../../src/installations/unknown-keys.ts'
@@ -85,7 +85,7 @@ export class StoreVendor implements Vendor {
       reported === 0 ? cluster.activateRequest(code) : { ...cluster.refreshRequest(), serial: reported }
     const trustedKeys = trusted?.map((signer) => this.#pairs[signer]!.keyId)
     const text = cluster.file({ ...one.pending, ...(trustedKeys && { trustedKeys }) })
-    const { answer } = await answerCluster(this.#service, text, isCarried)
+    const { answer } = await answerCluster(this.#service, text, { isOffline: isCarried })
     const { key, refusal } = answer.body
     if (key?.keyId !== answer.keyId) throw new Error(`no key with the answer's signature: ${refusal?.cause}`)
     const { serial, validUntil, products } = key.body as LicenseKey
@@ -99,7 +99,8 @@ export class StoreVendor implements Vendor {
     cluster.ledger.lastNonceHash = nonceHashOf(pending!.nonce)
     cluster.ledger.counter = pending?.kind === 'refresh' ? pending.counter : 0
     one.pending = undefined
-    if (confirms) await answerCluster(this.#service, cluster.file(cluster.confirmRequest(serial)), false)
+    if (confirms)
+      await answerCluster(this.#service, cluster.file(cluster.confirmRequest(serial)), { isOffline: false })
   }
 
   async nextDay(): Promise<Letters> {

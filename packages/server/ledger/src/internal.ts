@@ -11,6 +11,7 @@ export {
   SCHEDULE_LEVEL,
   SERVICE_LEVEL,
   SUCCESSION_LEVEL,
+  UNDISTRIBUTED_LEVEL,
   USAGE_TERMS_LEVEL,
 } from './levels.ts'
 export { type Limit, limitTable } from './limits.ts'

@@ -410,6 +410,9 @@ export const JUMP_LEVEL = 3
 /** The lowest feature level at which the Raft log can store whether the vendor's terms of use require usage reports. */
 export const USAGE_TERMS_LEVEL = 4
 
+/** The lowest feature level at which the ledger stores which units of the customer's contract are not distributed. */
+export const UNDISTRIBUTED_LEVEL = 9
+
 /** The lowest feature level at which the ledger can store the URL and public keys of the vendor's service. */
 export const SERVICE_LEVEL = 4
 

@@ -23,6 +23,7 @@ import type { OwnSite } from '../src/server/own-site.ts'
 import { Readings } from '../src/server/readings.ts'
 import type { Remedies } from '../src/server/remedies.ts'
 import { monitorOptions } from '../src/server/routes.ts'
+import { shortagesOf } from '../src/server/shortages.ts'
 import type { Ticket } from '../src/server/tickets.ts'
 import { callerWith } from './callers.ts'
 
@@ -105,6 +106,22 @@ await t.test('three people are refused in Billing, and one idle holder makes roo
       [what, cause, people, free, total, missing?.units, missing?.name].join(' '),
     )
   t.strictSame(await rows(), ['Billing, Stock exhausted 3 0 15 3 Light user'])
+  const adviceWith = async (product: number) => {
+    const readings = new Readings()
+    const { products } = (await readings.licenses.get(admin)).value
+    const { wanted, undistributed } = await shortagesOf(
+      (request) => admin.request({ op: 'license.explain', ...request }),
+      (await readings.denials.get(admin)).value,
+      {
+        key: (await readings.key.get(admin)).value,
+        products,
+        undistributed: [{ product, name: '', units: 5 }],
+      },
+    )
+    return { buy: wanted?.map((one) => one.product), distribute: undistributed?.map((one) => one.product) }
+  }
+  t.strictSame(await adviceWith(10), { buy: undefined, distribute: [10] }, 'undistributed units come first')
+  t.strictSame(await adviceWith(51), { buy: [11], distribute: undefined }, 'unless they would not help')
   const { shortages, figures } = await look()
   t.strictSame([shortages!.people, shortages!.rows[0]!.names], [3, ['ana', 'caio', 'bia']])
   t.strictSame(

@@ -302,6 +302,29 @@ await t.test(
   },
 )
 
+await t.test(
+  'undistributed units are stored from feature level 9 on, until the next key comes',
+  async (t) => {
+    const undistributed = [{ product: 4_000, name: 'Full', units: 5 }]
+    for (const level of [8, 9]) {
+      const { erp } = start()
+      erp.apply({ op: 'level.raised', level })
+      erp.lead()
+      await erp.activate()
+      erp.apply({ op: 'license.validated', wallMs: erp.wallMs, undistributed })
+      const restarted = erp.copy('erp')
+      t.strictSame(
+        restarted.validity.undistributed,
+        level === 9 ? undistributed : undefined,
+        `level ${level}`,
+      )
+      restarted.lead()
+      await pass(DAY_MS, restarted)
+      t.equal(restarted.validity.undistributed, undefined, 'an older service names none')
+    }
+  },
+)
+
 await t.test('usage begins after the terms are accepted, also with refreshes by hand', async (t) => {
   const { clock, service, erp } = start()
   erp.apply({ op: 'level.raised', level: 4 })
@@ -381,7 +404,7 @@ await t.test('without the service the license works on, warns, ends, and comes b
   t.equal(erp.read({ op: 'activation.get' }).state, 'late')
   const firstDay = network.urls.slice(1, 6).map((url) => new URL(url).host)
   t.same(firstDay, ['license.test', 'license.test', 'license.test', 'other.test', 'other.test'])
-  t.equal(network.urls[1], 'https://license.test/tranca/v1/refresh')
+  t.equal(network.urls[1], 'https://license.test/tranca/v1/refresh?undistributed')
   const nonces = new Set(service.requests.slice(1).map(({ nonce }) => nonce))
   t.equal(nonces.size, 1, 'it has asked the same all the time')
   network.onTheWay = (answer) => answer
@@ -733,7 +756,7 @@ await t.test(
     later.lead()
     await pass(2 * DAY_MS, later)
     t.strictSame(service.verdicts, ['next', 'next'])
-    t.equal(network.urls.at(-1), 'https://portal.test/v1/refresh')
+    t.equal(network.urls.at(-1), 'https://portal.test/v1/refresh?undistributed')
     t.equal(later.validity.state, 'valid')
     await later.ask({ op: 'activation.release' })
     t.strictSame(later.read({ op: 'activation.get' }).service, offered, 'also without its id')
@@ -780,7 +803,7 @@ await t.test('below level 4 the text of the portal works only with a configured 
   erp.vendor = configured
   erp.lead()
   t.equal(causeOf(await activate()), 'ok')
-  t.strictSame(network.urls, ['https://license.test/tranca/v1/activate'])
+  t.strictSame(network.urls, ['https://license.test/tranca/v1/activate?undistributed'])
   t.equal(erp.read({ op: 'activation.get' }).service, undefined)
 })
 

@@ -10,6 +10,7 @@ import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 import { type Edits, keyOf, sumsOf, unitsOf } from './grid.ts'
 import { ShareNotices } from './share-notices.tsx'
+import { UndistributedNotice, WholeContractNotice } from './undistributed.tsx'
 
 /** Units of the contract, product by product, over the installations. */
 export function LicensesPage({ query }: PageProps) {
@@ -73,6 +74,8 @@ export function LicensesPage({ query }: PageProps) {
         </div>
       ))}
       {value && <ShareNotices licenses={value} />}
+      {value && value.columns.length > 0 && <UndistributedNotice licenses={value} />}
+      {value && <WholeContractNotice licenses={value} />}
       {value?.extraUnits && (
         <div class="first">
           <ExtraUnitsPanel licenses={value} />

@@ -107,7 +107,7 @@ export function PeoplePage() {
           onAction={async ({ name = '', email = '', role }) => {
             const seen = asked.people.find((one) => one.email === email.toLowerCase())?.role ?? 'none'
             await act('invite', { name, email, role: role as CustomerRole, seen })
-            done(words.isInvited(name), words.inviteSent(email))
+            done(words.isInvited(name), me.lacksMail ? words.inviteUnsent : words.inviteQueued(email))
           }}
           onClose={close}
         />

@@ -1,13 +1,14 @@
 import { AreaField, Badge, Empty, Pairs, Panel, Rows, SelectField, Two, toast, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { OwnRequest } from '../../api/index.ts'
-import { act, usePortal } from '../context.ts'
+import { act, to, usePortal } from '../context.ts'
 import { More } from '../more.tsx'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
+import { UndistributedNotice } from './undistributed.tsx'
 
 const tones = { open: 'info', done: 'ok', refused: 'bad' } as const
 
@@ -21,6 +22,7 @@ export function RequestsPage({ query }: PageProps) {
     <>
       <PageHead title={texts.pages.requests} />
       <Trouble error={trouble} />
+      {me.company?.hasContract && <BoughtUnits />}
       {value && (
         <div class="cols-wide">
           <Panel title={words.sent}>
@@ -115,4 +117,16 @@ function Send({ salesman, text: first }: { salesman: string; text: string }) {
       </div>
     </form>
   )
+}
+
+/** Shows the units that are bought but not distributed, before somebody orders more. */
+function BoughtUnits() {
+  const { texts } = usePortal()
+  const { value } = useRead('licenses', {})
+  const link = (
+    <a class="button small" href={to('licenses')}>
+      {texts.pages.licenses}
+    </a>
+  )
+  return value === undefined ? null : <UndistributedNotice licenses={value} action={link} />
 }

@@ -62,7 +62,7 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
     try {
       const answer = { eula: eula.id, version, choices, ...(hasSize && { employees: Number(typed) }) }
       show(await act('acceptEula', answer).catch(showNewer))
-      toast(words.accepted, words.mailed(me.email))
+      toast(words.accepted, me.lacksMail ? undefined : words.mailed(me.email))
       onMe(await read('me', {}))
       refresh()
     } catch (error) {

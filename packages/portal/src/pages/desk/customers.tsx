@@ -15,6 +15,7 @@ import { contractColumns } from './contract-columns.tsx'
 import { ContractDialog } from './contract-dialog.tsx'
 import { emptyForm } from './contract-form.ts'
 import { CustomerPeople } from './customer-people.tsx'
+import { LinkDialog } from './link-dialog.tsx'
 import { DeskTable } from './list-page.tsx'
 
 export function CustomersPage({ query }: PageProps) {
@@ -158,6 +159,7 @@ function One({ id }: { id: string }) {
   const { value: demand } = useRead('customerDemand', { customer: id })
   const productName = useProductNames()
   const [action, setAction] = useState<'administrator' | 'merge' | 'contract'>()
+  const [invited, setInvited] = useState<string>()
   if (one === undefined) {
     return (
       <>
@@ -314,11 +316,13 @@ function One({ id }: { id: string }) {
             })
             close()
             refresh()
-            toast(texts.people.isInvited(name), texts.people.inviteSent(email))
+            if (me.lacksMail) setInvited(email)
+            else toast(texts.people.isInvited(name), texts.people.inviteQueued(email))
           }}
           onClose={close}
         />
       )}
+      {invited && <LinkDialog of={{ email: invited }} onClose={() => setInvited(undefined)} />}
       {action === 'merge' && (
         <AskDialog
           title={words.mergeTitle(one.name)}

@@ -1,8 +1,11 @@
-import { Badge, Segments, toast, useLive } from '@tranca/web'
+import { Badge, Notice, Segments, toast, useLive } from '@tranca/web'
+import { useState } from 'preact/hooks'
+import type { Question } from '../../api/index.ts'
 import { act, usePortal } from '../context.ts'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
+import { LinkDialog } from './link-dialog.tsx'
 import { DeskTable } from './list-page.tsx'
 
 const tones = { waiting: 'info', sent: 'ok', failed: 'bad' } as const
@@ -13,6 +16,7 @@ export function MailsPage({ query }: PageProps) {
   const { texts, format, me, refresh } = usePortal()
   const { nowMs } = useLive()
   const words = texts.mails
+  const [passing, setPassing] = useState<Question<'passOnLink'>>()
   const retry = async (id: number) => {
     try {
       await act('retryMail', { id })
@@ -25,6 +29,13 @@ export function MailsPage({ query }: PageProps) {
   return (
     <>
       <PageHead title={texts.pages.mails} />
+      {me.lacksMail && (
+        <div class="first">
+          <Notice tone="warn" title={texts.setup.mails.title}>
+            <p>{texts.setup.mails.hint}</p>
+          </Notice>
+        </div>
+      )}
       <DeskTable
         list="mails"
         title={texts.pages.mails}
@@ -84,23 +95,37 @@ export function MailsPage({ query }: PageProps) {
             name: 'actions',
             title: '',
             look: 'line',
-            cell: ({ id, state, to }) =>
-              state === 'failed' && (
+            cell: ({ id, state, to, canPassOn }) =>
+              (state === 'failed' || canPassOn) && (
                 <div class="row-actions">
-                  <button
-                    class="button small"
-                    type="button"
-                    disabled={me.desk === 'reader'}
-                    aria-label={`${words.retry} ${to}`}
-                    onClick={() => void retry(id)}
-                  >
-                    {words.retry}
-                  </button>
+                  {canPassOn && (
+                    <button
+                      class="button small"
+                      type="button"
+                      disabled={me.desk === 'reader'}
+                      aria-label={`${texts.unsentLink.show} ${to}`}
+                      onClick={() => setPassing({ email: to, mail: id })}
+                    >
+                      {texts.unsentLink.show}
+                    </button>
+                  )}
+                  {state === 'failed' && (
+                    <button
+                      class="button small"
+                      type="button"
+                      disabled={me.desk === 'reader'}
+                      aria-label={`${words.retry} ${to}`}
+                      onClick={() => void retry(id)}
+                    >
+                      {words.retry}
+                    </button>
+                  )}
                 </div>
               ),
           },
         ]}
       />
+      {passing && <LinkDialog of={passing} onClose={() => setPassing(undefined)} />}
     </>
   )
 }

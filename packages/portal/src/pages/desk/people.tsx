@@ -2,10 +2,11 @@ import { Panel, Rows, Two, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { DeskRole, RouteAnswer } from '../../api/index.ts'
 import { AskDialog } from '../ask-dialog.tsx'
-import { act, usePortal } from '../context.ts'
+import { act, read, usePortal } from '../context.ts'
 import { PageHead } from '../page-head.tsx'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
+import { LinkDialog } from './link-dialog.tsx'
 import { ResetDialog } from './reset-dialog.tsx'
 
 type Person = RouteAnswer<'desk'>['people'][number]
@@ -18,6 +19,7 @@ export function DeskPeoplePage() {
   const { value, trouble } = useRead('desk', {})
   const [asked, setAsked] = useState<{ readonly person?: Person; readonly people: readonly Person[] }>()
   const [resetting, setResetting] = useState<Person>()
+  const [invited, setInvited] = useState<string>()
   const isSupervisor = me.desk === 'supervisor'
   const person = asked?.person
   return (
@@ -74,6 +76,7 @@ export function DeskPeoplePage() {
         </Panel>
       )}
       {resetting && <ResetDialog person={resetting} onClose={() => setResetting(undefined)} />}
+      {invited && <LinkDialog of={{ email: invited }} onClose={() => setInvited(undefined)} />}
       {asked && (
         <AskDialog
           title={person === undefined ? words.add : texts.people.roleTitle(person.name)}
@@ -102,6 +105,10 @@ export function DeskPeoplePage() {
             setAsked(undefined)
             refresh()
             toast(words.saved(name))
+            if (!me.lacksMail || person !== undefined) return
+            // A person who has a password already gets no invitation.
+            const { people } = await read('desk', {})
+            if (people.some((one) => one.email === email.toLowerCase() && one.isInvited)) setInvited(email)
           }}
           onClose={() => setAsked(undefined)}
         />

@@ -7,6 +7,7 @@ import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
 import { DeskTable } from './list-page.tsx'
+import { SetupNotices } from './setup-notices.tsx'
 import { SignedTermDialog } from './signed-term.tsx'
 
 /** The worst first. */
@@ -59,6 +60,7 @@ export function TodayPage({ query }: PageProps) {
           {texts.customers.create}
         </a>
       </PageHead>
+      <SetupNotices />
       <div class="figures four first">
         {(Object.keys(kinds) as CaseKind[]).map((kind) => {
           const count = counts?.[kind] ?? 0

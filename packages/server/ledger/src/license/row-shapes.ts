@@ -68,6 +68,9 @@ export const validityShape = rowOf({
   sentDay: optional(count),
   failure: optional(record({ cause: text, reason: text, nextMs: ms, sinceMs: ms })),
   usageTerms: optional(text),
+  undistributed: optional(
+    record({ serial: count, products: list(record({ product: count, name: text, units: count })) }),
+  ),
   successions: optional(
     list(record({ predecessor: text, successor: text, signature: text, countersignature: text })),
   ),

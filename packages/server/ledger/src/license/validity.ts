@@ -12,7 +12,7 @@ import type { LedgerCause, ResultOf } from '@tranca/protocol'
 import type { KeyView } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { COUNTING_LEVEL, FEATURE_LEVEL, SCHEDULE_LEVEL } from '../levels.ts'
+import { COUNTING_LEVEL, FEATURE_LEVEL, SCHEDULE_LEVEL, UNDISTRIBUTED_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Calendar } from './calendar.ts'
 import { Deadline } from './deadline.ts'
@@ -67,6 +67,11 @@ export class Validity implements Row {
    * (required, but sending is turned off). It is '' if the vendor has not stated this.
    */
   #usageTerms = ''
+  /**
+   * The contract's units that no installation had when the vendor sent the license key with this serial number. The
+   * list is outdated once another key is in force.
+   */
+  #undistributed: ValidityRow['undistributed'] = undefined
   /** The reason why the last online validation of the license key failed. Undefined if it did not fail. */
   #failure: Failure | undefined = undefined
   #successions: readonly Succession[] = []
@@ -225,7 +230,11 @@ export class Validity implements Row {
       signedMs,
       sentDay,
       usageTerms,
-    }: { readonly signedMs?: number; readonly sentDay?: number; readonly usageTerms?: string },
+      undistributed,
+    }: { readonly signedMs?: number; readonly sentDay?: number } & Pick<
+      ResultOf<'license.validity'>,
+      'usageTerms' | 'undistributed'
+    >,
   ): void {
     if (this.#core.level < COUNTING_LEVEL) {
       this.tell(wallMs)
@@ -237,6 +246,10 @@ export class Validity implements Row {
       this.#failure = undefined
       if (sentDay !== undefined) this.#sentDay = sentDay
       if (usageTerms !== undefined && this.#core.level >= FEATURE_LEVEL) this.#usageTerms = usageTerms
+      if (undistributed !== undefined && this.#core.level >= UNDISTRIBUTED_LEVEL) {
+        const products = undistributed.map(({ product, name, units }) => ({ product, name, units }))
+        this.#undistributed = products.length > 0 ? { serial: this.key?.serial ?? 0, products } : undefined
+      }
     }
     this.#core.rows.mark(this)
     this.refresh()
@@ -497,6 +510,8 @@ export class Validity implements Row {
       ...(this.#sentDay > 0 && { sentDay: this.#sentDay }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
       ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
+      ...(this.#undistributed !== undefined &&
+        this.#undistributed.serial === key?.serial && { undistributed: this.#undistributed.products }),
       ...this.#plan?.view(),
     }
   }
@@ -518,6 +533,7 @@ export class Validity implements Row {
       ...(this.#sentDay > 0 && { sentDay: this.#sentDay }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
       ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
+      ...(this.#undistributed !== undefined && { undistributed: this.#undistributed }),
       ...(this.#successions.length > 0 && { successions: this.#successions }),
       ...(this.#plan !== undefined && { plannedMs: this.#plan.atMs }),
     }
@@ -532,6 +548,7 @@ export class Validity implements Row {
     this.#onlineMs = row.onlineMs ?? 0
     this.#sentDay = row.sentDay ?? 0
     this.#usageTerms = row.usageTerms ?? ''
+    this.#undistributed = row.undistributed
     this.#successions = row.successions ?? []
     this.#failure = row.failure
     this.#validatedMs = row.validatedMs

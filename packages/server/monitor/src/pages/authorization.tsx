@@ -11,6 +11,7 @@ import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { RefreshButton } from './refresh.tsx'
+import { UndistributedNotice } from './undistributed.tsx'
 import { UpcomingKeys } from './upcoming-keys.tsx'
 
 type Changes = ResultOf<'key.install'>
@@ -117,6 +118,7 @@ export function AuthorizationPage({ query }: PageProps) {
       {shown === undefined && <Loading trouble={trouble} />}
       <div class={`stack ${isOver ? 'drop' : ''}`}>
         {failures.length > 0 && <AttentionList cards={failures} />}
+        {now?.validity?.undistributed && <UndistributedNotice undistributed={now.validity.undistributed} />}
         <div class="cols-2">
           <Panel title={words.current} foot={isAdmin ? words.drop : undefined}>
             {validity && validity.serial === 0 ? (

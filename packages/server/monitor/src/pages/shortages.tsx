@@ -6,6 +6,7 @@ import { to, useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
 import { isTenant, mayOpen } from './page-scopes.ts'
 import { AskDialog, askLabel, FreeDialog, MoveDialog } from './remedies.tsx'
+import { UndistributedNotice } from './undistributed.tsx'
 
 type Action = 'free' | 'move' | 'explain'
 
@@ -47,6 +48,11 @@ export function ShortageList({ shortages }: { shortages: Shortages | undefined }
             ))}
             {shortages.wanted && <Wanted wanted={shortages.wanted} onAsk={setAsking} />}
           </ul>
+          {shortages.undistributed && (
+            <div class="panel-body">
+              <UndistributedNotice undistributed={shortages.undistributed} />
+            </div>
+          )}
         </Panel>
       )}
       {open?.action === 'free' && <FreeDialog shortage={open.shortage} onClose={onClose} />}

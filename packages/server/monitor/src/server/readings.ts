@@ -66,7 +66,8 @@ export class Readings {
         this.key.get(admin),
         this.licenses.get(admin),
       ])
-      const contract = { key: key.value, products: licenses.value.products }
+      const { products, validity } = licenses.value
+      const contract = { key: key.value, products, undistributed: validity.undistributed }
       return shortagesOf((request) => admin.request({ op: 'license.explain', ...request }), denials, contract)
     },
     { freshMs: 2_000 },

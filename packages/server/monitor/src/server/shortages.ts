@@ -1,3 +1,4 @@
+import type { ResultOf } from '@tranca/client'
 import { isShortage } from '@tranca/license-key'
 import { hasUnits } from '@tranca/license-key/internal'
 import { type Ask, type Explained, type ExplainRequest, explainAgain, requestOf } from './explain-again.ts'
@@ -34,6 +35,8 @@ export interface WantedUnits extends Pick<Shortage, 'installation' | 'products'>
   readonly modules: readonly string[]
 }
 
+export type Undistributed = NonNullable<ResultOf<'license.validity'>['undistributed']>
+
 export interface Shortages {
   /** Each person counts once, in however many modules they were refused. */
   readonly people: number
@@ -45,6 +48,8 @@ export interface Shortages {
   readonly unchecked?: number
   /** Of all shortages, each product once; absent: more units would not help. */
   readonly wanted?: readonly WantedUnits[]
+  /** Units that would help, and that the customer has bought but not distributed. `wanted` leaves out their shortages. */
+  readonly undistributed?: Undistributed
 }
 
 /** Somebody who has not tried for this time has gone on to other work. */
@@ -70,6 +75,7 @@ type Part = Omit<Shortage, keyof Supply | 'modules' | 'people' | 'names'> & {
 interface Contract {
   readonly key: KeyNames
   readonly products: readonly Product[]
+  readonly undistributed?: Undistributed | undefined
 }
 
 /**
@@ -80,7 +86,7 @@ interface Contract {
 export async function shortagesOf(
   ask: Ask,
   denials: readonly Denial[],
-  { key, products }: Contract,
+  { key, products, undistributed = [] }: Contract,
 ): Promise<Shortages> {
   const natures = naturesOf(products)
   const attempts = lastAttempts(denials)
@@ -106,7 +112,10 @@ export async function shortagesOf(
       }
     })
   const people = new Set(outside.map(({ denial }) => whoOf(denial))).size
-  const wanted = wantedBy(parts)
+  const helping = undistributed.filter(({ product }) => parts.some((part) => part.products.includes(product)))
+  const wanted = wantedBy(
+    parts.filter((part) => !helping.some(({ product }) => part.products.includes(product))),
+  )
   const rows = sharingProducts(parts)
     .map((same) => rowOf(same, natures))
     .sort((a, b) => b.people - a.people)
@@ -116,6 +125,7 @@ export async function shortagesOf(
     ...(rows.length > rowsMax && { moreRows: rows.length - rowsMax }),
     ...(unchecked > 0 && { unchecked }),
     ...(wanted.length > 0 && { wanted }),
+    ...(helping.length > 0 && { undistributed: helping }),
   }
 }
 

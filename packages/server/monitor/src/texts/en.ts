@@ -322,7 +322,7 @@ export const en: Texts = {
     messageWill: (client) => `The ERP on ${client} shows it. It is recorded with your name.`,
     messageSend: 'Send',
     messageMissing: 'Write what the person should read.',
-    messageSent: (user) => `The message to ${user} was sent.`,
+    messageSent: (user) => `The message to ${user} is recorded. It appears if the ERP listens for messages.`,
     released: (user) => `The unit of ${user} was released.`,
     ended: (count) => `${count} ${plural(count, 'connection', 'connections')} ended.`,
   },

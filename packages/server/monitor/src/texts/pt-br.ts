@@ -335,7 +335,8 @@ export const ptBr = {
       `O ERP em ${client} mostra a mensagem. Ela fica registrada com o seu nome.`,
     messageSend: 'Enviar',
     messageMissing: 'Escreva o que a pessoa deve ler.',
-    messageSent: (user: string) => `A mensagem para ${user} foi enviada.`,
+    messageSent: (user: string) =>
+      `A mensagem para ${user} foi registrada. Ela aparece se o ERP estiver recebendo mensagens.`,
     released: (user: string) => `Unidade de ${user} liberada.`,
     ended: (count: number) => `${count} ${plural(count, 'conexão encerrada', 'conexões encerradas')}.`,
   },

@@ -39,6 +39,9 @@ export const shortageEn: ShortageTexts = {
     "The vendor's portal shows the units of all installations. Move them there, then press Refresh licenses here.",
   moveByVendor: 'To move units between installations, ask the vendor for a key with another distribution.',
   openDistribution: 'Open the distribution in the portal',
+  undistributed: (units) => `Units that are bought but not distributed: ${units}`,
+  undistributedHint:
+    "At the last refresh, no installation had them. Distribute them at the vendor's portal, then press Refresh licenses here.",
   ask: (count) => `Ask for ${count} more`,
   nothingElse: 'Nothing but the people above',
   askSeveral: 'Ask for these units',

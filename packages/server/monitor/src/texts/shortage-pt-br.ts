@@ -40,6 +40,9 @@ export const shortagePtBr = {
     'O portal do fornecedor mostra as unidades de todas as instalações. Mova-as lá e depois clique aqui em Atualizar licenças.',
   moveByVendor: 'Para mover unidades entre instalações, peça ao fornecedor uma chave com outra distribuição.',
   openDistribution: 'Abrir a distribuição no portal',
+  undistributed: (units: string) => `Unidades compradas e não distribuídas: ${units}`,
+  undistributedHint:
+    'Na última atualização, nenhuma instalação as tinha. Distribua-as no portal do fornecedor e depois clique aqui em Atualizar licenças.',
   ask: (count: number) => `Pedir mais ${count}`,
   nothingElse: 'Nada além das pessoas acima',
   askSeveral: 'Pedir essas unidades',

@@ -48,7 +48,7 @@ export const ticketEn: TicketTexts = {
   ask: 'Ask somebody who uses one',
   askHint:
     'Whoever has had the license for the longest time gets the question in the ERP. One question every 5 minutes.',
-  askDone: 'The question was sent.',
+  askDone: 'The question is recorded. It appears if the ERP listens for messages.',
   askNobody: 'There is nobody to ask now. Try again in some minutes.',
   asks: 'Somebody waits for a license like yours. If you have finished, please leave this routine.',
   holders: 'Who has used it for the longest time',

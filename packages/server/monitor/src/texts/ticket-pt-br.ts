@@ -52,7 +52,7 @@ export const ticketPtBr = {
   tellHint: 'Deixe esta página aberta: ela fica verde e toca um som.',
   ask: 'Perguntar a quem está usando',
   askHint: 'Quem tem a licença há mais tempo recebe a pergunta no ERP. Uma pergunta a cada 5 minutos.',
-  askDone: 'A pergunta foi enviada.',
+  askDone: 'A pergunta foi registrada. Ela aparece se o ERP estiver recebendo mensagens.',
   askNobody: 'Não há a quem perguntar agora. Tente de novo em alguns minutos.',
   /** What the holder reads. */
   asks: 'Alguém espera por uma licença como a sua. Se você já terminou, saia desta rotina, por favor.',

@@ -361,7 +361,7 @@ await t.test('a key user takes a unit back, and says why', async (t) => {
     .click()
   await dialog.getByLabel('Mensagem').fill('Vamos fechar o mês às 18:00: salve o trabalho.')
   await dialog.getByRole('button', { name: 'Enviar' }).click()
-  await page.getByText(/^A mensagem para .* foi enviada/).waitFor()
+  await page.getByText(/^A mensagem para .* foi registrada/).waitFor()
   await page
     .getByRole('button', { name: /^Liberar / })
     .first()
@@ -441,7 +441,7 @@ await t.test('answers that are late, or do not come', async (t) => {
   for (const _ of ['first', 'second']) await page.keyboard.press('Escape')
   await dialog.waitFor()
   answer()
-  await page.getByText(/^A mensagem para .* foi enviada/).waitFor()
+  await page.getByText(/^A mensagem para .* foi registrada/).waitFor()
   await dialog.waitFor({ state: 'detached' })
   t.equal(asked, 1)
 
@@ -526,7 +526,7 @@ await t.test('a refusal is explained, to the help desk and to its user', async (
   await checkAccess(t, user, 'ticket')
   await checkWidth(t, user, 'ticket')
   await user.getByRole('button', { name: 'Perguntar a quem está usando' }).click()
-  await user.getByText('A pergunta foi enviada.').waitFor()
+  await user.getByText('A pergunta foi registrada.').waitFor()
   t.match(await user.locator('a[href^="tel:"]').innerText(), /4003-0000/)
   await user.goto(`${scene.gateway.url}/t/0000-0000`)
   await user.getByText('Este ticket não existe').waitFor()

@@ -1,5 +1,5 @@
 import type { Ledger, Result } from '@tranca/ledger'
-import { USAGE_TERMS_LEVEL } from '@tranca/ledger/internal'
+import { UNDISTRIBUTED_LEVEL, USAGE_TERMS_LEVEL } from '@tranca/ledger/internal'
 import { formatKeyFile, sendsUsage, usageTermsOf } from '@tranca/license-key'
 import {
   type ActivationAnswer,
@@ -408,12 +408,15 @@ export class ActivationHandler {
       const signedMs = Date.parse(answer.answeredAt)
       const { calendarMs: wallMs } = this.#validity()
       const day = sentDay === undefined ? {} : { sentDay }
+      const { undistributed = [] } = answer
+      const storesUndistributed = this.#options.ledger().level >= UNDISTRIBUTED_LEVEL
       const validated = await propose({
         op: 'license.validated',
         wallMs,
         signedMs,
         ...day,
         ...this.#termsOf(answer),
+        ...(storesUndistributed && { undistributed }),
       })
       if (!validated.ok) return validated
     }

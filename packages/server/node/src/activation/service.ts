@@ -7,7 +7,12 @@ import {
   signRequest,
   TRUSTED_KEYS_MAX,
 } from '@tranca/license-key/activation'
-import { checkSuccessions, SUCCESSIONS_PATH, type Succession } from '@tranca/license-key/internal'
+import {
+  checkSuccessions,
+  SUCCESSIONS_PATH,
+  type Succession,
+  UNDISTRIBUTED_PARAMETER,
+} from '@tranca/license-key/internal'
 import { FieldError } from '@tranca/license-key/shape'
 import type { FetchAnswer } from '../environment/fetch.ts'
 import { otherKeyReason, type ValidationFailure } from '../licenses/validation-answer.ts'
@@ -50,9 +55,10 @@ export async function askService(
   { line, urls, vendor, privateKeyPem }: AskOptions,
 ): Promise<ServiceAnswer | undefined> {
   const trustedKeys = currentKeyIds(vendor).slice(0, TRUSTED_KEYS_MAX)
+  const query = request.kind === 'activate' || request.kind === 'refresh' ? `?${UNDISTRIBUTED_PARAMETER}` : ''
   const send = (url: string, body: ActivationRequest) =>
     line.ask(
-      new URL(activationPaths[body.kind], url).href,
+      new URL(activationPaths[body.kind] + query, url).href,
       JSON.stringify(signRequest(body, privateKeyPem)),
       KEY_FILE_SIZE_MAX,
     )

@@ -6,6 +6,7 @@ import { checkNonce } from '../validation.ts'
 import { checkInstallationId } from './installation-id.ts'
 import { type ActivationCause, type ActivationRefusal, activationCauses } from './refusals.ts'
 import type { ActivationKind } from './requests.ts'
+import { checkUndistributed, type UndistributedUnits } from './undistributed.ts'
 
 /** What the vendor signs, also for a refusal. An answer without this body says nothing about the license. */
 export interface ActivationAnswer {
@@ -27,6 +28,8 @@ export interface ActivationAnswer {
   readonly emergencyLeft?: number
   /** Whether the terms that the customer has accepted require usage. Only for a request with `trustedKeys`: older clusters refuse it. */
   readonly needsUsage?: boolean
+  /** The contract's units that no installation has. Only for a cluster that asks for them: older clusters refuse the field. */
+  readonly undistributed?: readonly UndistributedUnits[]
 }
 
 const line = text({ bytesMax: TEXT_BYTES_MAX })
@@ -52,6 +55,7 @@ const checkAnswerShape = record<ActivationAnswer>({
   notice: optional(oneOf(activationCauses)),
   emergencyLeft: optional(integer({ min: 0, max: EMERGENCY_NUMBER_MAX })),
   needsUsage: optional(boolean),
+  undistributed: optional(checkUndistributed),
 })
 
 /** Shape of an answer; throws a `FieldError`. */

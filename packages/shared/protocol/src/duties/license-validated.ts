@@ -1,6 +1,6 @@
 import { duty } from '../operation.ts'
 import { successions } from '../operations/activation-shapes.ts'
-import { validityState } from '../operations/license-shapes.ts'
+import { undistributed, validityState } from '../operations/license-shapes.ts'
 import { wallMs } from '../operations/shapes.ts'
 import { count, word } from '../schema/scalars.ts'
 import { optional, since } from '../schema/schema.ts'
@@ -19,6 +19,7 @@ export const licenseValidated = duty({
     sentDay: since(3, optional(count, 'First day (since 1970, UTC) whose usage was not sent yet.')),
     usageTerms: since(4, optional(word, 'As in `license.validity`. Absent: it stays as it is.')),
     successions,
+    undistributed: since(9, optional(undistributed, 'As in `license.validity`. Absent: it stays as it is.')),
   },
   result: { validity: validityState },
   example: { wallMs: 1_795_262_400_000 },

@@ -163,6 +163,9 @@ export const keyStart = {
   startMs: optional(count, 'The same as wall clock.'),
 }
 
+/** Units of the customer's contract that no installation has, by product. */
+export const undistributed = many(struct({ product: count, name: word, units: count }))
+
 export const validityFields = {
   state: validityState,
   reason: documented(
@@ -216,6 +219,10 @@ export const validityFields = {
       }),
     ),
     'The next 24 periods in which another key is in force, or the same key with other extra units. Absent: none.',
+  ),
+  undistributed: optional(
+    undistributed,
+    "Units of the contract that no installation had when the vendor's service sent the key in force. Absent: none, or the service has not said it.",
   ),
 }
 

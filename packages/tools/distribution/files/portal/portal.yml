@@ -5,6 +5,7 @@ listen: 127.0.0.1:8443
 url: https://licenses.vendor.example
 vendor: Example ERP
 phone: (11) 4003-0000
+# Without `mail`, no e-mail is sent, and the desk must pass on the links of invitations.
 # mail: { server: 'smtps://mail.vendor.example', from: licenses@vendor.example, user: licenses, passwordFile: mail-password }
 
 # The units expect these paths.

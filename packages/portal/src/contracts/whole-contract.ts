@@ -1,0 +1,73 @@
+import { sumOf } from '@tranca/vendor/internal'
+import type { Tx } from '../store/store.ts'
+import { type StoredContract, type StoredSharer, usesOf } from './shares.ts'
+
+// One installation of a contract may have "the whole contract". Its share is then written anew with every change of the
+// contract, until somebody distributes by hand. The functions that write need the contract to be locked.
+
+/** The installation whose share follows the contract. */
+export function wholeHolderOf({ installations, isLegacy }: StoredContract): StoredSharer | undefined {
+  return isLegacy
+    ? undefined
+    : installations.find(({ role, row }) => role === 'counted' && row.hasWholeContract)
+}
+
+/** The installations that can get the whole contract without taking a unit from another one. */
+export function wholeCandidatesOf(contract: StoredContract): readonly StoredSharer[] {
+  if (contract.isLegacy || wholeHolderOf(contract) !== undefined) return []
+  const counted = contract.installations.filter(({ role }) => role === 'counted')
+  const withUnits = counted.filter((one) => contract.products.some(({ id }) => unitsOf(one, id) > 0))
+  if (withUnits.length === 0) return counted
+  return withUnits.length === 1 ? withUnits : []
+}
+
+/** Gives an installation all units of the contract, now and after each change. */
+export async function giveWholeContract(
+  tx: Tx,
+  contract: StoredContract,
+  holder: StoredSharer,
+): Promise<void> {
+  await endWholeContract(tx, holder.row.contract)
+  await tx.updateTable('installations').set({ hasWholeContract: true }).where('id', '=', holder.id).execute()
+  await followContract(tx, contract, holder)
+}
+
+/** Stops the shares of a contract from following it. They stay as they are. */
+export async function endWholeContract(tx: Tx, contract: string): Promise<void> {
+  await tx
+    .updateTable('installations')
+    .set({ hasWholeContract: false })
+    .where('contract', '=', contract)
+    .where('hasWholeContract', '=', true)
+    .execute()
+}
+
+/** Writes the share of the holder for the contract as it is now. A shared installation keeps its part for development. */
+export async function followContract(
+  tx: Tx,
+  { products, installations }: StoredContract,
+  holder: StoredSharer,
+): Promise<void> {
+  const use = usesOf(holder.row.type)[0]!
+  const ids = products.map(({ id }) => id)
+  const own = tx.deleteFrom('shares').where('installation', '=', holder.id)
+  await own.where('product', 'not in', ids).execute()
+  for (const { id: product, quantity } of products) {
+    const before = holder.distributed.find(({ id }) => id === product)?.[use] ?? 0
+    const distributed = sumOf(
+      installations.map((one) => (one.role === 'counted' ? unitsOf(one, product) : 0)),
+    )
+    const units = Math.max(0, before + quantity - distributed)
+    if (units === before) continue
+    await tx
+      .insertInto('shares')
+      .values({ installation: holder.id, product, production: 0, development: 0, [use]: units })
+      .onConflict((conflict) => conflict.columns(['installation', 'product']).doUpdateSet({ [use]: units }))
+      .execute()
+  }
+}
+
+function unitsOf({ distributed }: StoredSharer, product: number): number {
+  const { production = 0, development = 0 } = distributed.find(({ id }) => id === product) ?? {}
+  return production + development
+}

@@ -1,0 +1,67 @@
+import { integer, optional, record as shape } from '@tranca/license-key/shape'
+import type { MailRow, Question } from '../api/index.ts'
+import { record } from '../audit.ts'
+import { address } from '../checks.ts'
+import { findToken } from '../people/tokens.ts'
+import { refusal, unknown } from '../refusals.ts'
+import type { ActionRoutes } from '../routes.ts'
+import type { Settings } from '../service.ts'
+
+/** The templates of e-mails whose link lets a person choose a password. */
+const templatesWithLink = ['invitation', 'password']
+
+/** Tells whether the desk may see the link of an e-mail. The link opens an account, so it is shown only if no mail brings it. */
+export function canPassOn(
+  { lacksMail }: Settings,
+  { template, state }: Pick<MailRow, 'template' | 'state'>,
+): boolean {
+  return (
+    templatesWithLink.includes(template) &&
+    (state === 'failed' || (state === 'waiting' && lacksMail === true))
+  )
+}
+
+export const unsentLinkActions: Pick<ActionRoutes, 'passOnLink'> = {
+  passOnLink: {
+    for: 'desk.clerk',
+    check: shape<Question<'passOnLink'>>({
+      email: address,
+      mail: optional(integer({ min: 1, max: Number.MAX_SAFE_INTEGER })),
+    }),
+    answer: ({ service, person, email: by }, { email, mail }) =>
+      service.store.change(async (tx) => {
+        const found = await tx
+          .selectFrom('mails')
+          .innerJoin('people', 'people.email', 'mails.recipient')
+          .select(['template', 'state', 'data', 'desk', 'mark'])
+          .where('recipient', '=', email)
+          .where('template', 'in', templatesWithLink)
+          .$if(mail !== undefined, (query) => query.where('id', '=', mail!))
+          .orderBy('id', 'desc')
+          .limit(1)
+          .executeTakeFirst()
+        if (found === undefined || !canPassOn(service.settings, found)) throw unknown('unsent link', email)
+        if (found.desk !== null && person.desk !== 'supervisor') {
+          const detail = { field: 'role', value: person.desk, expected: 'supervisor' }
+          throw refusal('denied', 'a supervisor does this for people of the desk', detail)
+        }
+        const link = found.data.link!
+        const token = await findToken(tx, 'password', link.split('?token=').at(-1)!, service.now())
+        if (token?.mark !== found.mark) {
+          throw refusal('linkEnded', `the link for ${email} was used already, or is too old`, {
+            value: email,
+          })
+        }
+        const memberships = await tx
+          .selectFrom('members')
+          .select('customer')
+          .where('email', '=', email)
+          .execute()
+        // The history of each of the person's customers shows who has seen the link.
+        for (const { customer } of memberships.length > 0 ? memberships : [{ customer: '' }]) {
+          await record(tx, { by, action: 'passOnLink', customer, target: email }, service.now())
+        }
+        return { link, untilMs: token.endMs }
+      }),
+  },
+}

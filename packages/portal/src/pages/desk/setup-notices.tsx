@@ -1,0 +1,32 @@
+import { Notice } from '@tranca/web'
+import { to, usePortal } from '../context.ts'
+import { useRead } from '../use-read.ts'
+
+/** Lists what the vendor has not set up yet. A notice stays until its cause is gone, so it is not a case. */
+export function SetupNotices() {
+  const { texts, me } = usePortal()
+  const { value: catalog } = useRead('catalog', {})
+  const missing = [
+    ...(me.lacksMail ? (['mails'] as const) : []),
+    ...(catalog !== undefined && catalog.current === undefined ? (['catalog'] as const) : []),
+  ]
+  return (
+    <>
+      {missing.map((page) => (
+        <div class="first" key={page}>
+          <Notice
+            tone="warn"
+            title={texts.setup[page].title}
+            action={
+              <a class="button small" href={to(`desk/${page}`)}>
+                {texts.pages[page]}
+              </a>
+            }
+          >
+            <p>{texts.setup[page].hint}</p>
+          </Notice>
+        </div>
+      ))}
+    </>
+  )
+}
