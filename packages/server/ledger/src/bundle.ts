@@ -1,9 +1,11 @@
 import { expect } from '@tranca/messages'
+import type { RequestOf } from '@tranca/protocol'
 import type { BundlePart, SequenceSpec } from './contract.ts'
 import type { Core } from './core.ts'
+import type { Session } from './graph.ts'
 import { BUNDLE_LEVEL, CAPACITY_LEVEL, LOCK_LINES_LEVEL } from './levels.ts'
 import type { LicenseRequest } from './license/asked.ts'
-import { licenseCheckout } from './license/checkout.ts'
+import { checkCheckout, licenseCheckout, noteRefusal } from './license/checkout.ts'
 import { PARTS_PER_BUNDLE_MAX } from './limits.ts'
 import { lockAcquire } from './lock/acquire.ts'
 import { checkLineCount } from './lock/lines.ts'
@@ -86,6 +88,20 @@ export const bundle: SessionCommand<'bundle'> = {
     }
     return state.core.namespaces.admitted(() => state.core.withOneToken(takeAll))
   },
+}
+
+/** Records the users of the license check-outs in a bundle that was refused before its parts were checked. */
+export function noteRefusedBundle(
+  { licenses }: State,
+  session: Session,
+  { owner, parts }: RequestOf<'bundle'>,
+  refusal: Refusal,
+): void {
+  for (const part of Array.isArray(parts) ? parts.slice(0, PARTS_PER_BUNDLE_MAX) : []) {
+    if (part.op !== 'license.checkout') continue
+    const request = requestOf(part, owner) as RequestOf<'license.checkout'>
+    if (checkCheckout(request) === undefined) noteRefusal(licenses, session, request, refusal)
+  }
 }
 
 function operationOf({ op }: BundlePart): AnyCommand {

@@ -1,5 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { CommandRequest, DutyRequest } from '@tranca/protocol'
+import { noteRefusedBundle } from './bundle.ts'
 import { commands } from './commands.ts'
 import { Core, type Sink } from './core.ts'
 import {
@@ -327,7 +328,11 @@ export class Ledger extends LedgerQueries {
   #run(session: Session, id: number, operation: CommandRequest): Result | undefined {
     const command = commandOf.get(operation.op)
     if (command === undefined) return unknownOperation(operation)
-    if (this.#state.hardlocks.isOver && grantingOperations.has(operation.op)) return refuse('noHardlock')
+    if (this.#state.hardlocks.isOver && grantingOperations.has(operation.op)) {
+      const refusal = refuse('noHardlock')
+      if (operation.op === 'bundle') noteRefusedBundle(this.#state, session, operation, refusal)
+      return refusal
+    }
     const busy =
       this.#core.jobs.queue.length > 0 ? checkIdle(this.#state, session.namespace, operation) : undefined
     if (busy !== undefined) return busy

@@ -442,3 +442,9 @@ export const LEASES_APART_LEVEL = 9
 
 /** From this feature level on, the default limit on record codes counts for each owner, and not for the whole session. */
 export const CODES_BY_OWNER_LEVEL = 9
+
+/**
+ * From this feature level on, the history records the users who were refused a license for any cause. Below it, only
+ * those who found no free unit are recorded.
+ */
+export const REFUSED_USERS_LEVEL = 9

@@ -85,6 +85,8 @@ export class State {
     this.incidents = new Incidents(core, this.history, () => this.licenses.book.usageDays > 0)
     this.licenses.denials.onShortage = (session, product, user) =>
       this.incidents.hit('users.unserved', session, product, [user])
+    this.licenses.denials.onRefusal = (session, cause, user) =>
+      this.incidents.hit('users.refused', session, cause, [user])
     this.licenses.validity.onTakeOver = (key) => takeOver(this.licenses, this.history, key)
     this.members = new Members(core, this.history)
   }

@@ -142,6 +142,26 @@ await t.test('each refused user counts once, and the names are bounded', async (
   )
 })
 
+await t.test('users who are refused for any cause are named, by cause, and a query is not', async (t) => {
+  const world = new LicenseWorld()
+  world.install(keyBody([{ id: 3, quantity: 9 }]))
+  const erp = world.open('erp')
+  const rule = { kind: 'exclude', product: 3, subject: { type: 'user', value: 'bia' } } as const
+  erp.do({ op: 'license.rules', version: 1, rules: [rule] })
+  for (const user of ['ana', 'bia', 'bia']) checkout(erp, 3, { owner: user, user })
+  checkout(erp, 'missing', { owner: 'caio', user: 'caio' })
+  checkout(erp, 'missing', { owner: 'davi', user: 'davi', mode: 'query' })
+  world.failOver()
+  const answer = world.ledger.query({ op: 'history.list', limit: 1, timeline: true })
+  t.strictSame(
+    answer.ok && answer.value.open!.map(({ kind, name, value, reason }) => [kind, name, value, reason]),
+    [
+      ['users.refused', 'excluded', '1', 'bia'],
+      ['users.refused', 'unknownFeature', '1', 'caio'],
+    ],
+  )
+})
+
 await t.test('the first entry of a cluster ends no outage', async (t) => {
   const ledger = new Ledger({ sink: { answer: () => {}, event: () => {} } })
   const starts = [1, 2].map((index) => {

@@ -60,6 +60,7 @@ const contents = {
   'sessions.lost': { name: 'the first of their clients', ...users },
   'sessions.silent': { name: 'the first clients that fell silent on an open connection', ...users },
   'users.unserved': { name: 'the product that had no unit for them', ...users },
+  'users.refused': { name: 'the cause for which they got no license, such as `noHardlock`', ...users },
   'member.added': { ...member, value: 'its address for the other members' },
   'member.moved': { ...member, value: 'its address for the other members' },
   'member.promoted': member,

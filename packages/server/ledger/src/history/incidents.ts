@@ -3,7 +3,7 @@ import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import { hashOf } from '../hash-table.ts'
-import { INCIDENT_LEVEL } from '../levels.ts'
+import { INCIDENT_LEVEL, REFUSED_USERS_LEVEL } from '../levels.ts'
 import { count, list, ms, optional, record, rowOf, type TypeOf, text, whole } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { History } from './history.ts'
@@ -42,7 +42,7 @@ export const incidentShape = rowOf({
   awaited: optional(list(whole)),
 })
 
-export const HIT_KINDS = ['sessions.lost', 'sessions.silent', 'users.unserved'] as const
+export const HIT_KINDS = ['sessions.lost', 'sessions.silent', 'users.unserved', 'users.refused'] as const
 
 export type IncidentRow = TypeOf<typeof incidentShape>
 export type IncidentsView = Pick<Incidents, 'get' | 'open'>
@@ -128,14 +128,18 @@ export class Incidents {
 
   /**
    * Adds users of a production session to an incident, because they have lost their licenses or got none. An incident
-   * for a shortage of licenses stays active until the leader reports its end.
+   * for a shortage of licenses stays active until the leader reports its end. For `users.refused`, the subject is the
+   * cause of the refusal, and each cause has its own incident.
    */
   hit(kind: (typeof HIT_KINDS)[number], session: Session, subject: string, users: readonly string[]): void {
-    if (this.#core.level < INCIDENT_LEVEL || session.installation !== 'production') return
+    const isRefusal = kind === 'users.refused'
+    if (this.#core.level < (isRefusal ? REFUSED_USERS_LEVEL : INCIDENT_LEVEL)) return
+    if (session.installation !== 'production') return
     const { namespace } = session
-    const own = `${kind} ${namespace}`
+    const shared = isRefusal ? `${kind} ${subject}` : kind
+    const own = `${shared} ${namespace}`
     const isApart = this.#open.has(own) || this.#open.size < SEPARATE_INCIDENTS_MAX
-    const incident = isApart ? own : kind
+    const incident = isApart ? own : shared
     const known = this.get(incident)
     this.#store({
       about: { incident, kind, name: '', value: '', reason: '', ...(isApart && { namespace }) },

@@ -57,10 +57,12 @@ export function lookAtCheckout(
   request: Checkout,
   isTimed: boolean,
 ): LicenseRequest | Refusal {
-  const asked = checkCheckout(request) ?? resolveRequest(licenses, session, request, isTimed)
-  if (!asked.ok) return asked
+  const malformed = checkCheckout(request)
+  if (malformed !== undefined) return malformed
+  const asked = resolveRequest(licenses, session, request, isTimed)
+  if (!asked.ok) return noteRefusal(licenses, session, request, asked)
   const full = licenses.core.namespaces.check(session.namespace, 'licenses')
-  if (full !== undefined) return full
+  if (full !== undefined) return noteRefusal(licenses, session, request, full)
   if (licenses.canGive(asked, undefined)) return asked
   const isUsable = licenses.validity.refusal() === undefined
   const { product, waitMs, mode } = request
@@ -71,7 +73,8 @@ export function lookAtCheckout(
   if (!isWaitable(detail.cause) || isHopeless) return refusal(licenses, asked, products, request)
   const { queueLengthMax } = licenses.core.limits
   for (const { queue, product } of asked.pools) {
-    if (queue.size >= queueLengthMax) return refuse('queueFull', { product, max: queueLengthMax })
+    if (queue.size >= queueLengthMax)
+      return noteRefusal(licenses, session, request, refuse('queueFull', { product, max: queueLengthMax }))
   }
   return asked
 }
@@ -89,6 +92,21 @@ function refusal(
   if (mode === 'use') return deny(licenses, asked, products)
   const { detail } = explain(licenses, asked, products)
   return refuse(detail.cause, detail)
+}
+
+/**
+ * Records the user of a refused check-out in the history, and returns the refusal. It is for the refusals that are not
+ * built by `deny`, which records its users itself.
+ */
+export function noteRefusal(
+  licenses: Licenses,
+  session: Session,
+  request: Checkout,
+  refused: Refusal,
+): Refusal {
+  const user = licenses.subjectOf(request).user || request.owner || session.client
+  if (request.mode === 'use') licenses.denials.onRefusal(session, refused.cause, user)
+  return refused
 }
 
 function give(licenses: Licenses, asked: LicenseRequest, pool: Pool, request: Checkout): Grant {

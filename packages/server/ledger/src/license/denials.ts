@@ -34,6 +34,8 @@ const ticketLevel = 3
 export class DenialLog {
   /** The callback that runs when a user is refused because a product has too few units. */
   onShortage: (session: Session, product: string, user: string) => void = () => {}
+  /** The callback that runs when a user is refused for any other cause than too few units. */
+  onRefusal: (session: Session, cause: string, user: string) => void = () => {}
   readonly #core: Core
   readonly #keeping: UsageRetention
   readonly #ring = new Map<number, Denial>()

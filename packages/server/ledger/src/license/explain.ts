@@ -228,12 +228,9 @@ export function deny(
   })
   if (self === undefined) noteUnmet(licenses, asked)
   noteShortage(licenses, pool, cause)
-  if (pool && isShortage(cause))
-    licenses.denials.onShortage(
-      session,
-      `${pool.spec.name} (${product})`,
-      subject.user || owner || session.client,
-    )
+  const user = subject.user || owner || session.client
+  if (pool && isShortage(cause)) licenses.denials.onShortage(session, `${pool.spec.name} (${product})`, user)
+  else licenses.denials.onRefusal(session, cause, user)
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {
     ...detail,

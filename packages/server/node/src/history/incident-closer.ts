@@ -11,6 +11,7 @@ const HOUR_MS = 3_600_000
 const SAME_INCIDENT_MS: Readonly<Record<string, number>> = {
   'sessions.lost': 60_000,
   'sessions.silent': 60_000,
+  'users.refused': 60_000,
   'users.unserved': 600_000,
   'service.interrupted': LATE_REPORT_MS,
 }

@@ -41,6 +41,7 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
     duration,
     moment,
     namespace,
+    cause: texts.find(`refusedFor.${name}`) ?? name,
   }
   const [, what, client, owner] = (kind === 'holding.taken' && /^(\w+) (.*?) \[(.+)\]$/s.exec(value)) || []
   if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
