@@ -1,6 +1,7 @@
 // Needs: cluster
 // One rule that finds what the test plants replaces all rules. Each code goes through the
 // functions behind the commands, and one-verdict.test.ts runs the commands themselves.
+import { connect } from '@tranca/client'
 import { type Assessment, assess, collectFacts, type Finding, type FindingCode } from '@tranca/health'
 import { assessProbe, checks, QuickAssessor } from '@tranca/health/internal'
 import { catalogs } from '@tranca/health/texts'
@@ -54,6 +55,15 @@ await t.test('history selects by time and by fault, and pads no line', async (t)
   t.strictSame(JSON.parse((await history('--to', '2020-01-01', '-o', 'json')).out).timeline, [])
   t.equal((await history('--from', '1h', '--to', '2020-01-01')).code, 2)
   t.equal((await history('--faults', '--format', 'json')).code, 2)
+})
+
+await t.test('only its own tenant sees who was refused', async (t) => {
+  const erp = await connect({ addresses: cluster.addresses, auth: 'shop', namespace: 'shop' })
+  await t.rejects(erp.request({ op: 'license.checkout', owner: 'w', user: 'zuleica', feature: 'missing' }))
+  await erp.close()
+  const sees = async (who: string) =>
+    (await cluster.command(['history', '--faults'], who)).out.includes('zuleica')
+  t.strictSame([await sees('root'), await sees('shop'), await sees('bakery')], [true, true, false])
 })
 
 await t.test('the card of what is over is marked for its link to the timeline', async (t) => {

@@ -98,7 +98,7 @@ async function showLatest(context: Context, options: Options): Promise<void> {
   const fromMs = from === undefined ? 0 : parseMoment('--from', from, context.io.now())
   const toMs = to === undefined ? Number.POSITIVE_INFINITY : parseEnd('--to', to, context.io.now())
   if (toMs <= fromMs) throw usage(texts.get('say.historyBackwards', { to }))
-  const [{ readHistory, timelineOf }, { printTimeline }] = await Promise.all([
+  const [{ incidentsOf, readHistory, timelineOf }, { printIncidents, printTimeline }] = await Promise.all([
     import('@tranca/health/internal'),
     import('../timeline.ts'),
   ])
@@ -110,9 +110,13 @@ async function showLatest(context: Context, options: Options): Promise<void> {
     ({ id, atMs }) => ids.has(id) || (!onlyFaults && fromMs <= atMs && atMs < toMs),
   )
   const timeline = entries.slice(0, limit)
-  out.data({ lines: lines.slice(0, limit), timeline, delivery }, () => {
-    printTimeline(context, timeline)
-    if (entries.length > limit) out.say('say.more', { limit, total: entries.length })
+  const allIncidents = onlyFaults ? incidentsOf(history, { fromMs, toMs }) : undefined
+  const incidents = allIncidents?.slice(0, limit)
+  out.data({ lines: lines.slice(0, limit), timeline, incidents, delivery }, () => {
+    if (incidents) printIncidents(context, incidents)
+    else printTimeline(context, timeline)
+    const total = (allIncidents ?? entries).length
+    if (total > limit) out.say('say.more', { limit, total })
     if (delivery) out.say('say.historyGoes', { target: delivery.target, count: delivery.waiting })
   })
   if (out.form === 'json') warnOfMore(out, limit, lines.length)

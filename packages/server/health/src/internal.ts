@@ -11,6 +11,8 @@ export {
   withoutCauses,
   withoutFigures,
 } from './finding-key.ts'
+export { type Incident, incidentsOf } from './incidents/incidents.ts'
+export { storyOf } from './incidents/story.ts'
 export { type Gap, gapBatches, namespacesOf } from './numbering/lists.ts'
 export { surveyNumbering } from './numbering/survey.ts'
 export { problemCatalogs } from './problems/catalogs.ts'

@@ -4,6 +4,7 @@ import { isMemberChurn } from '@tranca/messages'
 import type { FindingCode } from './finding.ts'
 import { parseDetail } from './finding-detail.ts'
 import { describe, type Style } from './texts/index.ts'
+import { withoutAdvice } from './without-advice.ts'
 
 type Page = ResultOf<'history.list'>
 type Line = Page['lines'][number]
@@ -51,8 +52,6 @@ export async function readHistory(admin: Admin, linesMax = Number.POSITIVE_INFIN
 
 /** Builds the timeline of events and incidents from the cluster's history, with the latest entry first. */
 export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}): TimelineEntry[] {
-  const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, onlyFaults } = range
-  const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
   const firstStarts = firstStartsOf(lines)
   const outages = [...open, ...lines].filter(({ kind }) => kind === 'service.interrupted')
   const silences = [...open, ...lines].filter(({ kind }) => kind === 'sessions.silent')
@@ -64,23 +63,55 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
     .map((entry) => withOutage(withRestore(entry, restores), outages))
     .map((entry): TimelineEntry => (representsOutage(entry, outages) ? { ...entry, severity: 'bad' } : entry))
-    .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
-      if (onlyFaults && severity === undefined) return false
-      // Show a warning only if it began or ended within the time range. A warning that merely lasted through the whole
-      // range is not an event.
-      if (kind.startsWith('finding.') && severity === 'warn') return isWithin(atMs) || isWithin(untilMs)
-      return atMs < toMs && untilMs >= fromMs
-    })
-  return mergeRepeats(entries).sort((a, b) => b.atMs - a.atMs)
+  const shown = withoutEqualReports(entries).filter(
+    (entry) => (!range.onlyFaults || entry.severity !== undefined) && isInRange(entry, range),
+  )
+  return mergeRepeats(shown).sort((a, b) => b.atMs - a.atMs)
+}
+
+export function isInRange(entry: TimelineEntry, range: TimelineRange): boolean {
+  const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY } = range
+  const { atMs, kind, severity } = entry
+  const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
+  // Show a warning only if it began or ended within the time range. A warning that merely lasted through the whole
+  // range is not an event.
+  if (kind.startsWith('finding.') && severity === 'warn') return isWithin(atMs) || isWithin(endOf(entry))
+  return atMs < toMs && endOf(entry) >= fromMs
+}
+
+/** Returns the time at which a timeline entry ended, or infinity if it still lasts. */
+export function endOf({ atMs, untilMs = atMs, isLasting }: TimelineEntry): number {
+  return isLasting ? Number.POSITIVE_INFINITY : untilMs
 }
 
 /**
- * Returns the title of the health finding that a history line records. Returns undefined if the line has no finding, or
- * one whose code this release does not know.
+ * Returns the title of the health finding that a history line records, without any advice. Returns undefined if the line
+ * has no finding, or one whose code this release does not know.
  */
 export function findingTitle({ name, detail }: Line, style: Style): string | undefined {
   const { values, ...more } = parseDetail(name, detail)
-  return values && describe({ ...more, code: name as FindingCode, values }, style).title
+  return values && describe({ ...more, code: name as FindingCode, values }, withoutAdvice(style)).title
+}
+
+/**
+ * Merges the entries of a problem that several members have reported at the same time. Each member has its own
+ * finding, but all these findings name the same members and have the same text.
+ */
+function withoutEqualReports(entries: readonly TimelineEntry[]): TimelineEntry[] {
+  const kept: TimelineEntry[] = []
+  const placeByText = new Map<string, number>()
+  // The entries that end last come first, so a kept entry only needs to be extended at its beginning.
+  const isReport = ({ kind, name }: Line) =>
+    kind.startsWith('finding.') && ['complaint', 'warning'].includes(name)
+  for (const entry of entries.filter(isReport).sort((a, b) => endOf(b) - endOf(a) || 0)) {
+    const { values } = parseDetail(entry.name, entry.detail)
+    const text = JSON.stringify(values ? [entry.name, values.names, values.reason] : entry.incident)
+    const place = placeByText.get(text) ?? -1
+    const later = kept[place]
+    if (later === undefined || endOf(entry) < later.atMs) placeByText.set(text, kept.push(entry) - 1)
+    else if (entry.atMs < later.atMs) kept[place] = { ...later, atMs: entry.atMs, sinceMs: entry.atMs }
+  }
+  return [...entries.filter((entry) => !isReport(entry)), ...kept]
 }
 
 /**

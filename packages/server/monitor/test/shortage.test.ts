@@ -176,6 +176,14 @@ await t.test('three people are refused in Billing, and one idle holder makes roo
     (await faults()).map(({ what, namespace }) => [what, namespace]),
     [['Light user (11) had no free unit; 3 users were refused: ana, bia, caio', 'erp']],
   )
+  for (const show of ['incidents', 'recent']) {
+    const { rows: incidents } = await get<{ rows: TimelineRow[] }>(`timeline?show=${show}&what=refused`)
+    t.match(
+      incidents.map(({ what }) => what).join(),
+      '3 users were refused: ana, bia, caio; namespace erp',
+      show,
+    )
+  }
   for (const [range, count] of [
     [`from=${untilMs}`, 1],
     [`from=${untilMs! + 1}`, 0],

@@ -47,6 +47,8 @@ export interface Style {
    * of the message, if it is given.
    */
   said(sentence: string, problem?: SentenceData): string
+  /** Changes a fixed phrase that stands for a code in a placeholder such as `{cause:said}`. By default it is kept. */
+  phrase?(text: string): string
 }
 
 type Shown = Pick<Finding, 'code' | 'values' | 'problem' | 'platform'>
@@ -102,7 +104,7 @@ function write(text: string, { values, problem, platform = 'linux' }: Shown, sty
     day: (value) => style.day(String(value)),
     said: (value, name) =>
       Object.hasOwn(known, value)
-        ? forSystem(known[value]!, platform)
+        ? forSystem(style.phrase?.(known[value]!) ?? known[value]!, platform)
         : style.said(String(value), name === 'reason' ? problem : undefined),
   })
 }

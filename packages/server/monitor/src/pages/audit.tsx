@@ -1,8 +1,9 @@
 import { Badge, changeQuery, listWords, Table, type TableColumn, useLive } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { TimelineRow } from '../server/lists/history.ts'
+import type { IncidentRow, TimelineRow } from '../server/lists/history.ts'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
+import { IncidentStory } from './incidents.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { Who } from './who.tsx'
@@ -20,9 +21,11 @@ export function AuditPage({ query }: PageProps) {
   const [dayAgoMs] = useState(() => Math.floor((nowMs() - DAY_MS) / MINUTE_MS) * MINUTE_MS)
   const asked = new URLSearchParams(query)
   if (query.get('from') === '24h') asked.set('from', String(dayAgoMs))
+  // The page shows faults as incidents. The route's own value `faults` lists them one by one, for programs.
+  if (show === 'faults') asked.set('show', 'incidents')
   const isBackwards = Number(asked.get('to') || Number.POSITIVE_INFINITY) <= Number(asked.get('from'))
   const none = isBackwards ? words.backwards : show === 'faults' ? words.noFaults : words.none
-  const columns: readonly TableColumn<TimelineRow>[] = [
+  const columns: readonly TableColumn<TimelineRow | IncidentRow>[] = [
     {
       name: 'at',
       title: words.at,
@@ -51,12 +54,17 @@ export function AuditPage({ query }: PageProps) {
       title: words.what,
       filter: 'text',
       look: 'lead wrap',
-      cell: ({ what, severity, incident, namespace }) => (
-        <>
-          {severity && <Badge tone={severity}>{words.severities[severity]}</Badge>} {what}
-          {incident && namespace && <span class="quiet"> · {words.inNamespace(namespace)}</span>}
-        </>
-      ),
+      cell: (row) =>
+        'entries' in row ? (
+          <IncidentStory row={row} />
+        ) : (
+          <>
+            {row.severity && <Badge tone={row.severity}>{words.severities[row.severity]}</Badge>} {row.what}
+            {row.incident && row.namespace && (
+              <span class="quiet"> · {words.inNamespace(row.namespace)}</span>
+            )}
+          </>
+        ),
     },
     {
       name: 'by',
@@ -96,7 +104,7 @@ export function AuditPage({ query }: PageProps) {
         columns={columns.filter(({ name }) => show === 'all' || name !== 'by')}
         rowKey={({ key }) => key}
         rowLook={() => 'two'}
-        words={listWords(format, { ...words, none })}
+        words={listWords(format, { ...words, none, ...(show === 'faults' && { count: words.incidents }) })}
       />
     </>
   )

@@ -7,6 +7,7 @@ import { Banners } from './banners.tsx'
 import { to, useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
 import { styleOf } from './finding-style.ts'
+import { RecentIncidents } from './incidents.tsx'
 import { PageHead } from './page-head.tsx'
 import { isTenant, mayOpen } from './page-scopes.ts'
 import { Places } from './places.tsx'
@@ -49,6 +50,7 @@ export function OverviewPage() {
             {now && (
               <AttentionList cards={withoutRepeats(now)} hasShortage={Boolean(now.shortages?.people)} />
             )}
+            {mayOpen(me, 'audit') && <RecentIncidents />}
           </div>
           <div class="stack">
             <Places foot={now?.backup && `${describe(now.backup, styleOf(format)).title}.`} />

@@ -1,5 +1,5 @@
 import type { ExtraRoute, GatewayOptions } from '@tranca/gateway'
-import { timelineOf } from '@tranca/health/internal'
+import { incidentsOf, timelineOf } from '@tranca/health/internal'
 import { expect, historyText } from '@tranca/messages'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { ticketPtBr } from '../texts/ticket-pt-br.ts'
@@ -12,7 +12,14 @@ import { latestConnections } from './latest-connections.ts'
 import { listRoutes, wrongField } from './list-route.ts'
 import { connections, connectionsOf } from './lists/connections.ts'
 import { database } from './lists/database.ts'
-import { historyLines, type TellHistory, timeline, timelineRows } from './lists/history.ts'
+import {
+  historyLines,
+  incidentRows,
+  isNews,
+  type TellHistory,
+  timeline,
+  timelineRows,
+} from './lists/history.ts'
 import { holdings, withQueues } from './lists/holdings.ts'
 import { hours, hoursOf } from './lists/hours.ts'
 import { metrics, named } from './lists/named.ts'
@@ -38,6 +45,8 @@ import { withWaiters } from './waiters.ts'
 import { wordings } from './wordings.ts'
 
 const beatMs = 1_000
+/** The period whose incidents the first page shows. */
+const recentMs = 86_400_000
 const streamMs = 60_000
 /** Bytes of a question by somebody who has not signed in. */
 const askSizeMax = 1_024
@@ -374,11 +383,19 @@ function lists(
       name: 'timeline',
       scope: 'namespace',
       listing: timeline,
-      choices: { show: ['all', 'faults'] },
+      choices: { show: ['all', 'faults', 'incidents', 'recent'] },
       hasRange: true,
       read: async (admin, wish) => {
         const { value, atMs } = await readings.timeline.get(admin)
-        const entries = timelineOf(value, { ...wish.range, onlyFaults: wish.choices.show === 'faults' })
+        const { show } = wish.choices
+        if (show === 'incidents' || show === 'recent') {
+          const incidents =
+            show === 'recent'
+              ? incidentsOf(value, { fromMs: atMs - recentMs }).filter(isNews)
+              : incidentsOf(value, wish.range)
+          return { value: incidentRows(incidents, wish, tellHistory), atMs }
+        }
+        const entries = timelineOf(value, { ...wish.range, onlyFaults: show === 'faults' })
         return { value: timelineRows(entries, wish, tellHistory), atMs }
       },
     }),

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { ResultOf } from '@tranca/client'
-import { findingTitle, type TimelineEntry } from '@tranca/health/internal'
+import { findingTitle, type Incident, storyOf, type TimelineEntry } from '@tranca/health/internal'
 import type { Style } from '@tranca/health/texts'
 import { historyText } from '@tranca/messages'
 import type { Language } from '@tranca/web'
@@ -47,16 +47,62 @@ export const timeline: Listing<TimelineRow> = {
   },
 }
 
+/** One incident as a row. It has the fields of its main entry, and `what` is its whole summary as one text. */
+export interface IncidentRow extends TimelineRow {
+  readonly title: string
+  readonly notes: readonly string[]
+  readonly isPlanned?: true
+  readonly entries: readonly TimelineRow[]
+}
+
+interface Reader {
+  readonly language: Language
+  readonly zone: string
+}
+
+export function incidentRows(
+  incidents: readonly Incident[],
+  reader: Reader,
+  tell: TellHistory,
+): IncidentRow[] {
+  const style = styleOf(reader)
+  return incidents.map((incident) => {
+    const { main, title, notes } = storyOf(incident, wordings[reader.language], style)
+    const { untilMs: _untilMs, isLasting: _isLasting, ...fields } = main
+    const entries = rowsOf(incident.entries, style, tell)
+    const what = [title, ...notes].join('; ')
+    return { ...fields, ...incident, key: entries[0]!.key, what, title, notes, entries }
+  })
+}
+
+/**
+ * Returns true if an incident belongs on the first page. A planned one does not. Neither do mere warnings that still
+ * last, because that page already has a card for each of them.
+ */
+export function isNews({ isPlanned, isLasting, severity, entries }: Incident): boolean {
+  const hasCard = isLasting && severity === 'warn' && entries.every(({ kind }) => kind.startsWith('finding.'))
+  return !isPlanned && !hasCard
+}
+
 export function timelineRows(
   entries: readonly TimelineEntry[],
-  { language, zone }: { readonly language: Language; readonly zone: string },
+  reader: Reader,
   tell: TellHistory,
 ): TimelineRow[] {
+  return rowsOf(entries, styleOf(reader), tell)
+}
+
+function styleOf({ language, zone }: Reader): Style {
   const wording = wordings[language]
-  const style: Style = {
+  return {
     ...valueStyle(new Format(language, zone)),
     said: (sentence, problem) => (problem ? wording.problem(problem) : wording.phrase(sentence)),
   }
+}
+
+function rowsOf(entries: readonly TimelineEntry[], style: Style, tell: TellHistory): TimelineRow[] {
+  const { language } = style
+  const wording = wordings[language]
   return entries.map((entry) => {
     const { id, atMs, incident } = entry
     const title = findingTitle(entry, style)

@@ -1,0 +1,92 @@
+import { endOf, isInRange, type TimelineEntry, type TimelineRange, timelineOf } from '../timeline.ts'
+import { isPlanned } from './planned.ts'
+import { stopOf } from './stops.ts'
+
+type History = Parameters<typeof timelineOf>[0]
+
+/** The time within which the traces of one fault are recorded. It allows for two rounds of health checks. */
+const NEAR_MS = 30_000
+
+/** One fault of the cluster, with all timeline entries that it has caused. */
+export interface Incident {
+  readonly atMs: number
+  /** The time at which the incident ended. Absent while it lasts. */
+  readonly untilMs?: number
+  readonly isLasting?: true
+  readonly severity: 'warn' | 'bad'
+  /** True if a drain or a drill has announced the incident, and it did no harm. */
+  readonly isPlanned?: true
+  /** The entries of the incident, the oldest first. */
+  readonly entries: readonly TimelineEntry[]
+}
+
+/**
+ * Groups the faults in the cluster's history into incidents, and returns the latest first.
+ *
+ * 1. Outages that overlap are one incident. An outage is a stop of a service, or the absence of a member.
+ * 2. Every other entry, such as an election, a warning or a refusal, joins the nearest outage within 30 seconds.
+ * 3. The remaining entries are one incident if they begin within 30 seconds.
+ *
+ * A member may be away for days, so only the beginning and the end of an absence count, and not the time between them.
+ */
+export function incidentsOf(history: History, range: TimelineRange = {}): Incident[] {
+  const entries = timelineOf(history, { onlyFaults: true }).reverse()
+  const withOutage: TimelineEntry[][] = []
+  let reachMs = Number.NEGATIVE_INFINITY
+  for (const outage of entries.filter(isOutage)) {
+    if (outage.atMs > reachMs) withOutage.push([])
+    withOutage.at(-1)!.push(outage)
+    const limitMs = stopOf(outage) ? Number.POSITIVE_INFINITY : outage.atMs + NEAR_MS
+    reachMs = Math.max(reachMs, Math.min(endOf(outage), limitMs))
+  }
+  const periods = withOutage.flatMap((group) => group.flatMap(periodsOf).map((one) => ({ ...one, group })))
+  const withoutOutage: TimelineEntry[][] = []
+  for (const entry of entries.filter((one) => !isOutage(one))) {
+    const distanceTo = ({ fromMs, toMs }: Period) => Math.max(0, fromMs - entry.atMs, entry.atMs - toMs)
+    const [nearest] = periods
+      .filter((period) => distanceTo(period) <= NEAR_MS)
+      .sort((a, b) => distanceTo(a) - distanceTo(b))
+    const latest = withoutOutage.at(-1)
+    if (nearest) nearest.group.push(entry)
+    else if (latest && entry.atMs - latest[0]!.atMs <= NEAR_MS) latest.push(entry)
+    else withoutOutage.push([entry])
+  }
+  return [...withOutage, ...withoutOutage]
+    .filter((group) => group.some((entry) => isInRange(entry, range)))
+    .map((group) => incidentOf(group, history))
+    .sort((a, b) => b.atMs - a.atMs)
+}
+
+export function isAbsence({ kind }: TimelineEntry): boolean {
+  return kind.startsWith('absence.')
+}
+
+function isOutage(entry: TimelineEntry): boolean {
+  return isAbsence(entry) || stopOf(entry) !== undefined
+}
+
+interface Period {
+  readonly fromMs: number
+  readonly toMs: number
+}
+
+/** Returns the periods in which an outage can cause other timeline entries. */
+function periodsOf(outage: TimelineEntry): Period[] {
+  if (stopOf(outage)) return [{ fromMs: outage.atMs, toMs: endOf(outage) }]
+  return [outage.atMs, endOf(outage)].map((ms) => ({ fromMs: ms, toMs: ms }))
+}
+
+function incidentOf(group: readonly TimelineEntry[], { lines }: History): Incident {
+  const entries = group.toSorted((a, b) => a.atMs - b.atMs)
+  // Warnings set the end of an incident only if it has nothing worse, because a warning may outlast an outage by weeks.
+  const serious = entries.filter((entry) => isOutage(entry) || entry.severity === 'bad')
+  const untilMs = Math.max(...(serious.length > 0 ? serious : entries).map(endOf))
+  const severity = entries.some((entry) => entry.severity === 'bad') ? 'bad' : 'warn'
+  return {
+    atMs: entries[0]!.atMs,
+    ...(Number.isFinite(untilMs) ? { untilMs } : { isLasting: true }),
+    severity,
+    ...(isPlanned(entries, lines) && { isPlanned: true }),
+    entries,
+  }
+}

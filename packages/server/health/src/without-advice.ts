@@ -1,0 +1,46 @@
+import { fill, isSentenceData, type SentenceData, sentenceOf } from '@tranca/tool/sentences'
+import { problemCatalogs } from './problems/catalogs.ts'
+import type { Style } from './texts/index.ts'
+
+/**
+ * The end of the fact with which the template of a message begins. Advice follows in a further sentence, after a colon,
+ * or as a command in parentheses. A colon before a placeholder only introduces a value.
+ */
+const END_OF_FACT = /\. |: (?!\{)| \(tranca /
+
+/**
+ * Returns a style that shortens each message inside a finding to its fact. It is for findings in the history, whose
+ * advice may be out of date.
+ */
+export function withoutAdvice(style: Style): Style {
+  const textOf = (value: unknown): string =>
+    isSentenceData(value)
+      ? factOf(value)
+      : Array.isArray(value)
+        ? value.map(textOf).join(', ')
+        : String(value)
+  const factOf = (problem: SentenceData): string => {
+    const map = (change: (name: string) => string) =>
+      Object.fromEntries(Object.keys(problem.values).map((name) => [name, change(name)]))
+    // Rendering a message with its placeholders as values gives its template, or an empty text if its code is unknown.
+    const blank = sentenceOf(
+      { code: problem.code, values: map((name) => `{${name}}`), text: '' },
+      problemCatalogs,
+    )
+    const template = blank.in(style.language, (text) => text)
+    if (template === '') return firstSentenceOf(style.said(problem.text, problem))
+    return fill(
+      template.split(END_OF_FACT)[0]!,
+      map((name) => textOf(problem.values[name])),
+    )
+  }
+  return {
+    ...style,
+    phrase: (text) => text.split(END_OF_FACT)[0]!,
+    said: (sentence, problem) => (problem ? factOf(problem) : firstSentenceOf(style.said(sentence))),
+  }
+}
+
+function firstSentenceOf(text: string): string {
+  return text.split('. ')[0]!
+}
