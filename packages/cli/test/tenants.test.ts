@@ -36,7 +36,7 @@ const lists = [
 ]
 
 await t.test('B is in each state that doctor knows of a tenant', async (t) => {
-  await until('the end of the silent sessions', async () =>
+  await until('the end of the abandoned sessions', async () =>
     (await admin.request({ op: 'session.list', limit: 1_000 })).sessions.every(
       ({ client }) => client !== `${B}-till`,
     ),

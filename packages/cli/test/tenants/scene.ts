@@ -139,6 +139,8 @@ async function plantLostSessions(provider: Provider): Promise<void> {
   for (const client of [`${B}-laptop`, `${B}-till`]) {
     const wire = await provider.connect(`${B}-client`, { localAddress: ADDRESS_OF_B })
     await wire.open(B, client, 'session.open', 2_000)
+    // With an open connection, the finding would depend on how many other sessions exist when this one expires.
+    wire.close()
   }
 }
 
