@@ -48,16 +48,23 @@ export interface Mark {
  *
  * @throws ReconcileError if the state is unknown, or the protocol is not a short printable text
  */
-export function markOf(row: { readonly state?: unknown; readonly protocol?: unknown }, line: number): Mark {
-  const state = numberStates.find((one) => one === (row.state ?? 'document'))
+export function markOf(
+  row: { readonly taxState?: unknown; readonly taxProtocol?: unknown },
+  line: number,
+): Mark {
+  const state = numberStates.find((one) => one === (row.taxState ?? 'document'))
   if (state === undefined)
-    throw new ReconcileError('state', { line, value: quoted(row.state), expected: numberStates.join(', ') })
+    throw new ReconcileError('state', {
+      line,
+      value: quoted(row.taxState),
+      expected: numberStates.join(', '),
+    })
   if (state !== 'voided') return { state }
-  const given = row.protocol ?? ''
+  const given = row.taxProtocol ?? ''
   if (typeof given !== 'string' || /\p{Cc}/u.test(given) || Buffer.byteLength(given) > limits.nameSizeMax)
     throw new ReconcileError('code', {
       line,
-      field: 'protocol',
+      field: 'taxProtocol',
       value: quoted(given),
       expected: limits.nameSizeMax,
     })

@@ -40,9 +40,9 @@ export interface DocumentNumber {
    */
   readonly series?: Cell | undefined
   /** What the tax authority has for this number. Default: `document`. */
-  readonly state?: NumberState | undefined
+  readonly taxState?: NumberState | undefined
   /** The authority's protocol number for a `voided` number. */
-  readonly protocol?: string | undefined
+  readonly taxProtocol?: string | undefined
   /** The document's line in the input, for error messages. Default: its position in the list. */
   readonly line?: number
 }
@@ -146,7 +146,7 @@ export interface Difference {
    * - `neverIssued`: the number is on a document, but this sequence did not issue it.
    * - `missing`: the number is on no document and in no gap record, and no document will get it.
    *
-   * The other kinds occur only if the documents have a `state`:
+   * The other kinds occur only if the documents have a `taxState`:
    * - `voided`: the tax authority has voided the number, and the sequence has not recorded that.
    * - `rejected`, `unanswered`: the number is in no gap to declare, and its invoice is not authorized.
    * - `conflict`: the number is on a document, and is also voided.

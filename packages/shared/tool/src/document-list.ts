@@ -174,7 +174,8 @@ export class DocumentList {
       this.rows += invoices
       for (let at = 0; at < numbers.length; at += ROWS_EACH)
         yield numbers.slice(at, at + ROWS_EACH).map((one) => ({
-          ...one,
+          taxState: one.state,
+          ...(one.protocol !== undefined && { taxProtocol: one.protocol }),
           line: 0,
           number: String(one.number),
           series: String(files.series),

@@ -17,7 +17,7 @@ async function read(files: readonly string[], options?: DocumentListOptions) {
   const list = new DocumentList(inputs, options)
   const rows: string[] = []
   for await (const some of list.read())
-    for (const row of some) rows.push([row.number, row.state, row.protocol].filter(Boolean).join(' '))
+    for (const row of some) rows.push([row.number, row.taxState, row.taxProtocol].filter(Boolean).join(' '))
   return { rows, list, notes: list.notes.join('\n') }
 }
 

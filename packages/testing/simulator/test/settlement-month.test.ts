@@ -65,7 +65,7 @@ await t.test(
   "last month's voided number is reported, but neither extends the range nor is stored",
   async (t) => {
     const erp = company()
-    const rows = [{ ...erp.documents[6]!, state: 'voided' as const }, ...month(erp, 11, 20)]
+    const rows = [{ ...erp.documents[6]!, taxState: 'voided' as const }, ...month(erp, 11, 20)]
     const { differences } = await prove(erp, rows, LISTED)
     t.strictSame([differences.map(({ kind }) => kind), alarms(erp)], [['voided'], [0]])
   },

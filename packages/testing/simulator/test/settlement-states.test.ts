@@ -4,7 +4,7 @@ import type { Requester } from '@tranca/client/internal'
 import t from 'tap'
 import { Company, type Document, SURE } from './settlement-kit.ts'
 
-type Row = Document & Pick<DocumentNumber, 'state' | 'protocol'>
+type Row = Document & Pick<DocumentNumber, 'taxState' | 'taxProtocol'>
 
 const ABOUT = { owner: 'u', name: 'nf', scope: { company: '01', branch: '', period: '' } }
 const REASON = 'declared by the clerk'
@@ -13,11 +13,11 @@ const valueOfNumber = (number: number) => String(number).padStart(6, '0')
 /** Returns rows for words such as `1-3`, `4:rejected` and `5-6:voided:P1`. */
 function rows(words: string): Row[] {
   return words.split(' ').flatMap((word) => {
-    const [range, state, protocol] = word.split(':') as [string, NumberState?, string?]
+    const [range, taxState, taxProtocol] = word.split(':') as [string, NumberState?, string?]
     const [from = 0, to = from] = range.split('-').map(Number)
     return Array.from({ length: to - from + 1 }, (_, at) => {
       const number = valueOfNumber(from + at)
-      return { sequence: 'nf', company: '01', period: '', database: undefined, number, state, protocol }
+      return { sequence: 'nf', company: '01', period: '', database: undefined, number, taxState, taxProtocol }
     })
   })
 }
@@ -222,5 +222,16 @@ t.test('several rows of one number', async (t) => {
 t.test('a wrong state or protocol is an error that names its line', async (t) => {
   const erp = company(() => {})
   await t.rejects(proof(erp, '1 2:void'), /line 2: 'void' is no state of a number, expected one of document,/)
-  await t.rejects(proof(erp, `1 2:voided:${'9'.repeat(2_000)}`), /line 2: '9+' is no protocol/)
+  await t.rejects(proof(erp, `1 2:voided:${'9'.repeat(2_000)}`), /line 2: '9+' is no taxProtocol/)
+})
+
+t.test("a row's own columns `state` and `protocol` mean nothing", async (t) => {
+  const erp = company(() => {})
+  const expected = await proof(erp, '1-2')
+  const own = rows('1-2').map((row) => ({ ...row, state: 'posted', protocol: 7 }))
+  const { differences } = await reconcile(erp.clerk, 'nf', () => own, { graceMs: 0 })
+  t.strictSame(
+    differences.map((one) => `${one.kind} ${span(one)}`),
+    expected,
+  )
 })

@@ -15,9 +15,9 @@ export type DocumentRow = Readonly<Partial<Record<(typeof FIELDS)[number], strin
   readonly line: number
   readonly number: string
   /** The state of the number. A row without one is a document. */
-  readonly state?: RowState
+  readonly taxState?: RowState
   /** The authority's protocol number for a `voided` number. */
-  readonly protocol?: string
+  readonly taxProtocol?: string
 }
 type Row = { -readonly [Field in keyof DocumentRow]: DocumentRow[Field] }
 
@@ -86,9 +86,9 @@ export class DocumentRows {
         const state =
           this.#words.known(word) ??
           (isCompared ? await this.#words.learn(word, row.line, excerpt(this.#titles[status]!)) : 'document')
-        if (state !== 'document') row.state = state
+        if (state !== 'document') row.taxState = state
         if (state === 'voided' && protocol !== undefined && PROTOCOL.test(cells.cellAt(protocol)))
-          row.protocol = cells.cellAt(protocol)
+          row.taxProtocol = cells.cellAt(protocol)
       }
       documents.push(row)
     }
