@@ -1,9 +1,10 @@
-# Installs a cluster, upgrades it, and replaces lost machines. See README.md.
+# Installs a cluster, changes it, upgrades it, and replaces lost machines. See README.md.
 - name: Prepare the machines
   hosts: tranca
   gather_facts: false
   become: true
   vars_files: [vars.yml]
+  environment: "{{ tranca_environment }}"
   tasks:
     - ansible.builtin.import_tasks: tasks/inspect.yml
     - ansible.builtin.import_tasks: tasks/paths.yml
@@ -22,6 +23,7 @@
   gather_facts: false
   become: true
   vars_files: [vars.yml]
+  environment: "{{ tranca_environment }}"
   tasks:
     - ansible.builtin.import_tasks: tasks/upgrade.yml
       when: tranca_is_member and tranca_is_outdated and not tranca_is_leader
@@ -32,6 +34,7 @@
   gather_facts: false
   become: true
   vars_files: [vars.yml]
+  environment: "{{ tranca_environment }}"
   tasks:
     - ansible.builtin.import_tasks: tasks/upgrade.yml
       when: tranca_is_member and tranca_is_outdated and tranca_is_leader
@@ -41,6 +44,7 @@
   gather_facts: false
   become: true
   vars_files: [vars.yml]
+  environment: "{{ tranca_environment }}"
   tasks:
     - name: A dry run cannot ask an empty machine
       ansible.builtin.meta: end_host
@@ -56,3 +60,7 @@
       run_once: true
     - ansible.builtin.import_tasks: tasks/doctor.yml
       run_once: true
+    # This comes last, so that a refused option does not hold back a new license key.
+    - name: Stop if an option was not applied
+      ansible.builtin.fail: { msg: "{{ tranca_refusal }}" }
+      when: tranca_refusal | default('') != ''

@@ -388,7 +388,9 @@ const ofReleases = [
   },
   {
     name: 'playbook',
-    full: drill('production playbook-repeat playbook-replace playbook-restore playbook-upgrade'),
+    full: drill(
+      'production playbook-repeat playbook-change playbook-replace playbook-restore playbook-upgrade',
+    ),
     ...installedPackage,
   },
   {

@@ -16,7 +16,10 @@
 - name: Fetch the secrets that only the machines have
   ansible.builtin.fetch: { src: "{{ tranca_setup }}/{{ item.key }}", dest: "{{ item.value }}", flat: true }
   loop: "{{ tranca_generated_files | dict2items }}"
-  when: item.value is not exists and item.key in tranca_found.stdout_lines and not ansible_check_mode
+  when:
+    - item.value is not exists and item.key in tranca_found.stdout_lines and not ansible_check_mode
+    # The machine's password file belongs to the user that the last run has named.
+    - "item.key != 'password-file' or 'user: ' ~ tranca_given.user in tranca_found.stdout_lines"
   throttle: 1
   no_log: true
 
@@ -34,7 +37,7 @@
     content: "{{ lookup('ansible.builtin.password', '/dev/null', length=40, chars=['ascii_letters', 'digits']) }}\n"
     dest: "{{ item }}"
     mode: "0600"
-  loop: "{{ tranca_generated_files.values() | list }}"
+  loop: "{{ tranca_own_files.values() | list }}"
   when: item is not exists
   delegate_to: localhost
   become: false

@@ -2,6 +2,10 @@
     problems: "{{ (tranca_doctor.stdout | from_json).findings | rejectattr('severity', 'eq', 'ok') | list }}"
     # Without a license in the inventory, its absence is expected.
     failures: "{{ problems | selectattr('severity', 'eq', 'bad') | rejectattr('code', 'in', [] if 'license' in tranca_given else ['licenseMissing']) | list }}"
+    fetched: >-
+      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='tranca_exported.files', default=[]) | flatten | map(attribute='path')
+         | map('relpath', tranca_export) | reject('search', '/') | unique | sort }}
+    refusals: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='tranca_refusal', default='') | select | list }}"
   block:
     - name: Wait until tranca doctor finds the cluster ready
       ansible.builtin.command: tranca doctor -o json
@@ -19,6 +23,12 @@
     - name: Show the result
       ansible.builtin.debug:
         msg:
-          doctor: "{{ problems | map(attribute='text') | list or 'No problem was found.' }}"
+          # Ansible folds the items of a list, and with them the commands that they advise. It leaves lines of text whole.
+          doctor: |
+            {% for problem in problems %}- {{ problem.text }}
+            {% else %}No problem was found.
+            {% endfor %}
           files: "{{ tranca_folders | join(', ') }}"
-      failed_when: failures | length > 0
+          new: "{{ fetched }}"
+      # After a refused option, the next task fails and names it.
+      failed_when: failures | length > 0 and refusals | length == 0

@@ -4,6 +4,13 @@
   changed_when: true
   run_once: true
 
+# The recovery file contains the settings of alarms.
+- name: Write a new recovery file
+  ansible.builtin.command: tranca backup --recovery-file {{ tranca_export }}/{{ tranca_given.cluster }}.recovery
+  when: ansible_play_hosts | map('extract', hostvars) | map(attribute='tranca_applied') | flatten | difference(['client']) | length > 0
+  changed_when: true
+  run_once: true
+
 - name: Find the files for the controller
   ansible.builtin.find: { paths: "{{ tranca_export }}", recurse: true, file_type: any }
   register: tranca_exported
@@ -15,6 +22,7 @@
     # The recovery file and the folders of clients contain private keys.
     folder: "{{ tranca_secrets_folder if '/' in path or path.endswith('.recovery') else tranca_folder }}"
   loop: "{{ tranca_exported.files | selectattr('isreg') | map(attribute='path') | list }}"
+  throttle: 1
   no_log: true
 
 - name: Delete them on the machine

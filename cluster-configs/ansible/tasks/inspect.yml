@@ -32,7 +32,7 @@
       echo current
     fi
     if [ -f /etc/tranca/node.yml ] && tranca health --local --leader --quiet --timeout 3s; then echo leader; fi
-    ls {{ tranca_setup }} || true
+    ls {{ tranca_setup }} && grep '^user: ' {{ tranca_setup }}/cluster.yml || true
   check_mode: false
   changed_when: false
   register: tranca_found

@@ -107,13 +107,38 @@ await t.test('one file and one secret', onlyLinux(), async (t) => {
     t.match(other, {
       code: 2,
       stderr:
-        /--http-port: given: 8444; in force: 8443\n.*node\.yml.*\n--watcher.*\n.*alarm\.yml.*\n--user.*\n.*user add/,
+        /--http-port: given: 8444; in force: 8443\n.*node\.yml.*\n--user.*\n.*user add ana --role admin/,
     })
     t.notMatch(other.stderr, /KEY/)
     t.strictSame(times(), before)
     const having = (text: string) => files().filter((file) => readFileSync(file, 'utf8').includes(text))
     t.strictSame(having(readFileSync(machines.file('secret'), 'utf8')), [])
     t.strictSame(having(store(1).read('identity')!.key), [join(folder, 'setup.json')])
+  })
+
+  await t.test('a run adds a client once, applies alarms, and revokes nobody', async (t) => {
+    const more = ['--client', 'erp1,erp2', '--watcher', `${declaration.watcher}2`]
+    const all = [1, 2, 3]
+    await Promise.all(all.map((n) => apply(n, ...more)))
+    const issuers = all.filter((n) => existsSync(join(machines.folder(n), 'export/erp2/erp2.key')))
+    t.equal(issuers.length, 1)
+    t.match(await machines.json(2, 'cert', 'list', 'erp2'), [
+      { credentials: { length: 1, 0: { state: /^valid$/ } } },
+    ])
+    for (const n of all) t.match(readFileSync(join(machines.folder(n), 'alarm.yml'), 'utf8'), /KEY2/)
+    t.match(await apply(2, ...more), { changed: false })
+    const issuer = issuers[0]!
+    t.match(await machines.run(issuer, ...line(issuer)), {
+      code: 0,
+      stderr: /can still connect.*\n +tranca cert revoke erp2\n.*\nApplied: watcher\n/,
+    })
+    await machines.json(2, 'cert', 'revoke', 'erp2')
+    const { stderr } = await machines.run(2, ...line(2), ...more)
+    t.match(await machines.json(2, 'cert', 'list', 'erp2'), [
+      { credentials: { length: 1, 0: { state: 'revoked' } } },
+    ])
+    const advice = /is revoked.*\n +tranca (.*) --out erp2 --force/.exec(stderr)![1]!.split(' ')
+    t.match(await machines.json(2, ...advice, '--out', machines.file('erp2')), { recorded: true })
   })
 
   await t.test('the secret adds no member, and takes no place from a machine that is there', async (t) => {

@@ -145,7 +145,7 @@ t.test('a machine finds itself by its addresses and its name', async (t) => {
 t.test('the keys of the file are the options, and the command line wins', async (t) => {
   const folder = t.testdir({
     'c.yml':
-      '\uFEFFcluster: erp\r\nmembers: {a: h1, b: h2}\r\nclient: [x, y]\r\nmail: []\r\nhttp-port: 8444\r\nsmtp-no-tls: false\r\nsecret-file: s\r\n',
+      '\uFEFFcluster: erp\r\nmembers: {a: h1, b: h2}\r\nclient: [x, y]\r\nmail: []\r\nhttp-port: 8444\r\nsmtp-no-tls: false\r\nsecret-file: s\r\nlanguage: pt-BR\r\n',
   })
   const { options } = createProgram(memoryIo()).commands.find((command) => command.name() === 'init')!
   t.strictSame(declaredOptions(options, { config: join(folder, 'c.yml'), cluster: 'test' }), {
@@ -154,6 +154,7 @@ t.test('the keys of the file are the options, and the command line wins', async 
     client: 'x,y',
     httpPort: '8444',
     secretFile: join(folder, 's'),
+    language: 'pt-BR',
   })
 })
 
@@ -167,6 +168,7 @@ t.test('a wrong file or a weak secret is refused before anything is written', as
     [`secret: ${strong}`, strong, /c\.yml:3: secret/],
     ['secret-file: s\nid: 1', strong, /c\.yml:4: id/],
     ['secret-file: s\nuser: ti', strong, /--password-file/],
+    ['secret-file: s\nlanguage: pt', strong, /c\.yml:4: language.*pt-BR/],
     ['', strong, /--secret-file/],
   ] as const
   for (const [lines, secret, expected] of cases) {

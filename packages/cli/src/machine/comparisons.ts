@@ -4,7 +4,7 @@ import { parseAddress, type ResultOf } from '@tranca/client'
 import { MACHINE_TPM } from '@tranca/hardlock'
 import type { Config } from '@tranca/node'
 import { readPem, readSecret } from '@tranca/tool/saved-file'
-import { readSettings } from '../alarm/settings.ts'
+import { type AlarmSettings, readSettings } from '../alarm/settings.ts'
 import { readKey } from '../key-file.ts'
 import { authorityRoom, permitOf } from './authority-folder.ts'
 import { ALARM_FILE } from './cluster-settings.ts'
@@ -14,7 +14,7 @@ import { HTTP_PORT, listOf, listOptions, type StartOptions } from './options.ts'
 export interface ClusterFacts {
   readonly members: ResultOf<'member.list'>['members']
   readonly users: readonly string[]
-  readonly clients: readonly string[]
+  readonly clients: ResultOf<'credential.list'>['clients']
   /** Of the license key; 0 without one. */
   readonly serial: number
 }
@@ -24,6 +24,8 @@ interface Subject {
   readonly folder: string
   readonly config: Config
   readonly cluster: ClusterFacts | undefined
+  /** The settings to compare in place of those in alarm.yml. */
+  readonly alarms: Partial<AlarmSettings> | undefined
 }
 
 /** One option of `init`: its items, and those that are in force. */
@@ -49,7 +51,13 @@ interface Comparison {
 }
 
 /** The first password and the place of the recovery file are not compared: people change the one, and take the other away. */
-export async function comparisons({ cluster, config, folder, options }: Subject): Promise<Comparison[]> {
+export async function comparisons({
+  alarms,
+  cluster,
+  config,
+  folder,
+  options,
+}: Subject): Promise<Comparison[]> {
   const all: Comparison[] = []
   const itemsOf = (value: unknown) => [value].flat().filter(Boolean).map(String)
   /** @param read turns the option's text into what is compared */
@@ -119,7 +127,7 @@ export async function comparisons({ cluster, config, folder, options }: Subject)
   }
 
   const file = join(folder, ALARM_FILE)
-  const { ca, smtp, targets = [], watcher } = existsSync(file) ? readSettings(file) : {}
+  const { ca, smtp, targets = [], watcher } = alarms ?? (existsSync(file) ? readSettings(file) : {})
   compare(
     'mail',
     'alarm',
@@ -153,7 +161,7 @@ export async function comparisons({ cluster, config, folder, options }: Subject)
   compare(
     'client',
     'client',
-    listOf(options.client).filter((name) => clients.includes(name)),
+    listOf(options.client).filter((name) => clients.some((client) => client.name === name)),
   )
   if (options.license)
     compare('license', 'license', serial, (key) =>

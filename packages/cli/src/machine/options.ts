@@ -1,3 +1,5 @@
+import type { Language } from '../texts/index.ts'
+
 export const HTTP_PORT = 8443
 
 export interface InitOptions {
@@ -61,6 +63,8 @@ export const machineOptions = [
 export interface SetupOptions extends StartOptions {
   readonly secretFile?: string
   readonly createUntil?: string
+  /** The language of alarms. Only the file has this key; the command line has `--lang`. */
+  readonly language?: Language
 }
 
 /** These take several items, with commas. */

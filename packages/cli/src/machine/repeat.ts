@@ -1,20 +1,25 @@
-import { join } from 'node:path'
-import { type Admin, TrancaError } from '@tranca/client'
+import { join, resolve } from 'node:path'
+import { TrancaError } from '@tranca/client'
+import { shellWord } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
 import { CliError, usage } from '../errors.ts'
 import { flagOf } from '../given-options.ts'
-import { readKeptAuthority } from './authority-folder.ts'
+import { permitOf, readKeptAuthority } from './authority-folder.ts'
 import { hasData, mustBeBare } from './checks.ts'
+import { clientCommand, knownClients } from './client-folders.ts'
 import { type ClusterFacts, comparisons } from './comparisons.ts'
 import { ownMemberOf } from './configuration.ts'
 import type { StartOptions } from './options.ts'
 import { connectedTo } from './service.ts'
+import type { AlarmChange } from './setup/alarm-change.ts'
 
 /**
  * A command that makes a member, on a machine that is one. It compares the options with what is in force, so it needs no
  * record of the first run. What is in force and was not given stays, with a warning: it may have been added since.
  *
  * @param form `folders` and `add` start nothing, `join` and `add` name few options, and `declared` installs a first license
+ *   and adds clients
+ * @param alarmChange what the caller will make of alarm.yml
  * @throws CliError `setupDiffers` with each difference, and the step that changes it
  */
 export async function mustBeAsGiven(
@@ -22,6 +27,7 @@ export async function mustBeAsGiven(
   folder: string,
   options: StartOptions,
   form: 'start' | 'declared' | 'join' | 'folders' | 'add' = 'start',
+  alarmChange?: AlarmChange,
 ): Promise<{ name: string; cluster: ClusterFacts | undefined }> {
   const { out, texts } = context
   const { loadConfig } = await import('@tranca/node')
@@ -39,23 +45,26 @@ export async function mustBeAsGiven(
     throw usage(texts.get('setup.retired', { name }))
   const differences = new Map<string, string>()
   for (const { actual, isSecret, option, step, wanted } of await comparisons({
+    alarms: alarmChange?.settings,
     cluster,
     config,
     folder,
     options,
   })) {
     if (form === 'declared' && option === 'license' && cluster?.serial === 0) continue
+    if (form === 'declared' && option === 'client') continue
     const shown = (items: readonly string[]) =>
       items.length === 0 ? '-' : isSecret ? '***' : items.join(',')
-    const values = { flag: flagOf(option), step: texts.get(`setup.step.${step}`, { folder }) }
+    const missing = wanted.filter((item) => !actual.includes(item))
     const more = actual.filter((item) => !wanted.includes(item))
-    if (wanted.some((item) => !actual.includes(item)))
-      differences.set(
-        values.flag,
-        texts.get('setup.difference', { ...values, wanted: shown(wanted), actual: shown(actual) }),
-      )
-    else if (more.length > 0 && form !== 'join' && form !== 'add')
-      out.warn('setup.notGiven', { ...values, more: shown(more) })
+    const command = missing.length === 0 ? '' : commandsFor(step, folder, options, missing)
+    const values = { flag: flagOf(option), step: texts.get(`setup.step.${step}`, { folder, command }) }
+    const both = { ...values, wanted: shown(wanted), actual: shown(actual) }
+    if (missing.length === 0) {
+      if (more.length > 0 && form !== 'join' && form !== 'add')
+        out.warn('setup.notGiven', { ...values, more: shown(more) })
+    } else if (step === 'alarm' && alarmChange?.undecided.length === 0) out.warn('setup.editedByHand', both)
+    else differences.set(values.flag, texts.get('setup.difference', both))
   }
   if (differences.size === 0) return { name, cluster }
   const detail = { name, options: [...differences.keys()], lines: [...differences.values()].join('\n') }
@@ -69,7 +78,7 @@ async function clusterFacts(connected: Context): Promise<ClusterFacts | undefine
       members: (await admin.request({ op: 'member.list' })).members,
       users: (await admin.request({ op: 'user.list' })).users.map(({ name }) => name),
       serial: (await admin.request({ op: 'key.show' })).serial,
-      clients: await clientNames(admin),
+      clients: await knownClients(admin),
     }))
   } catch (error) {
     if (!(error instanceof TrancaError || error instanceof CliError)) throw error
@@ -78,10 +87,17 @@ async function clusterFacts(connected: Context): Promise<ClusterFacts | undefine
   }
 }
 
-async function clientNames(admin: Admin, after?: string): Promise<string[]> {
-  const { clients, next } = await admin.request({
-    op: 'credential.list',
-    ...(after !== undefined && { after }),
-  })
-  return [...clients.map(({ name }) => name), ...(next === undefined ? [] : await clientNames(admin, next))]
+/** The commands that give an option its value. They have the given values, so that they work when pasted. */
+function commandsFor(
+  step: string,
+  folder: string,
+  options: StartOptions,
+  missing: readonly string[],
+): string {
+  if (step === 'client') return missing.map((name) => clientCommand(folder, name)).join('\n  ')
+  if (step === 'user') return `tranca user add ${shellWord(options.user!)} --role admin`
+  if (step === 'license') return `tranca key install ${shellWord(resolve(options.license!))}`
+  return step === 'permit'
+    ? `tranca cert authority begin --permit ${shellWord(permitOf(options).join(','))}`
+    : ''
 }

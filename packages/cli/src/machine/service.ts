@@ -80,7 +80,7 @@ export async function startMember(context: Context, folder: string): Promise<voi
     await runProgram(['systemctl', 'enable', '--now', 'tranca.service', ...timers])
   } else if (hasWindowsService(folder)) {
     log = windowsLogOf(folder)
-    context.io.stderr.write(await runProgram([process.execPath, BIN, 'service', 'install', '--config', file]))
+    context.io.stderr.write(await installWindowsService(folder))
   } else {
     log = join(folder, 'node.log')
     const user = folder === INSTALLED.config && process.getuid?.() === 0 ? ['--user', INSTALLED.user] : []
@@ -101,6 +101,16 @@ export async function startMember(context: Context, folder: string): Promise<voi
   await connectedTo(context, folder, config).withAdmin((admin) =>
     waitForVote(context, admin, { id: config.id, hasEnded, log }),
   )
+}
+
+/** Starts the alarm job of a member that runs. The supervisor of a container notices alarm.yml by itself. */
+export async function startAlarms({ io }: Context, folder: string): Promise<void> {
+  if (hasSystemd(folder)) await runProgram(['systemctl', 'enable', '--now', 'tranca-alarm.timer'])
+  else if (hasWindowsService(folder)) io.stderr.write(await installWindowsService(folder))
+}
+
+function installWindowsService(folder: string): Promise<string> {
+  return runProgram([process.execPath, BIN, 'service', 'install', '--config', join(folder, 'node.yml')])
 }
 
 /** Runs `tranca` with these arguments beyond the end of this command and of the user's login. */

@@ -43,11 +43,17 @@ export const declaredSetupEn = {
     'To change it, edit {folder}/node.yml and issue a new certificate on each member: docs/security.md, "Clients".',
   'setup.step.node': 'To change it, edit {folder}/node.yml, and restart the member.',
   'setup.step.data': 'To change it, stop the member, move its data, and edit {folder}/node.yml.',
-  'setup.step.permit': 'To change it: tranca cert authority begin --permit LIST',
+  'setup.step.permit': 'To change it: {command}',
   'setup.step.alarm': 'To change it, edit {folder}/alarm.yml on each member.',
-  'setup.step.license': 'To install the key with this serial: tranca key install FILE',
-  'setup.step.user': 'To add the user: tranca user add NAME --role admin',
-  'setup.step.client': 'To add a client, see: tranca cert client --help',
+  'setup.step.license': 'To install the key with this serial: {command}',
+  'setup.step.user': 'To add the user: {command}',
+  'setup.step.client': 'To add a client:\n  {command}',
+  'setup.applied': 'Applied: {options}',
+  'setup.editedByHand': '{flag}: given: {wanted}; edited by hand, and stays in force: {actual}\n  {step}',
+  'setup.clientRevoked':
+    'The client {name} is revoked, and gets no new certificate. To let it in again:\n  {command}',
+  'setup.clientStays':
+    'The client {name} is no longer listed, and can still connect. To shut it out:\n  {command}',
   'cause.setupDiffers':
     'This machine is the member {name}, with other options. Nothing was changed.\n{lines}',
   'cause.setupSilent':
@@ -119,11 +125,17 @@ export const declaredSetupPtBr: Record<keyof typeof declaredSetupEn, string> = {
     'Para alterar, edite {folder}/node.yml e emita um certificado novo em cada membro: docs/pt-BR/seguranca.md, "Clientes".',
   'setup.step.node': 'Para alterar, edite {folder}/node.yml e reinicie o membro.',
   'setup.step.data': 'Para alterar, pare o membro, mova os dados dele e edite {folder}/node.yml.',
-  'setup.step.permit': 'Para alterar: tranca cert authority begin --permit LISTA',
+  'setup.step.permit': 'Para alterar: {command}',
   'setup.step.alarm': 'Para alterar, edite {folder}/alarm.yml em cada membro.',
-  'setup.step.license': 'Para instalar a chave com este número de série: tranca key install ARQUIVO',
-  'setup.step.user': 'Para acrescentar o usuário: tranca user add NOME --role admin',
-  'setup.step.client': 'Para acrescentar um cliente, veja: tranca cert client --help',
+  'setup.step.license': 'Para instalar a chave com este número de série: {command}',
+  'setup.step.user': 'Para acrescentar o usuário: {command}',
+  'setup.step.client': 'Para acrescentar um cliente:\n  {command}',
+  'setup.applied': 'Aplicado: {options}',
+  'setup.editedByHand': '{flag}: informado: {wanted}; editado à mão, e continua em vigor: {actual}\n  {step}',
+  'setup.clientRevoked':
+    'O cliente {name} está revogado e não recebe certificado novo. Para readmiti-lo:\n  {command}',
+  'setup.clientStays':
+    'O cliente {name} saiu da lista e ainda pode se conectar. Para bloqueá-lo:\n  {command}',
   'cause.setupDiffers': 'Esta máquina é o membro {name}, com outras opções. Nada foi alterado.\n{lines}',
   'cause.setupSilent':
     'Ainda sem resposta de {names}. Execute lá o mesmo comando e abra essa porta entre as máquinas.',

@@ -9,12 +9,12 @@ import { agrees } from '../../confirm.ts'
 import type { Context } from '../../context.ts'
 import { usage } from '../../errors.ts'
 import { ALARM_CA_FILE, ALARM_FILE } from '../cluster-settings.ts'
-import { listOf, type StartOptions } from '../options.ts'
+import { listOf, type SetupOptions } from '../options.ts'
 
 /** The checked texts of alarm.yml and its authority, by their names; undefined if the options name nobody to tell. */
 export async function alarmFilesOf(
   context: Context,
-  options: StartOptions,
+  options: SetupOptions,
 ): Promise<Record<string, string> | undefined> {
   const { io, texts } = context
   const { alarmCa, smtp: url, smtpUser: user, watcher, webhook, webhookFormat: format } = options
@@ -29,7 +29,7 @@ export async function alarmFilesOf(
   const authority = alarmCa === undefined ? undefined : { [ALARM_CA_FILE]: readPem(alarmCa) }
   const login = user === undefined ? {} : { user, password: await smtpPassword(context, options) }
   const settingsWith = (isPlain = false) => ({
-    language: texts.language,
+    language: options.language ?? texts.language,
     afterMinutes: 1,
     ca: authority && ALARM_CA_FILE,
     smtp: url && { url, ...login, ...(isPlain && { tls: false }) },
@@ -54,7 +54,7 @@ export async function tryAlarms(connected: Context, folder: string, own: Config)
 
 async function smtpPassword(
   { io, texts }: Context,
-  { smtpPasswordFile: file }: StartOptions,
+  { smtpPasswordFile: file }: SetupOptions,
 ): Promise<string> {
   if (file !== undefined) return readSecret(file)
   if (io.askSecret !== undefined) return io.askSecret(texts.get('say.ask.smtpPassword'))

@@ -1,26 +1,25 @@
-import { createPublicKey, randomBytes, X509Certificate } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { createPublicKey, randomBytes } from 'node:crypto'
 import { isIPv4 } from 'node:net'
 import { dirname, join, resolve } from 'node:path'
-import { certificateFiles, memberFiles, writePair, writeWhole } from '@tranca/certificates'
 import { isLoopback, RefusedError } from '@tranca/client'
 import { checkWritable } from '@tranca/tool'
 import { readPem, readText } from '@tranca/tool/saved-file'
 import { z } from 'zod'
 import { checkName, checkNewClusterName, hostList } from '../../certified-members.ts'
 import type { Context } from '../../context.ts'
-import { ofCertificate, tryToRecord } from '../../credentials.ts'
+import { tryToRecord } from '../../credentials.ts'
 import { complaint, Exit, usage } from '../../errors.ts'
 import { exitCodes } from '../../exit-codes.ts'
 import { explain } from '../../explain.ts'
-import { mustBeNew, readGiven } from '../../given-files.ts'
+import { mustBeNew } from '../../given-files.ts'
 import { flagOf, warnGiven } from '../../given-options.ts'
 import { INSTALLED } from '../../installed.ts'
 import { readKey } from '../../key-file.ts'
 import { newHash } from '../../new-password.ts'
 import { wholeNumber } from '../../numbers.ts'
-import { DAYS, newKeptAuthority, openAuthority, permitOf } from '../authority-folder.ts'
+import { newKeptAuthority, permitOf } from '../authority-folder.ts'
 import { checkMachine } from '../checks.ts'
+import { credentialOf, writeClient } from '../client-folders.ts'
 import { secretsSchema, type Template } from '../cluster-settings.ts'
 import { addressOf, type MemberLocation, memberAt, newConfiguration, PORTS } from '../configuration.ts'
 import { tellDevices } from '../hardlocks.ts'
@@ -191,8 +190,8 @@ export async function createCluster(
   }
   // The cluster can revoke only what it knows.
   for (const client of clients) {
-    const file = join(client.folder, `${client.name}.crt`)
-    await tryToRecord(connected, (await ofCertificate(new X509Certificate(readText(file))))!, file)
+    const { credential, file } = await credentialOf(client)
+    await tryToRecord(connected, credential, file)
   }
   await recordRecoveryFile(context, folder)
   out.say('say.initStarted', { name: self.name, cluster })
@@ -264,25 +263,6 @@ export async function userOf(context: Context, { passwordFile, user }: StartOpti
   const { hashPassword } = await import('@tranca/monitor')
   const password = randomBytes(PASSWORD_BYTES).toString('base64url')
   return { name, hash: await hashPassword(password), password }
-}
-
-/** A folder with the three files that an ERP server needs. The member keeps the certificate, to renew it. */
-async function writeClient(
-  { io }: Context,
-  config: string,
-  { folder, name }: { folder: string; name: string },
-) {
-  const { ca, certs } = memberFiles(config)
-  const kept = certificateFiles(certs).client(name).cert
-  const own = { cert: join(folder, `${name}.crt`), key: join(folder, `${name}.key`) }
-  // The interrupted run has finished it.
-  if (existsSync(kept) && existsSync(own.key)) return
-  for (const file of [own.key, own.cert, join(folder, 'ca.crt')]) removeDraftsOf(file)
-  const authority = await openAuthority(certs)
-  const pair = await authority.issue({ kind: 'client', name }, { nowMs: io.now(), days: DAYS })
-  writePair(own, pair)
-  writeWhole(join(folder, 'ca.crt'), readGiven('ca.crt', ca), 0o644)
-  writeWhole(kept, pair.cert, 0o644)
 }
 
 /** A key that the cluster refuses, such as one for a hardlock of a machine that has not joined, does not stop the rest. */

@@ -8,6 +8,7 @@ import { parseDuration } from '../../durations.ts'
 import { CliError, complaint, Exit, usage } from '../../errors.ts'
 import { exitCodes } from '../../exit-codes.ts'
 import { explain } from '../../explain.ts'
+import { flagOf } from '../../given-options.ts'
 import { INSTALLED } from '../../installed.ts'
 import { checkMachine, hasData } from '../checks.ts'
 import { type MemberLocation, memberAt } from '../configuration.ts'
@@ -21,6 +22,8 @@ import { mustBeAsGiven } from '../repeat.ts'
 import { connectedTo } from '../service.ts'
 import { votes } from '../vote.ts'
 import { openFolder } from '../writer.ts'
+import { changeAlarms, planAlarms } from './alarm-change.ts'
+import { addClients, warnOfClients } from './clients.ts'
 import { askReport } from './exchange.ts'
 import { permissionEnd } from './permission.ts'
 import { keyOfSecret } from './secret.ts'
@@ -62,7 +65,7 @@ export async function applySetup(
   const { self, ...run } = await store.locked(async () => {
     const found =
       store.state === 'member'
-        ? await compareMember(context, store, options)
+        ? await updateMember(context, store, options)
         : await prepareMachine(context, store, { ...options, ...(call.id && { id: call.id }) }, createUntil)
     const machine = store.read('identity')?.machine ?? randomUUID()
     const isNewKey = store.write('identity', { name: found.self.name, machine, key })
@@ -85,6 +88,7 @@ export async function applySetup(
     run.lacksLicense || untilMs !== undefined ? await installFirstLicense(context, options) : undefined
 
   const { name } = self
+  const { applied } = run
   const changed = run.isChanged || isLicensed === true || (run.wasPending && obstacle === undefined)
   const reason = obstacle && explain(obstacle, texts).text
   const files = {
@@ -92,10 +96,11 @@ export async function applySetup(
     clients: clients.filter((client) => existsSync(client.folder)),
   }
   out.data(
-    { changed, state: obstacle ? 'waiting' : 'member', cluster, name, folder, reason, ...files },
+    { changed, state: obstacle ? 'waiting' : 'member', cluster, name, folder, reason, applied, ...files },
     () => {
       if (reason !== undefined) out.say('setup.waiting', { name, reason })
       else out.say(changed ? 'setup.member' : 'setup.unchanged', { name, cluster })
+      if (applied !== undefined) out.say('setup.applied', { options: applied.join(', ') })
       if (!changed && files.recoveryFile !== undefined) out.say('say.keepRecovery', { file: recoveryFile })
     },
   )
@@ -107,17 +112,31 @@ interface Found {
   readonly self: MemberLocation
   readonly isChanged: boolean
   readonly lacksLicense?: boolean
+  /** The options that this run has applied to an existing member, as the file names them. */
+  readonly applied?: readonly string[]
 }
 
-async function compareMember(
-  context: Context,
-  { folder }: SetupStore,
-  options: SetupOptions,
-): Promise<Found> {
-  const { cluster, name } = await mustBeAsGiven(context, folder, options, 'declared')
+/** Applies the settings of alarms and new clients, unless another option differs from what is in force. */
+async function updateMember(context: Context, { folder }: SetupStore, options: SetupOptions): Promise<Found> {
+  const alarms = await planAlarms(context, folder, options)
+  const { cluster, name } = await mustBeAsGiven(context, folder, options, 'declared', alarms)
   const self = checkedOptions(context, options).places.find((place) => place.name === name)
   if (self === undefined) throw usage(context.texts.get('setup.notDeclared', { name }))
-  return { self, isChanged: false, lacksLicense: cluster?.serial === 0 }
+  await changeAlarms(context, folder, alarms)
+  const applied = alarms.applied.map((option) => flagOf(option).slice('--'.length))
+  if (cluster !== undefined && options.client !== undefined) {
+    const { loadConfig } = await import('@tranca/node')
+    const connected = connectedTo(context, folder, loadConfig(join(folder, 'node.yml')))
+    const { clients } = outputsOf(context, options)
+    warnOfClients(context, folder, clients, cluster.clients)
+    if (await addClients(connected, folder, clients, cluster.clients)) applied.push('client')
+  }
+  return {
+    self,
+    isChanged: applied.length > 0,
+    lacksLicense: cluster?.serial === 0,
+    ...(applied.length > 0 && { applied }),
+  }
 }
 
 /** Makes now, while a person or a tool is watching, the checks of a step that may come hours later. */

@@ -3,6 +3,7 @@ import { readSettings } from '@tranca/tool/settings'
 import type { Option } from 'commander'
 import { z } from 'zod'
 import { PATH_OPTION } from '../../command-kit.ts'
+import { languages } from '../../texts/index.ts'
 import { listOptions, type SetupOptions } from '../options.ts'
 
 /** These choose the form of the command, or are about one call. Every other option of `init` is a key of the file. */
@@ -25,8 +26,12 @@ export function declaredOptions(
 ): SetupOptions {
   const { config } = given
   const keys = all.filter((option) => !NOT_KEYS.includes(option.name()))
-  const schema = z.strictObject(Object.fromEntries(keys.map((key) => [key.name(), schemaOf(key).optional()])))
-  const written = config === undefined ? {} : readSettings(config, schema)
+  const fields = Object.fromEntries(keys.map((key) => [key.name(), schemaOf(key).optional()]))
+  const schema: z.ZodType<Record<string, unknown>> = z.strictObject({
+    ...fields,
+    language: z.enum(languages).optional(),
+  })
+  const written: Record<string, unknown> = config === undefined ? {} : readSettings(config, schema)
   const entries = keys.flatMap((key) => {
     const typed = given[key.attributeName() as keyof SetupOptions]
     const value = typed ?? asTyped(written[key.name()])
@@ -34,7 +39,9 @@ export function declaredOptions(
     const base = typed === undefined ? dirname(config!) : '.'
     return [[key.attributeName(), PATH_OPTION.test(key.flags) ? resolve(base, String(value)) : value]]
   })
-  return Object.fromEntries(entries)
+  return Object.fromEntries(
+    written.language === undefined ? entries : [...entries, ['language', written.language]],
+  )
 }
 
 function schemaOf(key: Option): z.ZodType {

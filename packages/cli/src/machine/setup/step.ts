@@ -11,6 +11,7 @@ import { becomeMember } from '../join/join.ts'
 import type { SetupOptions } from '../options.ts'
 import { progressFile } from '../progress.ts'
 import { connectedTo, hasSystemd, runProgram } from '../service.ts'
+import { changeAlarms, planAlarms } from './alarm-change.ts'
 import { type Decision, decide, otherOptions, type Report, type Silence } from './decision.ts'
 import { askAdmission, askReport } from './exchange.ts'
 import { tomorrow } from './permission.ts'
@@ -71,6 +72,8 @@ export async function takeStep(context: Context, store: SetupStore): Promise<Cli
   } else if (decision.action === 'finish') await joinWith(context, options)
   store.endPending()
   if (hasSystemd(folder)) await runProgram(['systemctl', 'disable', '--no-reload', 'tranca-setup.service'])
+  // A machine that has joined has a copy of another member's alarm.yml, which may be older than its own options.
+  await changeAlarms(context, folder, await planAlarms(context, folder, options))
   return undefined
 }
 

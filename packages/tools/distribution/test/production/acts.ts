@@ -4,7 +4,13 @@ import { type AlarmOptions, playAlarms } from './alarms.ts'
 import { runFailoverDrill } from './failover-drill.ts'
 import { cutAllPower, cutLeaderPower, drain, kill, promote, pullHardlocks } from './faults.ts'
 import { loseAll, loseOne, loseTwo } from './losses.ts'
-import { repeatPlaybook, replaceByPlaybook, restoreByPlaybook, upgradeByPlaybook } from './playbook.ts'
+import {
+  changeByPlaybook,
+  repeatPlaybook,
+  replaceByPlaybook,
+  restoreByPlaybook,
+  upgradeByPlaybook,
+} from './playbook.ts'
 import { changeAuthority, renewCertificates, renewKey } from './renewals.ts'
 import { revoke } from './revoke.ts'
 import type { Site } from './site.ts'
@@ -91,10 +97,16 @@ export const acts: Readonly<Record<string, Act>> = {
     run: (site, { deb }) => upgrade(site, deb),
   },
   'playbook-repeat': {
-    about: 'Ansible installs, and then changes nothing',
+    about: 'Ansible installs, changes nothing, and moves to an inventory folder',
     usesPlaybook: true,
     explains: [],
     run: repeatPlaybook,
+  },
+  'playbook-change': {
+    about: 'Ansible adds an ERP server, a new key and another address for alarms',
+    usesPlaybook: true,
+    explains: ['license.key by'],
+    run: changeByPlaybook,
   },
   'playbook-replace': {
     about: "Ansible replaces the leader's machine",

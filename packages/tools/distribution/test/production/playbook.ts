@@ -1,13 +1,18 @@
 /** The acts in which the Ansible playbook does the administrator's work. */
 import assert from 'node:assert/strict'
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { commandsOf } from '@tranca/drills/transcript'
 import { type Administrator, CLIENT } from './administrator.ts'
 import { CONTROLLER, Controller, PLAYBOOK_FOLDER } from './controller.ts'
 import { promote } from './faults.ts'
 import { members, membersWithTpm, type Site } from './site.ts'
+import { INSTALLATION } from './vendor.ts'
 
 /** The heading of the README whose command has no options. */
 const PLAIN = 'Upgrade'
+const CHANGE = 'Change the cluster'
+/** The virtual address of the example inventory, and the address of the mail relay. */
+const [VIRTUAL, IN_USE] = ['10.0.0.10', '10.0.0.25']
 
 /** From empty machines to working ERPs. */
 export async function installByPlaybook(site: Site, deb: string): Promise<void> {
@@ -27,6 +32,9 @@ export async function installByPlaybook(site: Site, deb: string): Promise<void> 
     !existsSync(machines.path('n1', '/etc/tranca')) && !existsSync(controller.path('erp')),
     '--check has written',
   )
+  controller.editInventory(`address: ${VIRTUAL}`, `address: ${IN_USE}`)
+  await controller.expectFailure(new RegExp(IN_USE), 'Install')
+  controller.editInventory(`address: ${IN_USE}`, `address: ${VIRTUAL}`)
   await controller.succeed('Install')
   await requestLicense(site)
   await controller.succeed(PLAIN)
@@ -48,6 +56,52 @@ export async function repeatPlaybook({ machines }: Site): Promise<void> {
   rmSync(file)
   await controller.succeed(PLAIN, '--limit n2')
   assert(readFileSync(file, 'utf8') === secret, 'a controller without the secret has made a new one')
+  await useInventoryFolder(machines, secret)
+}
+
+/** The inventory and the cluster's files move into an inventory folder. The administrator then follows the README. */
+async function useInventoryFolder(machines: Site['machines'], secret: string): Promise<void> {
+  const controller = new Controller(machines)
+  const run = (line: string) => machines.succeed(CONTROLLER, `cd ${PLAYBOOK_FOLDER} && ${line}`)
+  const secretOfMembers = () => readFileSync(machines.path('n2', '/etc/tranca/setup/secret-file'), 'utf8')
+  await run(`mkdir prod && mv erp prod && sed 's# \\.\\./# ../../#' inventory.yml > prod/hosts.yml`)
+  assert.match(await run('ansible-playbook -i prod/ tranca.yml'), /WARNING: Ansible takes the secret/)
+  assert(secretOfMembers() === secret, 'the run has made a second secret')
+  for (const { command } of commandsOf(controller.path('README.md'), 'An inventory folder'))
+    await run(command)
+  assert(secretOfMembers() !== secret, 'the members have kept the exposed secret')
+  assert.match(await run('ansible all -i prod/ --list-hosts'), /hosts \(3\)/)
+  await run('mv prod/.erp erp && rm -r prod')
+}
+
+export async function changeByPlaybook(site: Site): Promise<void> {
+  const { machines, outside } = site
+  const controller = new Controller(machines)
+  const serial = async () => (JSON.parse(await site.tranca('key show -o json')) as { serial: number }).serial
+  const first = await serial()
+  await renewLicense(site)
+  controller.editInventory('user: ti', 'user: ana')
+  await controller.expectFailure(/tranca user add ana --role admin/, CHANGE)
+  assert.equal(await serial(), first + 1, 'a refused option has held back the key')
+  assert(!existsSync(controller.path('erp/ana.password')), 'there is a password that does not work')
+  controller.editInventory('user: ana', 'user: ti')
+
+  await renewLicense(site)
+  controller.editInventory(`[${CLIENT}]`, `[${CLIENT}, appserver-2]`)
+  controller.editInventory('ti@example.com', 'plantao@example.com')
+  controller.editInventory('# language:', 'language:')
+  await controller.succeed(CHANGE)
+  assert.equal(await serial(), first + 2)
+  const mails = [...outside.mails().values()].filter((mail) => mail.includes('To: plantao@example.com'))
+  assert.equal(mails.filter((mail) => /teste/i.test(mail)).length, members.length, 'test mails in Portuguese')
+  cpSync(controller.path('erp/appserver-2'), machines.path('n3', 'new'), { recursive: true })
+  const files = '--ca new/ca.crt --cert new/appserver-2.crt --key new/appserver-2.key'
+  await machines.succeed('n3', `tranca lock run added --addresses ${VIRTUAL}:5555 ${files} -- true`)
+  assert.deepEqual(
+    (await site.findings()).filter(({ severity }) => severity === 'warn' || severity === 'bad'),
+    [],
+  )
+  assert.deepEqual(await controller.succeed(CHANGE), [], 'a second run changes nothing')
 }
 
 export async function replaceByPlaybook(site: Site): Promise<void> {
@@ -111,11 +165,18 @@ export async function upgradeByPlaybook(site: Site, { deb }: Administrator): Pro
   assert((await startOf(leader)) > (await startOf(other)), 'the leader was not the last one')
   await site.until('the feature level has risen', async () => (await site.featureLevel()) > before.level)
   assert.deepEqual(await controller.succeed(PLAIN), [], 'a second run changes nothing')
+  assert(!existsSync(controller.path('erp/ti.password')), 'there is a password that does not work')
 }
 
 async function createEmpty({ machines }: Site, name: string): Promise<void> {
   await machines.create(name, { files: [], hasTpm: membersWithTpm.includes(name) })
   await new Controller(machines).authorize(name)
+}
+
+/** Replaces the key that the inventory names. */
+async function renewLicense({ machines, vendor }: Site): Promise<void> {
+  await vendor.run('renew', '--installation', INSTALLATION, '--out', 'renewed.json', '--force')
+  cpSync(vendor.path('renewed.json'), new Controller(machines).path('../erp.key.json'))
 }
 
 /** Puts the vendor's answer for the present TPMs into the inventory. */

@@ -1,0 +1,205 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { readPem, readSecret, readText } from '@tranca/tool/saved-file'
+import { type Document, parseDocument } from 'yaml'
+import { idOf } from '../../alarm/saved-memory.ts'
+import { type AlarmSettings, checkSettings, readSettings } from '../../alarm/settings.ts'
+import type { Context } from '../../context.ts'
+import { rewriteFile } from '../../given-files.ts'
+import { ALARM_CA_FILE, ALARM_FILE } from '../cluster-settings.ts'
+import { alarmFilesOf, tryAlarms } from '../init/alarms.ts'
+import { listOf, type SetupOptions } from '../options.ts'
+import { connectedTo, startAlarms } from '../service.ts'
+import { writeClusterFiles } from '../writer.ts'
+
+// Both `tranca init --config` and people edit alarm.yml. The command writes a setting only when its option has changed
+// since the last run. It keeps digests of that run's options in a comment of the file, so that a join and a restore
+// carry them along with the settings.
+
+const RECORD_START = '# Keep this line. tranca init --config last applied: '
+const RECORD_LINE = new RegExp(`^${RECORD_START}(.*)\\r?\\n?`, 'm')
+
+/** The options that are one field of the file. */
+const FIELDS = {
+  language: ['language'],
+  watcher: ['watcher'],
+  alarmCa: ['ca'],
+  smtp: ['smtp', 'url'],
+  smtpUser: ['smtp', 'user'],
+  smtpPasswordFile: ['smtp', 'password'],
+  smtpNoTls: ['smtp', 'tls'],
+} as const
+
+type AlarmOption = keyof typeof FIELDS | 'mail' | 'webhook' | 'webhookFormat'
+/** The values of each option. An empty list turns the setting off, and a missing option leaves it alone. */
+type Values = Partial<Record<AlarmOption, readonly string[] | undefined>>
+
+/** What a run makes of alarm.yml. */
+export interface AlarmChange {
+  /** The settings after the change. */
+  readonly settings: Partial<AlarmSettings>
+  /** The options that change a setting. */
+  readonly applied: readonly AlarmOption[]
+  /** The options with a value that would overwrite a setting, when no record tells which of the two is newer. */
+  readonly undecided: readonly string[]
+  /** The texts to write, by the names of their files. */
+  readonly files: Readonly<Record<string, string>>
+}
+
+/** Writes nothing. @throws FileError if alarm.yml is wrong, or would be wrong with these options */
+export async function planAlarms(
+  context: Context,
+  folder: string,
+  options: SetupOptions,
+): Promise<AlarmChange> {
+  const file = join(folder, ALARM_FILE)
+  const isNew = !existsSync(file)
+  const before = isNew
+    ? (await alarmFilesOf(context, options))?.[ALARM_FILE]
+    : readText(file, { comments: true })
+  if (before === undefined) return { settings: {}, applied: [], undecided: [], files: {} }
+  const current = isNew ? undefined : readSettings(file)
+  const inForce = valuesInForce(current ?? {}, options.webhook)
+  const recorded = RECORD_LINE.exec(before)?.[1]?.trim()
+  const record = new URLSearchParams(recorded)
+  const text = before.replace(RECORD_LINE, '')
+  const document = parseDocument(text)
+  const applied: AlarmOption[] = []
+  const undecided: AlarmOption[] = []
+  const given = valuesGiven(options)
+  for (const option of Object.keys(given) as AlarmOption[]) {
+    const [wanted, actual = []] = [given[option], inForce[option]]
+    if (wanted === undefined) {
+      if (actual.length === 0) record.delete(option)
+      continue
+    }
+    const last = listOf(record.get(option) ?? '')
+    const added = wanted.filter((value) => !last.includes(idOf(value)) && !actual.includes(value))
+    const dropped = actual.filter((value) => last.includes(idOf(value)) && !wanted.includes(value))
+    // A new webhook needs its format, also if that option has not changed.
+    const isForNewWebhook = option === 'webhookFormat' && applied.includes('webhook') && wanted.length > 0
+    if (wanted.length === 0) record.delete(option)
+    else record.set(option, wanted.map(idOf).join(','))
+    if (added.length + dropped.length === 0 && !isForNewWebhook) continue
+    const overwrites = actual.length > 0 && option !== 'mail' && option !== 'language'
+    if (overwrites && recorded === undefined && !isForNewWebhook) undecided.push(option)
+    else {
+      applied.push(option)
+      if (isNew) continue
+      if (option === 'mail' || option === 'webhook')
+        changeTargets(document, option, {
+          added,
+          dropped,
+          isSingle: last.length === 1 && wanted.length === 1,
+        })
+      else changeField(document, option, wanted[0], options.webhook)
+    }
+  }
+  const ca = applied.includes('alarmCa') ? given.alarmCa![0]! : current?.ca
+  const settings = { ...checkSettings(document.toJS(), ALARM_FILE), ca }
+  const body = applied.length === 0 || isNew ? text : document.toString({ lineWidth: 0 })
+  const after = record.size === 0 ? body : `${body.replace(/\n?$/, '\n')}${RECORD_START}${record}\n`
+  const files = {
+    ...(applied.includes('alarmCa') && { [ALARM_CA_FILE]: ca! }),
+    ...(after !== before && { [ALARM_FILE]: after }),
+  }
+  return { settings, applied, undecided, files }
+}
+
+/** Writes the change on this member, and sends a test message if a setting has changed. */
+export async function changeAlarms(context: Context, folder: string, change: AlarmChange): Promise<void> {
+  const { [ALARM_FILE]: text, ...others } = change.files
+  if (text === undefined || change.undecided.length > 0) return
+  const file = join(folder, ALARM_FILE)
+  writeClusterFiles(folder, others)
+  if (existsSync(file)) rewriteFile(file, text)
+  else {
+    writeClusterFiles(folder, change.files)
+    await startAlarms(context, folder)
+  }
+  if (change.applied.length === 0) return
+  const { loadConfig } = await import('@tranca/node')
+  const config = loadConfig(join(folder, 'node.yml'))
+  await tryAlarms(connectedTo(context, folder, config), folder, config)
+}
+
+/** The login and the TLS setting belong to `smtp`, and the format to `webhook`: with that option, their absence turns them off. */
+function valuesGiven(options: SetupOptions): Values {
+  const { alarmCa, language, mail, smtp, smtpNoTls, smtpPasswordFile, smtpUser, watcher, webhook } = options
+  const offWith = (other: string | undefined) => (other === undefined ? undefined : [])
+  const one = (value: string | undefined) => (value === undefined ? undefined : [value])
+  return {
+    language: one(language),
+    mail: mail === undefined ? undefined : listOf(mail),
+    webhook: one(webhook),
+    webhookFormat: one(options.webhookFormat) ?? offWith(webhook),
+    watcher: one(watcher),
+    alarmCa: one(alarmCa && readPem(alarmCa)),
+    smtp: one(smtp),
+    smtpUser: one(smtpUser) ?? offWith(smtp),
+    smtpPasswordFile:
+      smtpUser === undefined ? offWith(smtp) : one(smtpPasswordFile && readSecret(smtpPasswordFile)),
+    smtpNoTls: smtpNoTls ? ['true'] : offWith(smtp),
+  }
+}
+
+function valuesInForce(settings: Partial<AlarmSettings>, webhook: string | undefined): Values {
+  const { ca, language, smtp, targets = [], watcher } = settings
+  const present = (...values: (string | undefined)[]) => values.filter((value) => value !== undefined)
+  const webhooks = targets.filter((target) => target.webhook !== undefined)
+  return {
+    language: present(language),
+    mail: present(...targets.map(({ mail }) => mail)),
+    webhook: present(...webhooks.map((target) => target.webhook)),
+    webhookFormat: present((webhooks.find((target) => target.webhook === webhook) ?? webhooks[0])?.format),
+    watcher: present(watcher),
+    alarmCa: present(ca),
+    smtp: present(smtp?.url),
+    smtpUser: present(smtp?.user),
+    smtpPasswordFile: present(smtp?.password),
+    smtpNoTls: smtp?.tls === false ? ['true'] : [],
+  }
+}
+
+/** @param change `isSingle`: the option had one value and has one now, so the target keeps its other fields, such as its quiet hours */
+function changeTargets(
+  document: Document,
+  way: 'mail' | 'webhook',
+  change: {
+    readonly added: readonly string[]
+    readonly dropped: readonly string[]
+    readonly isSingle: boolean
+  },
+): void {
+  const { added, dropped, isSingle } = change
+  const places = placesOf(document, way, dropped)
+  if (isSingle && added.length === 1 && places.length === 1)
+    return document.setIn(['targets', places[0], way], added[0])
+  for (const at of places.reverse()) document.deleteIn(['targets', at])
+  if (!document.has('targets')) document.set('targets', document.createNode([]))
+  for (const value of added) document.addIn(['targets'], document.createNode({ [way]: value }))
+}
+
+/** @param value undefined deletes the field */
+function changeField(
+  document: Document,
+  option: keyof typeof FIELDS | 'webhookFormat',
+  value: string | undefined,
+  webhook: string | undefined,
+): void {
+  const paths =
+    option === 'webhookFormat'
+      ? placesOf(document, 'webhook', [webhook!]).map((at) => ['targets', at, 'format'])
+      : [FIELDS[option]]
+  const written = option === 'alarmCa' ? ALARM_CA_FILE : option === 'smtpNoTls' ? false : value
+  for (const path of paths) {
+    if (value === undefined) document.deleteIn(path)
+    else document.setIn(path, written)
+  }
+}
+
+/** The indexes of the targets that have one of these addresses. */
+function placesOf(document: Document, way: 'mail' | 'webhook', addresses: readonly string[]): number[] {
+  const { targets = [] } = document.toJS() as Partial<AlarmSettings>
+  return targets.flatMap((target, at) => (addresses.includes(target[way] ?? '') ? [at] : []))
+}
