@@ -17,6 +17,7 @@ export {
   listNamespaces,
 } from './reconcile/counter-keys.ts'
 export { findSequence } from './reconcile/find-sequence.ts'
+export { codesIn } from './reconcile/known-codes.ts'
 export { copyOf, DOCUMENT_SIZE, documentsMax } from './reconcile/memory.ts'
 export { type Database, hasLostCommits, readDatabases } from './reconcile/read-databases.ts'
 export { passing } from './reconcile/release.ts'

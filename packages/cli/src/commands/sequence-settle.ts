@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import {
   type Answers,
   applySettlement,
+  codesIn,
   findSequence,
   gatherWhenCounted,
   invoiceCounters,
@@ -26,7 +27,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { questionIdOf } from '../numbering/bound-answers.ts'
-import { choicesOf, codesIn, type FileFlags, flagsFor } from '../numbering/column-choices.ts'
+import { choicesOf, type FileFlags, flagsFor } from '../numbering/column-choices.ts'
 import { DocumentFiles, pickEach } from '../numbering/documents.ts'
 import { rangeOption } from '../numbering/list-range.ts'
 import { STDIN } from '../numbering/query-files.ts'

@@ -1,4 +1,3 @@
-import { listCountersOf, passing, type Requester } from '@tranca/client/internal'
 import {
   type ColumnChoices,
   columnText,
@@ -65,16 +64,6 @@ export function flagsFor({ columns, statuses }: DocumentList['answers'], given: 
   )
   const words = Object.entries(statuses).map(([word, state]) => `${word}=${state}`)
   return { ...Object.fromEntries(named), status: [...(given.status ?? []), ...words] }
-}
-
-/** Returns the companies and branches of a namespace's counters, or none if the caller may not list them. */
-export async function codesIn(session: Requester): Promise<Set<string>> {
-  const counters = await listCountersOf(session, [session.namespace]).catch(passing('denied'))
-  return new Set(
-    counters instanceof Error
-      ? []
-      : counters.flatMap(({ scope }) => [scope.company.trim(), scope.branch.trim()]),
-  )
 }
 
 /** Lets a person change the column of one role. Undefined means that the person keeps all columns. */

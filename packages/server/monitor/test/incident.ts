@@ -12,23 +12,40 @@ const BIN = join(import.meta.dirname, '../../../../cli/bin/tranca.js')
 const spec = { kind: 'gapless', digits: 'decimal', width: 7, start: '0000001' } as const
 const users = { ana: 'admin', rui: 'keyUser', eva: 'monitor' } as const
 
-export const password = 'uma senha comprida'
+const password = 'uma senha comprida'
+
+const old = ['nf|0101', 'nf|0102', 'orders|']
+const counters = [...old, 'cte|0101']
 
 /**
  * A member was restored from a backup. Three counters had issued 2 numbers then, and 5 in the end. The sequence `cte` began after
  * the backup, and number 4 of nf/0101 is on no document.
  */
 export async function playIncident(directory: string) {
+  const { rows, post, ...restored } = await playRestore(
+    directory,
+    [...old, ...old],
+    [...counters, ...counters, ...counters],
+  )
+  return {
+    ...restored,
+    documents: rows.filter((row) => row !== 'nf|0101|0000004'),
+    postAll: () => post(counters),
+  }
+}
+
+/** Restores a member from a backup. The lists name a counter, such as `nf|0101`, for each number that is issued before and after the backup. */
+export async function playRestore(directory: string, early: readonly string[], late: readonly string[]) {
   const cluster = await startDevCluster({ directory, members: 1, fresh: true, ports: 'free', tls: true })
   const { addresses, network } = cluster
   await cluster.whenReady()
   const asErp = <T>(work: (session: Session) => Promise<T>) =>
     withSession({ ...network, addresses, namespace: 'production', client: 'app-01' }, work)
   /** Draws and confirms a number of each counter, such as `nf|0101`. */
-  const post = (counters: readonly string[]) =>
+  const post = (drawn: readonly string[]) =>
     asErp(async (session) => {
       const rows: string[] = []
-      for (const counter of counters) {
+      for (const counter of drawn) {
         const [name = '', branch = ''] = counter.split('|')
         const about = { owner: 'billing', name, scope: { company: '', branch } }
         const { value } = await session.request({ op: 'sequence.reserve', ...about, spec })
@@ -37,9 +54,7 @@ export async function playIncident(directory: string) {
       }
       return rows
     })
-  const old = ['nf|0101', 'nf|0102', 'orders|']
-  const counters = [...old, 'cte|0101']
-  const before = await post([...old, ...old])
+  const before = await post(early)
   const hash = await hashPassword(password)
   await asErp(async (session) => {
     await session.request({ op: 'sequence.configure', name: 'nf', mustFile: true })
@@ -49,7 +64,7 @@ export async function playIncident(directory: string) {
   const backup = join(directory, 'erp.tranca')
   const admin = openAdmin(addresses, network)
   await pipeline(admin.backup(addresses[0]!), createWriteStream(backup)).finally(() => admin.close())
-  const after = await post([...counters, ...counters, ...counters])
+  const after = await post(late)
   await cluster.kill('n1')
   const tranca = (...args: string[]) => promisify(execFile)(process.execPath, [BIN, ...args])
   const { index } = JSON.parse((await tranca('backup', 'show', backup, '-o', 'json')).stdout)
@@ -65,9 +80,9 @@ export async function playIncident(directory: string) {
   })
   return {
     url: gateway.url,
-    documents: [...before, ...after].filter((row) => row !== 'nf|0101|0000004'),
+    rows: [...before, ...after],
     asErp,
-    postAll: () => post(counters),
+    post,
     close: () => gateway.close().finally(() => cluster.close()),
   }
 }
@@ -81,4 +96,26 @@ export function invoice(series: number, number: number): Buffer {
   return Buffer.from(
     `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`,
   )
+}
+
+/** Returns a function that calls a route of the page Numbers as this user, and adds the status to the answer. */
+export async function signIn(url: string, name: string) {
+  const json = { 'content-type': 'application/json' }
+  const entered = await fetch(`${url}/v1/sign-in`, {
+    method: 'POST',
+    headers: json,
+    body: JSON.stringify({ name, password }),
+  })
+  const headers = {
+    ...json,
+    cookie: entered.headers.get('set-cookie')!.split(';')[0]!,
+    'tranca-page': (await entered.json()).page,
+  }
+  return async (path: string, body?: object) => {
+    const response = await fetch(new URL(path, `${url}/v1/monitor/numbers/`), {
+      headers,
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+    })
+    return { ...JSON.parse((await response.text()) || '{}'), status: response.status }
+  }
 }

@@ -2,33 +2,17 @@
 import t from 'tap'
 import type { CounterRow, FoundNumber, OpenRow } from '../src/api/numbers.ts'
 import { uploadLimits } from '../src/api/settlement.ts'
-import { invoice, listOf, password, playIncident } from './incident.ts'
+import { invoice, listOf, playIncident, signIn } from './incident.ts'
 
 t.setTimeout(600_000)
 const { url, documents, asErp, postAll, close } = await playIncident(t.testdir())
 t.teardown(close)
 
-async function signIn(name: string) {
-  const json = { 'content-type': 'application/json' }
-  const entered = await fetch(`${url}/v1/sign-in`, {
-    method: 'POST',
-    headers: json,
-    body: JSON.stringify({ name, password }),
-  })
-  const headers = {
-    ...json,
-    cookie: entered.headers.get('set-cookie')!.split(';')[0]!,
-    'tranca-page': (await entered.json()).page,
-  }
-  return async (path: string, body?: object) => {
-    const response = await fetch(new URL(path, `${url}/v1/monitor/numbers/`), {
-      headers,
-      ...(body && { method: 'POST', body: JSON.stringify(body) }),
-    })
-    return { ...JSON.parse((await response.text()) || '{}'), status: response.status }
-  }
-}
-const [admin, keyUser, viewer] = await Promise.all([signIn('ana'), signIn('rui'), signIn('eva')])
+const [admin, keyUser, viewer] = await Promise.all([
+  signIn(url, 'ana'),
+  signIn(url, 'rui'),
+  signIn(url, 'eva'),
+])
 const namespace = 'production'
 const answers = { complete: 'yes', nothingNew: 'yes' }
 

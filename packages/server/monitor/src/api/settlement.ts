@@ -1,4 +1,5 @@
 import type { SettlementPlan } from '@tranca/client/internal'
+import type { ColumnChoices, WordState } from '@tranca/tool/internal'
 
 export const uploadLimits = {
   /** Bytes of all files of one list. */
@@ -37,6 +38,12 @@ export interface SettlementStart {
   readonly ageMs: number
   /** `plan` asks for bytes and choices as it reads: see {@link Wanted}. Otherwise `upload` sends the files beforehand. */
   readonly isInteractive: boolean
+  /** True if an interactive `plan` may also show the columns of each table, and ask for one of several series or models. */
+  readonly showsColumns?: boolean
+  /** The title of the column for each role, said beforehand. An empty title means that the table has no such column. */
+  readonly columns?: ColumnChoices
+  /** The meanings of unknown words in the status column, said beforehand. */
+  readonly statuses?: Readonly<Record<string, WordState>>
 }
 
 /** A person picks one option, or at most one for each of the `groups`. */
@@ -46,15 +53,39 @@ export interface Choice {
   readonly options: readonly string[]
 }
 
+/** The columns of a table. The person picks one of the `options` for each of the `roles`, or none. */
+export interface ColumnsView {
+  readonly file: string
+  /** `picked` is the position of the column that the reader proposes, from 1, with 0 for none. */
+  readonly roles: readonly {
+    readonly role: keyof ColumnChoices
+    readonly name: string
+    readonly picked: number
+  }[]
+  readonly options: readonly { readonly title: string; readonly examples: readonly string[] }[]
+  /** Sentences about unused columns that may have a role. */
+  readonly doubts: readonly string[]
+}
+
+/** A question about the files. */
+export type Asked = { readonly choice: Choice } | { readonly columns: ColumnsView }
+
 /**
  * What `plan` needs before it can go on. The next call has it: the chunk at `offset` of all files in a row as `base64`, or the
  * positions of the options as `picked`, from 1, with 0 for none.
  */
-export type Wanted = { readonly offset: number } | { readonly choice: Choice }
+export type Wanted = { readonly offset: number } | Asked
+
+/** Confirmed numbers whose invoices were rejected or have no answer. A person may make a gap of them. */
+export interface Unsent extends Pick<LastNumber, 'name' | 'scope'> {
+  readonly namespace: string
+  readonly from: string
+  readonly to: string
+}
 
 /** The first lines of a part of the plan, in the reader's language. */
 export interface Lines {
-  readonly shown: readonly { readonly code: string; readonly text: string }[]
+  readonly shown: readonly { readonly code: string; readonly text: string; readonly unsent?: Unsent }[]
   readonly total: number
 }
 
@@ -80,8 +111,10 @@ export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes'
   readonly version: number
   readonly rows: number | undefined
   readonly unusedColumns: readonly string[]
-  /** Which invoices were read, and what was left out. */
+  /** Which columns or invoices were read, and what was left out. */
   readonly fileNotes?: readonly string[]
+  /** Doubts about columns, and options that have no effect on these files. */
+  readonly warnings?: readonly string[]
   readonly questions: readonly QuestionView[]
   readonly lastNumbers: readonly LastNumber[]
   readonly held: SettlementPlan['held']

@@ -21,6 +21,7 @@ const commands = [
   'sequence.rollback',
   'sequence.set',
   'sequence.gap',
+  'sequence.declareLost',
   'sequence.file',
   'sequence.attest',
   'holding.forceRelease',

@@ -40,6 +40,21 @@ export const numbersEn: typeof numbersPtBr = {
     none: 'No counter',
     next: 'Continue',
   },
+  columns: {
+    title: (file: string) => `Check the columns of ${file}`,
+    hint: "Change a column if its examples do not fit the field. The status is the invoice's at the tax authority, such as authorized or rejected.",
+    none: 'No column',
+    examples: (values: readonly string[]) =>
+      values.length === 0 ? 'The column is empty.' : `For example: ${values.join(', ')}`,
+    others: (titles: string) => `Other columns: ${titles}.`,
+    item: 'Only if each item of an invoice has its own row.',
+  },
+  unsent: {
+    title: (numbers: string) => `Give up ${numbers}, and make a gap?`,
+    check: 'Do this only if the tax authority does not have the invoice, and it will never be sent.',
+    will: 'The gap appears among the open items, where you download its declaration.',
+    usualReason: 'the invoice was never authorized',
+  },
   settle: {
     title: 'Put the numbers right',
     intro: 'Upload the invoices or a report of the ERP, with the canceled documents.',

@@ -39,6 +39,21 @@ export const numbersPtBr = {
     none: 'Nenhum contador',
     next: 'Continuar',
   },
+  columns: {
+    title: (file: string) => `Confira as colunas de ${file}`,
+    hint: 'Mude a coluna se os exemplos não correspondem ao campo. A situação é a da nota na Sefaz, como Autorizada ou Rejeitada.',
+    none: 'Nenhuma coluna',
+    examples: (values: readonly string[]) =>
+      values.length === 0 ? 'A coluna está vazia.' : `Por exemplo: ${values.join(', ')}`,
+    others: (titles: string) => `Outras colunas: ${titles}.`,
+    item: 'Só se há uma linha para cada item da nota.',
+  },
+  unsent: {
+    title: (numbers: string) => `Desistir de ${numbers} e criar uma lacuna?`,
+    check: 'Faça isto só se a Sefaz não tem a nota e ela nunca será transmitida.',
+    will: 'A lacuna entra nas pendências, onde você baixa a inutilização.',
+    usualReason: 'a nota nunca foi autorizada',
+  },
   settle: {
     title: 'Acertar os números',
     intro: 'Envie as notas ou um relatório do ERP, com os documentos cancelados.',

@@ -271,6 +271,11 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   await page
     .getByLabel('Invoices or report')
     .setInputFiles({ name: 'list.txt', mimeType: 'text/plain', buffer: Buffer.from(listOf(documents)) })
+  const columns = page.locator('[data-question=columns]:focus')
+  t.equal(await columns.getByLabel('Branch').locator(':checked').innerText(), 'branch')
+  await columns.getByText('For example: 0101, 0102').waitFor()
+  await check('the columns of the list')
+  await page.getByRole('button', { name: 'Continue' }).click()
   for (const id of ['latest', 'complete', 'nothingNew']) {
     const yes = page.locator(`.plan [data-question=${id}]`).getByRole('button', { name: 'Yes' })
     await yes.click({ trial: true })
@@ -297,6 +302,7 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   t.match(await page.locator('.settle .notice').innerText(), /sign-in ended.*Repeating is safe.*list\.txt/s)
   t.equal(await apply.count(), 0)
   await page.getByRole('button', { name: 'Plan again' }).click()
+  await page.getByRole('button', { name: 'Continue' }).click()
   for (const id of ['latest', 'complete', 'nothingNew'])
     await page.locator(`.plan [data-question=${id}]`).getByRole('button', { name: 'Yes' }).click()
   await apply.click()

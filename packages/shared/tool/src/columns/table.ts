@@ -109,7 +109,7 @@ export class Table {
     const number = this.#options.columns?.number ?? this.#options.column
     const [only, second] = this.#sample.titles
     if (number !== undefined && second === undefined && plainTitle(number) !== plainTitle(only!))
-      warnings.push(say('oneColumn', { file }))
+      warnings.push(say('oneColumn', { flag: flagOf('number'), file }))
     return warnings
   }
 

@@ -47,7 +47,7 @@ const sentences = catalog(
     onlyTables: '{flag} has no effect: it applies only to tables.',
     onlyWorkbooks: '{flag} has no effect: it applies only to workbooks.',
     noColumn: '{flag} has no effect: no column of {file} is read as the {role}.',
-    oneColumn: '--column has no effect: {file} has only one column.',
+    oneColumn: '{flag} has no effect: {file} has only one column.',
   },
   {
     number: 'número',
@@ -95,7 +95,7 @@ const sentences = catalog(
     onlyTables: '{flag} não tem efeito: vale só para tabelas.',
     onlyWorkbooks: '{flag} não tem efeito: vale só para planilhas com abas.',
     noColumn: '{flag} não tem efeito: nenhuma coluna de {file} é lida como {role}.',
-    oneColumn: '--column não tem efeito: {file} tem uma só coluna.',
+    oneColumn: '{flag} não tem efeito: {file} tem uma só coluna.',
   },
 )
 

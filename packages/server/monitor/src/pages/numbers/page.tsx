@@ -22,7 +22,7 @@ export function NumbersPage({ query }: PageProps) {
   const settling = useSettlement()
   const filters = Object.fromEntries(filterNames.map((name) => [name, query.get(name) ?? '']))
   const { value: namespaces, trouble } = useFresh<readonly NamespaceSummary[]>('namespaces?namespace=')
-  const isPlanning = (settling.plan ?? settling.choice) !== undefined
+  const isPlanning = (settling.plan ?? settling.asked) !== undefined
   const beginsWithRepair =
     (settling.applied ?? settling.interrupted) !== undefined ||
     namespaces?.some(({ steps, open }) => steps + open > 0)

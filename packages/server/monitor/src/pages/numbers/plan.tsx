@@ -6,6 +6,7 @@ import { useMonitor } from '../context.ts'
 import { namesOf } from './files.ts'
 import { LastNumbers } from './last-numbers.tsx'
 import { RoleButton } from './role-button.tsx'
+import { GiveUp } from './unsent.tsx'
 import type { Settling } from './use-settlement.ts'
 
 /** What would change, with the questions that only a person can answer. */
@@ -36,6 +37,9 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         {words.unchanged}
         {plan.fileNotes?.flatMap((note) => [<br key={note} />, note])}
       </p>
+      {plan.warnings?.map((warning) => (
+        <Notice key={warning} tone="warn" title={warning} />
+      ))}
       {!isOnlyUnanswered && <LineList title={words.refused} lines={refusals} tone="bad" />}
       {Object.entries(answered).map(([id, { text, value }], at, all) => (
         <p key={id}>
@@ -60,7 +64,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         </details>
       )}
       <LineList title={words.steps} lines={steps} tone="ok" />
-      <LineList title={words.stays} lines={open} tone="warn" />
+      <LineList title={words.stays} lines={open} tone="warn" onGap={settling.repeat} />
       <LineList title={words.notes} lines={notes} tone="info" />
       {steps.total + refusals.total + open.total === 0 && !mustAnswer && (
         <Notice tone="ok" title={words.nothing} />
@@ -146,7 +150,13 @@ function Question({
   )
 }
 
-export function Result({ applied: { done, skipped, hasNewGaps, after } }: { applied: Applied }) {
+export function Result({
+  applied: { done, skipped, hasNewGaps, after },
+  settling,
+}: {
+  applied: Applied
+  settling: Settling
+}) {
   const words = useMonitor().texts.numbers.settle
   const isUnfinished = skipped + after.steps.total > 0
   const isRight = !isUnfinished && after.open.total + after.refusals.total === 0
@@ -162,7 +172,7 @@ export function Result({ applied: { done, skipped, hasNewGaps, after } }: { appl
         </Notice>
       )}
       <LineList title={words.refused} lines={after.refusals} tone="bad" />
-      <LineList title={words.stays} lines={after.open} tone="warn" />
+      <LineList title={words.stays} lines={after.open} tone="warn" onGap={settling.repeat} />
       <LineList title={words.notes} lines={after.notes} tone="info" />
     </div>
   )
@@ -172,10 +182,13 @@ function LineList({
   title,
   lines: { shown, total },
   tone,
+  onGap,
 }: {
   title?: string
   lines: Lines
   tone: 'ok' | 'info' | 'warn' | 'bad'
+  /** Is called after the person has made a gap of a line's numbers. */
+  onGap?: () => void
 }) {
   const { texts, format } = useMonitor()
   if (total === 0) return null
@@ -183,10 +196,12 @@ function LineList({
     <div class="stack tight">
       {title !== undefined && <h3>{title}</h3>}
       <ul class={`will lines ${tone}`} tabIndex={0}>
-        {shown.map(({ code, text }, at) => (
+        {shown.map(({ code, text, unsent }, at) => (
           <li key={at} data-code={code}>
             <Icon name={tone} tone={tone} />
-            <span>{text}</span>
+            <span>
+              {text} {unsent && onGap && <GiveUp unsent={unsent} onDone={onGap} />}
+            </span>
           </li>
         ))}
       </ul>

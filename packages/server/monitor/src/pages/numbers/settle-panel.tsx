@@ -4,6 +4,7 @@ import type { NamespaceSummary } from '../../api/numbers.ts'
 import { type ListOptions, listOptions, uploadLimits } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
 import { ChoiceForm } from './choice-form.tsx'
+import { ColumnsForm } from './columns-form.tsx'
 import { namesOf } from './files.ts'
 import { LastNumbers } from './last-numbers.tsx'
 import { Plan, Result } from './plan.tsx'
@@ -17,23 +18,29 @@ export function SettlePanel({ settling, namespace }: { settling: Settling; names
   const { value: namespaces = [] } = useFresh<readonly NamespaceSummary[]>(
     `namespaces?${new URLSearchParams({ namespace })}`,
   )
-  const { plan, choice, applied, interrupted, busy, trouble } = settling
+  const { plan, asked, applied, interrupted, busy, trouble } = settling
   const body = useRef<HTMLDivElement>(null)
   const isBusy = busy !== ''
   // Each step removes the control that had the focus.
   useLayoutEffect(() => {
     const question =
-      isBusy || !(plan ?? choice) ? null : body.current?.querySelector<HTMLElement>('.question[tabindex]')
+      isBusy || !(plan ?? asked) ? null : body.current?.querySelector<HTMLElement>('.question[tabindex]')
     const target = question ?? body.current
     target?.focus()
-  }, [plan, choice, isBusy])
+  }, [plan, asked, isBusy])
   if (namespaces.length === 0 && plan === undefined && applied === undefined && trouble === '') return null
   return (
     <Panel title={plan === undefined ? words.title : words.plan}>
       <div class="panel-body stack settle" aria-busy={isBusy} ref={body} tabIndex={-1}>
-        {applied && <Result applied={applied} />}
+        {applied && <Result applied={applied} settling={settling} />}
         {interrupted && <Interrupted input={interrupted} settling={settling} />}
-        {choice && !isBusy && <ChoiceForm choice={choice} settling={settling} />}
+        {asked &&
+          !isBusy &&
+          ('choice' in asked ? (
+            <ChoiceForm choice={asked.choice} settling={settling} />
+          ) : (
+            <ColumnsForm columns={asked.columns} settling={settling} />
+          ))}
         {plan && <Plan plan={plan} settling={settling} />}
         {namespaces.length > 0 && <ListForm namespaces={namespaces} settling={settling} />}
         {busy !== '' && (
@@ -47,13 +54,7 @@ export function SettlePanel({ settling, namespace }: { settling: Settling; names
   )
 }
 
-function Interrupted({
-  input: { namespace, options, files },
-  settling,
-}: {
-  input: Input
-  settling: Settling
-}) {
+function Interrupted({ input: { files }, settling }: { input: Input; settling: Settling }) {
   const words = useMonitor().texts.numbers.settle
   return (
     <Notice tone="bad" title={settling.trouble}>
@@ -61,7 +62,7 @@ function Interrupted({
         {words.repeatHint} {files.length > 0 && words.sameFiles(namesOf(files))}
       </p>
       <div class="actions gap-top">
-        <RoleButton needs="keyUser" look="main" onClick={() => settling.begin(namespace, options, files)}>
+        <RoleButton needs="keyUser" look="main" onClick={settling.repeat}>
           {words.repeat}
         </RoleButton>
       </div>
@@ -96,7 +97,7 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
     />
   )
   // What was typed stays for the next list.
-  if (settling.plan ?? settling.choice) return null
+  if (settling.plan ?? settling.asked) return null
   return (
     <>
       {namespaces.length > 1 && (

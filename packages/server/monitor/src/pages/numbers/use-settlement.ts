@@ -2,7 +2,7 @@ import { Problem } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import {
   type Applied,
-  type Choice,
+  type Asked,
   type ListOptions,
   type PlanView,
   type SettlementStart,
@@ -34,7 +34,7 @@ interface State {
   /** Of a plan that was lost on the way. */
   readonly interrupted?: Input | undefined
   readonly start?: SettlementStart | undefined
-  readonly choice?: Choice
+  readonly asked?: Asked
   readonly plan?: PlanView
   readonly answered?: Answered
   readonly applied?: Applied
@@ -48,6 +48,8 @@ export interface Settling extends State {
   readonly chosen: string | undefined
   choose(namespace: string): void
   begin(namespace: string, options?: ListOptions, files?: readonly File[], answered?: Answered): void
+  /** Makes a new plan with the same files and options. */
+  repeat(): void
   pick(picked: readonly number[]): void
   answer(answered: Answered): void
   apply(reason: string): void
@@ -56,7 +58,9 @@ export interface Settling extends State {
 
 /** The member has lost the plan, or may have applied a part of it. A refusal of what was typed leaves it as it is. */
 function endsPlan(error: Error): boolean {
-  return !(error instanceof Problem) || error.status === 401 || error.status === 410 || error.status >= 500
+  if (!(error instanceof Problem)) return true
+  const { status, kind } = error
+  return status === 401 || status === 410 || status >= 500 || kind === 'aborted' || kind === 'outOfMemory'
 }
 
 /** The steps of one settlement: upload, plan, answers, apply. */
@@ -90,7 +94,7 @@ export function useSettlement(): Settling {
       setBusy(size < bytes.size ? words.sending(format.percent(size, bytes.size)) : words.planning)
       reply = await ask({ offset, base64: await base64Of(bytes.slice(offset, offset + chunkSize)) })
     }
-    return 'choice' in reply ? reply : { answered, plan: reply }
+    return 'choice' in reply || 'columns' in reply ? { asked: reply } : { answered, plan: reply }
   }
   /** Files that were refused cannot be read on. */
   const abandon = (error: unknown): never => {
@@ -117,7 +121,7 @@ export function useSettlement(): Settling {
     id.current = ''
   }
   useEffect(() => discard, [])
-  return {
+  const settling: Settling = {
     ...state,
     busy,
     trouble,
@@ -135,11 +139,16 @@ export function useSettlement(): Settling {
           options,
           ageMs,
           isInteractive: true,
+          showsColumns: true,
           files: files.map(({ name, size }) => ({ name, size })),
         }
         id.current = (await post<{ id: string }>('start', start)).id
         return { start, ...(await planWith(answered).catch(abandon)) }
       }),
+    repeat: () => {
+      const { namespace, options, files } = input.current!
+      settling.begin(namespace, options, files)
+    },
     pick: (picked) =>
       run(words.planning, async () => ({
         start: state.start,
@@ -161,4 +170,5 @@ export function useSettlement(): Settling {
       setTrouble('')
     },
   }
+  return settling
 }

@@ -1,7 +1,7 @@
 import type { SettlementPlan } from '@tranca/client/internal'
 import { settlementText } from '@tranca/messages'
 import type { Language } from '@tranca/web'
-import type { LastNumber, Lines, PlanView } from '../../api/settlement.ts'
+import type { LastNumber, Lines, PlanView, Unsent } from '../../api/settlement.ts'
 
 const LINES_MAX = 1_000
 const QUESTIONS_MAX = 50
@@ -16,7 +16,9 @@ export function viewOf(
   language: Language,
 ): Omit<PlanView, 'version' | 'rows' | 'unusedColumns'> {
   const linesOf = (lines: readonly Line[]): Lines => ({
-    shown: lines.slice(0, LINES_MAX).map((line) => ({ code: line.code, text: textOf(line, language) })),
+    shown: lines
+      .slice(0, LINES_MAX)
+      .map((line) => ({ code: line.code, text: textOf(line, language), ...unsentIn(plan, line) })),
     total: lines.length,
   })
   const needed = plan.questions.filter(({ isOptional }) => !isOptional)
@@ -38,6 +40,11 @@ export function viewOf(
       return { id, takes, isOptional, text: textOf(question, language), about: linesOf(about) }
     }),
   }
+}
+
+function unsentIn({ namespace }: SettlementPlan, { code, name, scope, from, to }: Line): { unsent?: Unsent } {
+  if (code !== 'rejected' && code !== 'unanswered') return {}
+  return { unsent: { namespace, name: name!, scope: scope!, from: from!, to: to! } }
 }
 
 /** Counters beyond the limit stay held, and are in the next plan. */

@@ -12,6 +12,8 @@ export const { say } = catalog(
     wrongSize: '{file}: {got} of {size} bytes have arrived. Choose the file again.',
     aborted:
       'The work was ended, perhaps because it needed too much memory or time. Begin again with fewer periods, or use tranca sequence reconcile --settle.',
+    outOfMemory:
+      'These files need more than the {size} MiB of memory that this page may use. Begin again with fewer periods, save a workbook as CSV, or use tranca sequence reconcile --settle.',
     tooManyNumbers:
       'These are {count} numbers, and this page declares at most {max} at a time. Use tranca sequence gaps --export inutnfe.',
     tooManyRows:
@@ -29,6 +31,8 @@ export const { say } = catalog(
     wrongSize: '{file}: chegaram {got} de {size} bytes. Escolha o arquivo de novo.',
     aborted:
       'O trabalho foi encerrado, talvez por precisar de memória ou tempo demais. Comece de novo com menos períodos, ou use tranca sequence reconcile --settle.',
+    outOfMemory:
+      'Estes arquivos precisam de mais do que os {size} MiB de memória que esta página pode usar. Comece de novo com menos períodos, salve a planilha como CSV, ou use tranca sequence reconcile --settle.',
     tooManyNumbers:
       'São {count} números, e esta página inutiliza no máximo {max} por vez. Use tranca sequence gaps --export inutnfe.',
     tooManyRows:

@@ -10,6 +10,8 @@ const HEAP_MIB = 384
 /** For one call, and between two calls. */
 const LIFE_MS = 15 * 60_000
 const REQUEST_MS = 30_000
+/** Node.js aborts when its heap is full. On Windows, that gives this exit code instead of a signal. */
+const ABORT_CODE = 134
 
 interface Cluster {
   request(request: never, options: { deadlineMs: number }): Promise<unknown>
@@ -25,17 +27,17 @@ export class SettlementProcess {
   readonly namespace: string
   readonly #child: ChildProcess
   readonly #ipc: Ipc<unknown, never>
-  readonly #timer = setTimeout(() => this.end(), LIFE_MS).unref()
+  readonly #timer = setTimeout(() => this.end(new PageProblem(422, say('aborted'))), LIFE_MS).unref()
   /** Set while a call runs. */
   #cluster: Cluster | undefined
   #usedMs = performance.now()
   #hasEnded = false
 
-  constructor(person: string, start: SettlementStart) {
+  constructor(person: string, start: SettlementStart, heapMib: number = HEAP_MIB) {
     this.person = person
     this.namespace = start.namespace
     const child = fork(new URL('./settlement-main.js', import.meta.url), {
-      execArgv: [`--max-old-space-size=${HEAP_MIB}`, '--max-semi-space-size=16'],
+      execArgv: [`--max-old-space-size=${heapMib}`, '--max-semi-space-size=16'],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     })
@@ -48,7 +50,14 @@ export class SettlementProcess {
       },
     )
     child.on('message', (message: Message) => void this.#ipc.receive(message))
-    child.on('error', () => this.end()).on('exit', () => this.end())
+    child.on('error', () => {
+      // A process that has started fails to take a message only as it dies, and its exit then tells the cause.
+      if (child.pid === undefined) this.end(new PageProblem(500, say('aborted')))
+    })
+    child.on('exit', (code, signal) => {
+      const isFull = signal === 'SIGABRT' || code === ABORT_CODE
+      this.end(new PageProblem(422, isFull ? say('outOfMemory', { size: heapMib }) : say('aborted')))
+    })
     child.send(start)
     // It ends with its channel, and must not keep a gateway from stopping.
     child.unref()
@@ -81,11 +90,12 @@ export class SettlementProcess {
     }
   }
 
-  end(): void {
+  /** @param problem the answer to a call that is still running */
+  end(problem: PageProblem = new PageProblem(410, say('planGone'))): void {
     if (this.#hasEnded) return
     this.#hasEnded = true
     clearTimeout(this.#timer)
     this.#child.kill('SIGKILL')
-    this.#ipc.failAll(new PageProblem(500, say('aborted')))
+    this.#ipc.failAll(problem)
   }
 }

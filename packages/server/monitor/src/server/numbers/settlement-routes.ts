@@ -1,5 +1,7 @@
 import type { ExtraRoute } from '@tranca/gateway'
 import { badField, HttpError } from '@tranca/http'
+import { expect } from '@tranca/messages'
+import { ROLES, WORD_STATES } from '@tranca/tool/internal'
 import { listOptions, type SettlementStart, uploadLimits } from '../../api/settlement.ts'
 import { objectIn, textIn, wholeIn } from './fields.ts'
 import { type Caller, numbersRoute, PageProblem, say } from './problems.ts'
@@ -104,6 +106,9 @@ function startIn({
   files: given = [],
   ageMs = 0,
   isInteractive,
+  showsColumns,
+  columns,
+  statuses,
 }: Readonly<Record<string, unknown>>): SettlementStart {
   if (!Array.isArray(given)) throw badField('files', given, '[{name, size}]')
   const files = given.map((file) => {
@@ -126,5 +131,24 @@ function startIn({
     files,
     ageMs: wholeIn('ageMs', ageMs),
     isInteractive: isInteractive === true,
+    showsColumns: showsColumns === true,
+    columns: Object.fromEntries(
+      Object.entries(objectIn('columns', columns)).map(([role, title]) => [
+        oneOf('columns', role, ROLES),
+        textIn(`columns.${role}`, title),
+      ]),
+    ),
+    statuses: Object.fromEntries(
+      Object.entries(objectIn('statuses', statuses)).map(([word, state]) => [
+        word,
+        oneOf('statuses', state, WORD_STATES),
+      ]),
+    ),
   }
+}
+
+function oneOf<Option extends string>(field: string, value: unknown, options: readonly Option[]): Option {
+  const found = options.find((option) => option === value)
+  if (found === undefined) throw badField(field, value, expect('anyOf', { options }))
+  return found
 }

@@ -1,18 +1,12 @@
-import { ReconcileError } from '@tranca/client'
 import {
   type Answers,
   applySettlement,
   gatherWhenCounted,
-  invoiceCounters,
   planSettlement,
   type Requester,
-  readDocuments,
   type SortedDocuments,
 } from '@tranca/client/internal'
-import { reconcileProblem } from '@tranca/messages'
-import { DocumentList } from '@tranca/tool/internal'
-import { FileError } from '@tranca/tool/saved-text'
-import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+import type { DocumentList } from '@tranca/tool/internal'
 import type { Language } from '@tranca/web'
 import {
   type Applied,
@@ -21,6 +15,8 @@ import {
   uploadLimits,
   type Wanted,
 } from '../../api/settlement.ts'
+import { ListReader } from './list-reader.ts'
+import { listProblem, warningText } from './list-texts.ts'
 import { viewOf } from './plan-view.ts'
 import { PageProblem, say } from './problems.ts'
 import { Upload } from './upload.ts'
@@ -84,12 +80,15 @@ export class Settlement {
       }))
     const plan = planSettlement(facts, answers)
     this.#shown = { facts, answers, plan }
+    const { tables = [], notes = [], warnings = [] } = this.#list ?? {}
+    const summaries = tables.filter(({ isPlain }) => !isPlain).map(({ summary }) => summary)
     return {
       ...viewOf(plan, language),
       version: ++this.#version,
       rows: documents?.rows,
       unusedColumns: [...(this.#list?.unused ?? [])],
-      fileNotes: (this.#list?.notes ?? []).map((note) => note.in(language, String)),
+      fileNotes: [...summaries, ...notes].map((note) => note.in(language, String)),
+      warnings: warnings.map((warning) => warningText(warning, language)),
     }
   }
 
@@ -131,57 +130,11 @@ export class Settlement {
   }
 
   async #read({ answers, language }: PlanInput): Promise<SortedDocuments | undefined> {
-    const { files, options, isInteractive } = this.#start
-    if (files.length === 0) return undefined
-    const textOf = (text: Sentence | string) => (typeof text === 'string' ? text : text.in(language, String))
-    const pick = async (
-      question: Sentence,
-      offered: readonly (Sentence | string)[],
-      groups?: readonly Sentence[],
-    ) => {
-      const choice = {
-        question: textOf(question),
-        options: offered.map(textOf),
-        ...(groups && { groups: groups.map(textOf) }),
-      }
-      return isInteractive ? this.#waitFor({ choice }, ({ picked }) => picked?.map((at) => at - 1)) : []
-    }
-    const list = new DocumentList(this.#upload.inputs(), {
-      ...options,
-      hasSequences: true,
-      ask: async (question, offered) => (await pick(question, offered))[0],
-      assignment: {
-        namespace: this.#cluster.namespace,
-        counters: () => invoiceCounters(this.#cluster, options),
-        answers,
-        ask: async (question, groups, labels) =>
-          (await pick(question, labels, groups)).map((at) => labels[at] ?? ''),
-      },
-    })
+    if (this.#start.files.length === 0) return undefined
+    const ask = (asked: Wanted) => this.#waitFor(asked, ({ picked }) => picked)
+    const reader = new ListReader(this.#cluster, this.#start, { answers, language, ask })
+    const { documents, list } = await reader.read(this.#upload)
     this.#list = list
-    // The process began with the settlement.
-    const ageMs = this.#start.ageMs + process.uptime() * 1_000
-    try {
-      return await readDocuments(this.#cluster, list, { ...this.#start.options, ageMs })
-    } catch (error) {
-      throw listProblem(error, list.label)
-    }
+    return documents
   }
-}
-
-function listProblem(error: unknown, file: string): unknown {
-  const code = 'badList'
-  if (error instanceof FileError)
-    return new PageProblem(422, { code, in: (language) => error.text(language) })
-  const sentence =
-    error instanceof ReconcileError
-      ? reconcileProblem(error)
-      : error instanceof SentenceError
-        ? error.sentence
-        : undefined
-  if (sentence === undefined) return error
-  return new PageProblem(422, {
-    code,
-    in: sentence.map((text) => (file === '' ? text : `${file}: ${text}`)).in,
-  })
 }

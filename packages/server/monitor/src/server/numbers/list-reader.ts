@@ -1,0 +1,193 @@
+import { ReconcileError } from '@tranca/client'
+import {
+  type Answers,
+  codesIn,
+  invoiceCounters,
+  type Requester,
+  readDocuments,
+  type SortedDocuments,
+} from '@tranca/client/internal'
+import {
+  type ColumnChoices,
+  columnText,
+  DocumentList,
+  type DocumentRow,
+  ROLES,
+  type TableColumns,
+} from '@tranca/tool/internal'
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+import type { Language } from '@tranca/web'
+import type { Asked, ListOptions, SettlementStart } from '../../api/settlement.ts'
+import { listProblem, say } from './list-texts.ts'
+import type { Upload } from './upload.ts'
+
+const VALUES_MAX = 50
+
+/** Shows a question to the person, and returns the positions of the picked options, from 1, with 0 for none. */
+type Ask = (asked: Asked) => Promise<readonly number[]>
+
+interface Answer {
+  readonly question: string
+  readonly picked: readonly number[]
+}
+
+/** A document list that also collects the series of its rows. */
+class SeriesList extends DocumentList {
+  readonly series = new Set<string>()
+
+  override async *read(): AsyncGenerator<readonly DocumentRow[]> {
+    for await (const rows of super.read()) {
+      for (const { series } of rows) if (series && this.series.size < VALUES_MAX) this.series.add(series)
+      yield rows
+    }
+  }
+}
+
+/** Reads the uploaded files of a settlement, and asks the person what they leave unclear. */
+export class ListReader {
+  readonly #cluster: Requester
+  readonly #start: SettlementStart
+  readonly #answers: Answers
+  readonly #language: Language
+  readonly #ask: Ask
+  /** The person's answers during this reading of the files. */
+  readonly #given: Answer[] = []
+  /** The answers of the reading before. Each one spares the person the same question once. */
+  #earlier: Answer[] = []
+
+  constructor(
+    cluster: Requester,
+    start: SettlementStart,
+    { answers, language, ask }: { answers: Answers; language: Language; ask: Ask },
+  ) {
+    this.#cluster = cluster
+    this.#start = start
+    this.#answers = answers
+    this.#language = language
+    this.#ask = ask
+  }
+
+  /** If a counter has rows of several series or models, the person chooses one, and the files are read again. @throws PageProblem */
+  async read(upload: Upload): Promise<{ documents: SortedDocuments; list: DocumentList }> {
+    for (let { options } = this.#start; ; ) {
+      const list = this.#listOf(upload, options)
+      // The process began with the settlement.
+      const ageMs = this.#start.ageMs + process.uptime() * 1_000
+      try {
+        return { list, documents: await readDocuments(this.#cluster, list, { ...options, ageMs }) }
+      } catch (error) {
+        const chosen = await this.#chooseNumbering(error, list, options)
+        if (chosen === undefined) throw listProblem(error, list.label)
+        options = { ...options, ...chosen }
+        this.#earlier = this.#given.splice(0)
+      }
+    }
+  }
+
+  #listOf(upload: Upload, options: ListOptions): SeriesList {
+    const { columns, statuses, showsColumns } = this.#start
+    const reviewed = new Set<string>()
+    return new SeriesList(upload.inputs(), {
+      ...{ ...options, columns, statuses },
+      hasSequences: true,
+      isChanging: true,
+      knownCodes: () => codesIn(this.#cluster),
+      ask: async (question, offered) => (await this.#choose(question, offered))[0],
+      review: async (table) => {
+        const key = JSON.stringify(table.titles)
+        // The reader asks about such a doubt first, and then calls this function again.
+        const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
+        if (!showsColumns || hasDoubt || table.titles.length === 1 || reviewed.has(key)) return undefined
+        reviewed.add(key)
+        return this.#review(table)
+      },
+      assignment: {
+        namespace: this.#cluster.namespace,
+        counters: () => invoiceCounters(this.#cluster, options),
+        answers: this.#answers,
+        ask: async (question, groups, labels) =>
+          (await this.#choose(question, labels, groups)).map((at) => labels[at] ?? ''),
+      },
+    })
+  }
+
+  /** Shows the columns of a table, and returns those that the person has changed. */
+  async #review({ label, titles, examples, taken, doubts }: TableColumns): Promise<ColumnChoices> {
+    const named = [...new Set(titles)].filter(Boolean)
+    const roles = ROLES.map((role) => ({
+      role,
+      name: this.#textOf(columnText(role)),
+      picked: named.indexOf(taken[role] ?? '') + 1,
+    }))
+    const picked = await this.#answerTo({
+      columns: {
+        file: label,
+        roles,
+        options: named.map((title) => ({ title, examples: examples[titles.indexOf(title)]! })),
+        doubts: doubts.map(({ text }) => this.#textOf(text)),
+      },
+    })
+    return Object.fromEntries(
+      roles.flatMap(({ role, picked: before }, at) => {
+        const now = picked[at] ?? before
+        return now === before ? [] : [[role, named[now - 1] ?? '']]
+      }),
+    )
+  }
+
+  /** Returns the series or model that the person chooses, if `error` says that a counter has rows of two. */
+  async #chooseNumbering(
+    error: unknown,
+    list: SeriesList,
+    options: ListOptions,
+  ): Promise<ListOptions | undefined> {
+    const { name } = options
+    const mixed = mixtureIn(error, list)
+    // Without a sequence's name, the option would also leave out rows of the list's other sequences.
+    if (!this.#start.showsColumns || name === undefined || mixed === undefined) return undefined
+    const { option, values } = mixed
+    if (options[option] !== undefined) return undefined
+    const [at = -1] = await this.#choose(say(option, { name }), values)
+    return at in values ? { [option]: values[at] } : undefined
+  }
+
+  /** Returns the positions of the picked options, from 0. */
+  async #choose(
+    question: Sentence,
+    offered: readonly (Sentence | string)[],
+    groups?: readonly Sentence[],
+  ): Promise<number[]> {
+    const choice = {
+      question: this.#textOf(question),
+      options: offered.map(this.#textOf),
+      ...(groups && { groups: groups.map(this.#textOf) }),
+    }
+    return (await this.#answerTo({ choice })).map((at) => at - 1)
+  }
+
+  async #answerTo(asked: Asked): Promise<readonly number[]> {
+    if (!this.#start.isInteractive) return []
+    const question = JSON.stringify(asked)
+    const at = this.#earlier.findIndex((answer) => answer.question === question)
+    const picked = at === -1 ? await this.#ask(asked) : this.#earlier.splice(at, 1)[0]!.picked
+    this.#given.push({ question, picked })
+    return picked
+  }
+
+  readonly #textOf = (text: Sentence | string): string =>
+    typeof text === 'string' ? text : text.in(this.#language, String)
+}
+
+/** Returns the series or models that were seen, if `error` says that a counter has rows of two. */
+function mixtureIn(
+  error: unknown,
+  list: SeriesList,
+): { option: 'series' | 'model'; values: string[] } | undefined {
+  if (error instanceof ReconcileError && error.problem === 'series')
+    return { option: 'series', values: [...list.series].sort(byNumber) }
+  if (!(error instanceof SentenceError) || error.sentence?.code !== 'models') return undefined
+  const { first, second } = error.sentence.values
+  return { option: 'model', values: [String(first), String(second)].sort(byNumber) }
+}
+
+const byNumber = new Intl.Collator('en', { numeric: true }).compare
