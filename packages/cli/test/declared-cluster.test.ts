@@ -127,6 +127,10 @@ await t.test('one file and one secret', onlyLinux(), async (t) => {
     ])
     for (const n of all) t.match(readFileSync(join(machines.folder(n), 'alarm.yml'), 'utf8'), /KEY2/)
     t.match(await apply(2, ...more), { changed: false })
+    const alarms = join(machines.folder(2), 'alarm.yml')
+    writeFileSync(alarms, readFileSync(alarms, 'utf8').replace('KEY2', 'HAND'))
+    t.match(await machines.run(2, ...line(2), ...more), { code: 0, stderr: /--watcher: .*edited by hand/ })
+    t.match(readFileSync(alarms, 'utf8'), /HAND/)
     const issuer = issuers[0]!
     t.match(await machines.run(issuer, ...line(issuer)), {
       code: 0,

@@ -27,7 +27,7 @@ export async function writeClient(
   const { ca, certs } = memberFiles(config)
   const kept = certificateFiles(certs).client(name).cert
   const own = { cert: join(folder, `${name}.crt`), key: join(folder, `${name}.key`) }
-  // The interrupted run has finished it.
+  // An interrupted run has already written this client's files.
   if (existsSync(kept) && existsSync(own.key)) return
   for (const file of [own.key, own.cert, join(folder, 'ca.crt')]) removeDraftsOf(file)
   const authority = await openAuthority(certs)

@@ -58,7 +58,7 @@ export function warnOfClients(
 ): void {
   const keptOf = certificateFiles(memberFiles(folder).certs).client
   const keptFolder = dirname(keptOf('any').cert)
-  // `writeClient` keeps only the certificate there. `tranca cert client` also keeps the key.
+  // `writeClient` keeps only a client's certificate in `keptFolder`. `tranca cert client` also keeps its key.
   const added = (existsSync(keptFolder) ? readdirSync(keptFolder) : [])
     .map((file) => parse(file).name)
     .filter((name) => !existsSync(keptOf(name).key))
