@@ -7,7 +7,7 @@ import { type Source, wholeOf } from './source.ts'
 import { parseXml } from './xml.ts'
 
 /** The position of `Data` in the path `Workbook/Worksheet/Table/Row/Cell/Data`. A cell's comment has a deeper `Data`. */
-const DATA_LEVEL = 5
+const DATA_DEPTH = 5
 
 /** @throws SentenceError, FileError */
 export async function sheets2003(source: Source, label: string): Promise<Sheet[]> {
@@ -36,7 +36,7 @@ export async function sheets2003(source: Source, label: string): Promise<Sheet[]
       } else if (element === 'Data' && path.at(-2) === 'Cell') [type, stored] = [attributes().Type, '']
     },
     text(path, text) {
-      if (path[DATA_LEVEL] === 'Data') stored += text
+      if (path[DATA_DEPTH] === 'Data') stored += text
     },
     close(path) {
       if (path.at(-1) === 'Data' && path.at(-2) === 'Cell')
