@@ -10,6 +10,7 @@ import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { quoted, ReconcileError } from './error.ts'
 import { copyOf, documentsMax, MARK_WEIGHT } from './memory.ts'
 import { MarkedRows, type Pile } from './pile.ts'
+import { SeriesFilter } from './series.ts'
 import { markOf } from './states.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 
@@ -68,10 +69,7 @@ export class Sorter {
    */
   readonly #needsWidth: boolean
   readonly #documentsMax = documentsMax()
-  /**
-   * For each counter, the series of its first document. All other documents of that counter must have the same series.
-   */
-  readonly #series = new Map<CounterDocuments, string>()
+  readonly #series: SeriesFilter<CounterDocuments>
   /**
    * The parse error of the first document that was skipped as an amendment (a number with a suffix such as `-1`). It is
    * thrown if no document has a plain number.
@@ -109,6 +107,7 @@ export class Sorter {
       .map((prefix) => ({ prefix, hasPeriodPrefix: true }))
     this.#needsWidth = this.#prefixes.length > 1 && this.#prefixes.some(hasShortYear)
     this.#options = options
+    this.#series = new SeriesFilter(options.series)
     this.#scopes = scopes
     this.#codes = { company: distinct(scopes, 'company'), branch: distinct(scopes, 'branch') }
     for (const field of ['period', 'since'] as const) {
@@ -136,12 +135,12 @@ export class Sorter {
     }
     const series = textOf(document.series)
     const prefixed = this.#split(text ?? '')
-    const pile = this.#isOfSeries(series, line) ? this.#find(document, line, prefixed?.period) : null
+    const pile = this.#series.selects(series, line) ? this.#find(document, line, prefixed?.period) : null
     if (pile === null || pile === 'closed') {
       this[pile ?? 'others'] += 1
       return
     }
-    if (series !== undefined) this.#checkSeries(pile, series, line)
+    this.#series.checkUnmixed(pile, series, line)
     const number = prefixed?.rest ?? text ?? ''
     const value = valueIn(number, this.#spec, this.#prefixes)
     // Refuse a document number that does not fit the sequence. Also refuse a JavaScript number that is not a safe
@@ -217,20 +216,6 @@ export class Sorter {
 
   #example(): string {
     return prefixOf(this.#spec, periodExamples[this.#spec.reset]) + this.#spec.start
-  }
-
-  #isOfSeries(series: string | undefined, line: number): boolean {
-    const { series: asked } = this.#options
-    if (asked === undefined) return true
-    if (series === undefined) throw new ReconcileError('noSeries', { line })
-    return series === asked || looseCode(series) === looseCode(asked.trim())
-  }
-
-  #checkSeries(pile: CounterDocuments, series: string, line: number): void {
-    const first = this.#series.get(pile)
-    if (first === undefined) this.#series.set(pile, copyOf(series))
-    else if (first !== series && looseCode(first) !== looseCode(series))
-      throw new ReconcileError('series', { line, value: quoted(series), expected: quoted(first) })
   }
 
   /**
@@ -337,7 +322,8 @@ function distinct(scopes: readonly Scope[], field: keyof Scope): string[] {
   return [...new Set(scopes.map((scope) => scope[field].trim()))]
 }
 
-function textOf(cell: DocumentNumber['period']): string | undefined {
+/** Returns the trimmed text of a document's field, or undefined if the document lacks the field. */
+export function textOf(cell: DocumentNumber['period']): string | undefined {
   if (cell instanceof Date) return textOfDate(cell)
   return cell === undefined ? undefined : String(cell ?? '').trim()
 }

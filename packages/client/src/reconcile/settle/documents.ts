@@ -13,7 +13,7 @@ import { readEvidence } from './evidence.ts'
 import { FloorFinder } from './floors.ts'
 import { groupBy } from './names.ts'
 import { looseName, NewSpellings } from './spellings.ts'
-import type { Evidence, Selection, SequenceDocuments, SortedDocuments } from './types.ts'
+import type { Evidence, ListedFloor, Selection, SequenceDocuments, SortedDocuments } from './types.ts'
 
 /**
  * A source of the ERP's documents, such as the output files of queries. Its counts are valid only after `read` has
@@ -95,7 +95,7 @@ export async function readDocuments(
           (await findSequence(session, session.namespace, cell)) === undefined &&
           takers.get(name) instanceof FloorFinder
         ) {
-          alike.set(cell, new FloorFinder(cell, options))
+          alike.set(cell, new FloorFinder(cell, options, true))
           noteSpelling(cell, alike.get(cell)!, row.line ?? 0)
         }
       }
@@ -118,7 +118,9 @@ export async function readDocuments(
   spellings.check()
   const sequences = new Map<string, SequenceDocuments>()
   for (const [own, taker] of takers) if (!(taker instanceof FloorFinder)) sequences.set(own, sorted(taker))
-  const unknown = [...takers.values()].flatMap((taker) => (taker instanceof FloorFinder ? taker.floors : []))
+  const unknown = [...takers.values()].flatMap((taker) =>
+    taker instanceof FloorFinder ? floorsOf(taker) : [],
+  )
   const { files, rows, emptyRows, totals, isComplete: isCounted } = list
   const selection = { name, company, branch, period }
   for (const taker of takers.values()) if (!(taker instanceof FloorFinder)) removed += taker.closed
@@ -178,7 +180,7 @@ async function collectorOf(
   // explicitly must exist, unless a restore of the cluster may have lost it.
   const mayBeUnknown = options.name === undefined || heldMs !== undefined
   if (mayBeUnknown && (await findSequence(session, session.namespace, name)) === undefined)
-    return new FloorFinder(name, options)
+    return new FloorFinder(name, options, heldMs !== undefined)
   const asked = refused.filter((one) => one.name === name).map(({ scope }) => scope)
   const reader = new ClusterReader(session, name)
   // True if the option `since` (the first period to compare) applies to this sequence. One document list may mix
@@ -190,6 +192,11 @@ async function collectorOf(
   return (
     await openSorter(reader, hasPeriods && !isClosed ? options : { ...options, since: undefined }, asked)
   ).sorter
+}
+
+function floorsOf({ isEmpty, others, floors }: FloorFinder): ListedFloor[] {
+  if (isEmpty && others > 0) throw new ReconcileError('outside', { count: others })
+  return floors
 }
 
 function sorted(sorter: Sorter): SequenceDocuments {

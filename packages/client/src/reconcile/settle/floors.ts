@@ -1,12 +1,25 @@
 import { limits } from '@tranca/protocol'
+import { documentsMax } from '../memory.ts'
 import { OPEN_AT_START_MAX } from '../ranges.ts'
-import { scopeKey } from '../sorter.ts'
+import { SeriesFilter } from '../series.ts'
+import { scopeKey, textOf } from '../sorter.ts'
 import { markOf, meanings } from '../states.ts'
-import type { DocumentNumber } from '../types.ts'
+import type { DocumentNumber, ReconcileOptions } from '../types.ts'
 import type { Floor, ListedFloor, Selection } from './types.ts'
 
 const COUNTERS_MAX = 100
 const PLAIN = /^(\D*)(\d+)$/
+
+type FloorOptions = Selection & Pick<ReconcileOptions, 'series' | 'from' | 'to'>
+
+/** The numbers of one counter in the document list. `smallest` and `largest` count the numbers of every state. */
+interface ListedCounter {
+  readonly scope: Floor['scope']
+  smallest: bigint
+  largest: string
+  /** The numbers that are on a document. A number may be repeated. */
+  readonly documents: bigint[]
+}
 
 /**
  * Returns the numeric value of a document number that consists of an optional prefix and decimal digits, or -1 for any
@@ -19,16 +32,27 @@ export const magnitudeOf = (text: string): bigint => BigInt(PLAIN.exec(text)?.[2
  * have. This works only for decimal numbers that all have the same prefix.
  */
 export class FloorFinder {
+  /** The number of documents that were skipped because the options do not select their series. */
+  others = 0
   readonly #name: string
-  readonly #selection: Selection
-  readonly #floors = new Map<string, Floor>()
-  readonly #seen = new Map<string, { readonly smallest: bigint; readonly count: bigint }>()
+  readonly #options: FloorOptions
+  readonly #series: SeriesFilter<string> | undefined
+  readonly #counters = new Map<string, ListedCounter>()
+  readonly #documentsMax = documentsMax()
+  #position = 0
+  #documents = 0
   #prefix: string | undefined
   #isUnclear = false
 
-  constructor(name: string, selection: Selection) {
+  /** @param isRestored false if no restore can have lost the sequence. Its series then do not matter. */
+  constructor(name: string, options: FloorOptions, isRestored: boolean) {
     this.#name = name
-    this.#selection = selection
+    this.#options = options
+    this.#series = isRestored ? new SeriesFilter(options.series) : undefined
+  }
+
+  get isEmpty(): boolean {
+    return this.#counters.size === 0
   }
 
   /**
@@ -36,12 +60,13 @@ export class FloorFinder {
    * definition, the result is one entry with an empty value.
    */
   get floors(): ListedFloor[] {
-    const scope = { company: '', branch: '', period: '' }
-    if (this.#isUnclear) return [{ name: this.#name, scope, value: '', absent: 0 }]
-    return [...this.#floors].map(([key, floor]) => {
-      const { smallest, count } = this.#seen.get(key)!
-      const first = smallest > 0n && smallest <= OPEN_AT_START_MAX ? 1n : smallest
-      return { ...floor, absent: Math.max(0, Number(magnitudeOf(floor.value) - first + 1n - count)) }
+    const name = this.#name
+    // With the option `to`, the numbers after it must stay undecided, and only a defined sequence can record that.
+    if (this.#isUnclear || (this.#options.to !== undefined && !this.isEmpty))
+      return [{ name, scope: { company: '', branch: '', period: '' }, value: '', absent: 0 }]
+    return [...this.#counters.values()].map((counter) => {
+      const { scope, largest: value } = counter
+      return { name, scope, value, absent: this.#absentIn(counter) }
     })
   }
 
@@ -50,31 +75,49 @@ export class FloorFinder {
    * and in `other`.
    */
   beginsLike(other: FloorFinder): boolean {
-    return [...this.#seen].some(([key, { smallest }]) => other.#seen.get(key)?.smallest === smallest)
+    return [...this.#counters].some(([key, { smallest }]) => other.#counters.get(key)?.smallest === smallest)
   }
 
+  /** @throws ReconcileError if a counter has documents of two series, or the state of a number is unknown */
   add(document: DocumentNumber): void {
+    this.#position += 1
+    const line = document.line ?? this.#position
     const value = String(document.number ?? '').trim()
     if (value === '' || this.#isUnclear) return
-    const part = (field: keyof Floor['scope']) =>
-      String(document[field] ?? this.#selection[field] ?? '').trim()
+    const series = textOf(document.series)
+    if (this.#series?.selects(series, line) === false) {
+      this.others += 1
+      return
+    }
+    const part = (field: keyof Floor['scope']) => String(document[field] ?? this.#options[field] ?? '').trim()
     const scope = { company: part('company'), branch: part('branch'), period: part('period') }
     const prefix = PLAIN.exec(value)?.[1]
     this.#prefix ??= prefix
     const key = scopeKey(scope)
+    this.#series?.checkUnmixed(key, series, line)
     const magnitude = magnitudeOf(value)
-    const { smallest = magnitude, count = 0n } = this.#seen.get(key) ?? {}
-    const { isDocument } = meanings[markOf(document, document.line ?? 0).state]
-    this.#seen.set(key, {
-      smallest: magnitude < smallest ? magnitude : smallest,
-      count: count + BigInt(isDocument),
-    })
-    if (magnitude > magnitudeOf(this.#floors.get(key)?.value ?? ''))
-      this.#floors.set(key, { name: this.#name, scope, value })
+    const counter = this.#counters.get(key) ?? { scope, smallest: magnitude, largest: value, documents: [] }
+    this.#counters.set(key, counter)
+    if (magnitude < counter.smallest) counter.smallest = magnitude
+    if (magnitude > magnitudeOf(counter.largest)) counter.largest = value
+    if (meanings[markOf(document, line).state].isDocument) {
+      counter.documents.push(magnitude)
+      this.#documents += 1
+    }
     const fits = [value, ...Object.values(scope)].every(
       (text) => /^\P{Cc}*$/u.test(text) && Buffer.byteLength(text) <= limits.valueSizeMax,
     )
-    this.#isUnclear =
-      prefix === undefined || prefix !== this.#prefix || !fits || this.#floors.size > COUNTERS_MAX
+    const isTooLarge = this.#counters.size > COUNTERS_MAX || this.#documents > this.#documentsMax
+    this.#isUnclear = prefix === undefined || prefix !== this.#prefix || !fits || isTooLarge
+  }
+
+  /** Counts the numbers up to a counter's largest one that are on no document. */
+  #absentIn({ smallest, largest, documents }: ListedCounter): number {
+    // The option `from` names a number of one counter, so it does not apply to a list with several counters.
+    const from = this.#counters.size === 1 ? magnitudeOf(this.#options.from?.trim() ?? '') : -1n
+    const first = from > 0n ? from : smallest > 0n && smallest <= OPEN_AT_START_MAX ? 1n : smallest
+    documents.sort((a, b) => Number(a - b))
+    const present = documents.filter((one, at) => one >= first && one !== documents[at - 1]).length
+    return Math.max(0, Number(magnitudeOf(largest) - first + 1n) - present)
   }
 }

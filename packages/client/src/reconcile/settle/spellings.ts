@@ -38,7 +38,7 @@ export class NewSpellings {
    */
   check(): void {
     for (const alike of this.#byLooseName.values()) {
-      const [first, ...others] = [...alike].filter(([, finder]) => finder.floors.length > 0)
+      const [first, ...others] = [...alike].filter(([, finder]) => !finder.isEmpty)
       const twin = others.find(([, finder]) => !finder.beginsLike(first![1]))
       if (twin !== undefined) throw new ReconcileError('spellings', { value: twin[0], expected: first![0] })
     }

@@ -11,7 +11,7 @@ export type Evidence = ResultOf<'sequence.evidence'>
 export type Floor = Evidence['floors'][number]
 
 /**
- * The largest document number of a counter that the cluster does not have. `absent` is how many numbers below it are on
+ * The largest document number of a counter that the cluster does not have. `absent` is how many numbers up to it are on
  * no document.
  */
 export type ListedFloor = Floor & { readonly absent: number }

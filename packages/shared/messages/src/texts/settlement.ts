@@ -80,7 +80,7 @@ const { say } = catalog(
       "{counter} is not in the backup, and stays held: its numbers cannot be checked without its definition. Let the ERP ask for one number, or create it with 'tranca sequence configure', and repeat this.",
     reported:
       '{counter}: the ERP has stored {value}, and the list does not have it under that company and branch. A spreadsheet may have cut their zeros, as in 101 for 0101. Otherwise the list is old, or the database went back too.',
-    holes: '{counter}: some numbers below {value} are on no document ({count}).',
+    holes: '{counter}: some numbers up to {value} are on no document ({count}).',
     undefinedAt6:
       "{counter} is not in the backup. Below feature level 7, create it first with 'tranca sequence configure'.",
     unknownSequence: 'The list names the sequence {counter}, which this namespace does not have.',
@@ -231,7 +231,7 @@ const { say } = catalog(
       "{counter} não consta no backup e continua retida: seus números não podem ser conferidos sem a definição. Deixe o ERP pedir um número, ou crie-a com 'tranca sequence configure', e repita este passo.",
     reported:
       '{counter}: o ERP gravou {value}, que a lista não tem nessa empresa e filial. Uma planilha pode ter cortado os zeros delas, como em 101 no lugar de 0101. Se não, a lista é antiga, ou o banco também voltou no tempo.',
-    holes: '{counter}: alguns números abaixo de {value} não estão em nenhum documento ({count}).',
+    holes: '{counter}: alguns números até {value} não estão em nenhum documento ({count}).',
     undefinedAt6:
       "{counter} não consta no backup. Abaixo do nível de recursos 7, crie-a antes com 'tranca sequence configure'.",
     unknownSequence: 'A lista cita a sequência {counter}, que este namespace não tem.',
