@@ -312,7 +312,7 @@ async function exportDeclarations(
     out.say('say.nothingToDeclare', { name })
     return
   }
-  for (const { from, to, wasConfirmed } of due) if (wasConfirmed) out.warn('gaps.probablySent', { from, to })
+  for (const { from, to, wasConfirmed } of due) if (wasConfirmed) out.warn('gaps.wereStored', { from, to })
   const written = declarations.map((one: Declaration) => ({ ...one, xml: xmlOf(one) }))
   const { out: folder } = options
   if (folder !== undefined) {

@@ -52,8 +52,8 @@ export const reconcileEn = {
     'Before you declare the new gaps, check that none of their documents has left the company. If one has, enter it in the ERP again, and repeat this command.',
   'settle.declareGaps':
     "Say once whether a sequence needs declarations, with 'tranca sequence configure NAME --declare-gaps yes' or no. Only with yes is their deadline watched.",
-  'gaps.probablySent':
-    '{from} to {to}: The ERP had stored documents with these numbers, so they were probably sent. Look them up at the tax authority before you declare them.',
+  'gaps.wereStored':
+    '{from} to {to}: The ERP had stored documents with these numbers. Before you declare the numbers, check at the tax authority that none of the documents was authorized.',
   'settle.changed': 'These steps are left. Repeat the command for them:',
   'settle.notApplied': 'Nothing was changed. To apply this plan without a question:',
   'settle.refused': 'Nothing is changed, because:',
@@ -223,8 +223,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'Antes de inutilizar as novas lacunas, confira se nenhum documento delas saiu da empresa. Se saiu, lance-o de novo no ERP e repita este comando.',
   'settle.declareGaps':
     "Informe uma vez se a sequência exige inutilização, com 'tranca sequence configure NOME --declare-gaps yes' ou no. Só com yes o prazo é acompanhado.",
-  'gaps.probablySent':
-    '{from} a {to}: O ERP tinha gravado documentos com estes números, e eles provavelmente foram transmitidos. Consulte-os na Sefaz antes de inutilizar.',
+  'gaps.wereStored':
+    '{from} a {to}: O ERP tinha gravado documentos com estes números. Antes de inutilizar, confirme na Sefaz que nenhum deles foi autorizado.',
   'settle.changed': 'Restam estes passos. Repita o comando para aplicá-los:',
   'settle.notApplied': 'Nada foi alterado. Para aplicar este plano sem pergunta:',
   'settle.refused': 'Nada é alterado, porque:',

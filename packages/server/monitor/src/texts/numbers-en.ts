@@ -128,8 +128,8 @@ export const numbersEn: typeof numbersPtBr = {
       sent: (numbers: string) => `What did the tax authority answer about ${numbers}?`,
     },
     mayBeSent: 'First check that no document with these numbers has left the company.',
-    probablySent:
-      'The ERP had stored documents with these numbers, so they were probably sent. Look them up at the tax authority before you declare them.',
+    wereStored:
+      'The ERP had stored documents with these numbers. Before you declare the numbers, check at the tax authority that none of the documents was authorized.',
     noDeadline: (name: string, namespace: string) =>
       `Nobody has said whether this sequence needs declarations. With "yes", the deadline is watched, and with "no", its gaps leave this list: tranca sequence configure ${name} -n ${namespace} --declare-gaps yes`,
     download: 'Download the declaration',

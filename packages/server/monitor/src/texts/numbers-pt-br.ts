@@ -126,8 +126,8 @@ export const numbersPtBr = {
       sent: (numbers: string) => `O que a Sefaz respondeu sobre ${numbers}?`,
     },
     mayBeSent: 'Confira antes se nenhum documento com estes números saiu da empresa.',
-    probablySent:
-      'O ERP tinha gravado documentos com estes números, e eles provavelmente foram transmitidos. Consulte-os na Sefaz antes de inutilizar.',
+    wereStored:
+      'O ERP tinha gravado documentos com estes números. Antes de inutilizar, confirme na Sefaz que nenhum deles foi autorizado.',
     noDeadline: (name: string, namespace: string) =>
       `Ninguém informou se esta sequência exige inutilização. Com "yes", o prazo é acompanhado, e com "no", as lacunas dela saem desta lista: tranca sequence configure ${name} -n ${namespace} --declare-gaps yes`,
     download: 'Baixar a inutilização',

@@ -63,7 +63,7 @@ export function DeclarationDialog({
       title={words.title(numbers)}
       sub={counterName(gap, texts.numbering)}
       will={[
-        { tone: 'warn', text: texts.numbers.open[gap.wasConfirmed ? 'probablySent' : 'mayBeSent'] },
+        { tone: 'warn', text: texts.numbers.open[gap.wasConfirmed ? 'wereStored' : 'mayBeSent'] },
         { tone: 'info', text: words.will },
       ]}
       back={texts.close}

@@ -135,7 +135,7 @@ function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {
         {facts.filter(Boolean).join(' · ')}
       </p>
       {kind === 'toDeclare' && gap.kind === 'declared' && (
-        <p>{gap.wasConfirmed ? words.probablySent : words.mayBeSent}</p>
+        <p>{gap.wasConfirmed ? words.wereStored : words.mayBeSent}</p>
       )}
       {kind === 'toDeclare' && !gap.mustFile && (
         <p>{words.noDeadline(shellWord(gap.name), shellWord(gap.namespace))}</p>
