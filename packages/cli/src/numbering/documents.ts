@@ -48,11 +48,11 @@ export class DocumentFiles extends DocumentList {
         if (table.isPlain) return undefined
         if (String(table.summary) !== shown) print(context, table.summary)
         shown = String(table.summary)
-        // The reader asks about such a doubt first. A pipe belongs to a script, which must not wait without a cause.
+        // If a doubtful column needs an answer, the reader asks for it, and then calls this function again.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         const mayAsk = context.io.ask !== undefined && !('ask' in options && options.ask === undefined)
         if (!options.isChanging || hasDoubt || !mayAsk) return undefined
-        // A script with `--repair` may have been started from a terminal, and must not wait without a cause either.
+        // A script with `--repair` may run in a terminal, so it gets a question only if a column is doubtful.
         if (!isDialog && table.doubts.length === 0) return undefined
         return changeColumn(table, (question, choices) => pick(context, question, choices))
       },

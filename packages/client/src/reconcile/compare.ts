@@ -3,7 +3,7 @@ import { advance, countBetween, reaches } from '@tranca/protocol/internal'
 import type { ResultOf } from '../operations.ts'
 import type { Spec } from './cells.ts'
 import { hasDocument, type Pile, positionOf } from './pile.ts'
-import { type Mark, meanings, type NumberState } from './states.ts'
+import { meanings, type NumberState, type TaxStatus } from './states.ts'
 import { type Difference, REPAIR_OWNER } from './types.ts'
 
 // This file compares the state of one counter with the numbers on the ERP's documents. It sends no requests to the
@@ -97,7 +97,10 @@ export function divider(
  * Returns true if a gap record needs no change for numbers that the tax authority has voided. Without a protocol, a gap
  * cannot be `accepted`, so `filed` is enough.
  */
-export function isRecordedAsVoided({ kind, filing }: Gap, { protocol }: Pick<Mark, 'protocol'>): boolean {
+export function isRecordedAsVoided(
+  { kind, filing }: Gap,
+  { protocol }: Pick<TaxStatus, 'protocol'>,
+): boolean {
   const state = filing?.state
   return kind === 'unauthorized' || state === 'accepted' || (state === 'filed' && protocol === undefined)
 }
@@ -200,7 +203,7 @@ class Comparison {
 
   /** Returns the state of a number that is in the list. */
   #stateOf(value: string): NumberState {
-    return this.#pile.marks?.get(value)?.state ?? 'document'
+    return this.#pile.statuses?.get(value)?.state ?? 'document'
   }
 
   /** Reports each of the ascending voided numbers that no gap record shows as voided. */
@@ -210,7 +213,7 @@ class Comparison {
     for (const value of voided) {
       while (at < gaps.length && gaps[at]!.to < value) at += 1
       const gap = gaps[at]
-      const { protocol } = this.#pile.marks!.get(value)!
+      const { protocol } = this.#pile.statuses!.get(value)!
       const known = protocol === undefined ? {} : { protocol }
       if (gap === undefined || gap.from > value || !isRecordedAsVoided(gap, known))
         this.#add('voided', value, value, 1, known)

@@ -84,8 +84,8 @@ export const branchOf = (scope: Scope): string => scopeKey({ ...scope, period: '
  * Returns the smallest and largest number of a pile. Voided numbers do not count, because numbers are often voided a
  * month after their use.
  */
-function endsOf({ values, marks }: Pile): Range | undefined {
-  const counts = (value: string) => marks?.get(value)?.state !== 'voided'
+export function endsOf({ values, statuses }: Pile): Range | undefined {
+  const counts = (value: string) => statuses?.get(value)?.state !== 'voided'
   const from = values.find(counts)
   return from === undefined ? undefined : { from, to: values.findLast(counts)! }
 }

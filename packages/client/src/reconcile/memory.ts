@@ -6,8 +6,8 @@ const DOCUMENTS_MAX = 20_000_000
  * the copies of that array for sorting.
  */
 export const DOCUMENT_SIZE = 80
-/** How many documents take as much memory as one number with another state, which also needs an entry in a map. */
-export const MARK_WEIGHT = 3
+/** A number whose state is not `document` also needs an entry in a map, and takes the memory of this many documents. */
+export const STATUS_WEIGHT = 3
 /**
  * The heap bytes that are not available for document numbers. They are reserved for V8's young generation, the program
  * itself, and the input that is being read.

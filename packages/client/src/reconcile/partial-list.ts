@@ -15,8 +15,8 @@ type ComparedPile = CounterDocuments & Outcome
 const isAbsence = ({ kind }: Fault): boolean => kind === 'lost' || kind === 'missing'
 
 /**
- * Follows the option `range`. Returns the ranges to compare and their description, or undefined if the counters are
- * compared whole.
+ * Returns the range to compare in each counter, and a description of those ranges, as the option `range` demands.
+ * Returns undefined if the counters are compared whole.
  */
 export async function chooseRanges(
   compared: readonly ComparedPile[],
@@ -48,7 +48,7 @@ export function narrowed(compared: ComparedPile, ranges: ListedRanges): Compared
  * Stores the result of a partial comparison, with one request for each company and branch, because each has its own
  * range. Differences outside the range are not stored, because no later run of that range could end them.
  *
- * @returns the same as `record`
+ * @returns how many earlier differences the cluster has kept, or undefined if it has not stored the result
  */
 export async function recordRanges(
   session: Requester,
@@ -69,7 +69,7 @@ export async function recordRanges(
   return kept
 }
 
-/** Returns the results without their differences outside the list's ranges, which concern voided numbers. */
+/** Removes the differences outside the list's ranges from the results. Only voided numbers can lie outside. */
 export function insideRanges(results: readonly CounterResult[], ranges: ListedRanges): CounterResult[] {
   return results.map(({ counter, faults: all }) => {
     const faults = all.filter((one) => clipped([one], ranges.rangeOf(counter.scope)).length > 0)

@@ -8,10 +8,10 @@ import {
 } from '@tranca/protocol/internal'
 import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { quoted, ReconcileError } from './error.ts'
-import { copyOf, documentsMax, MARK_WEIGHT } from './memory.ts'
-import { MarkedRows, type Pile } from './pile.ts'
+import { copyOf, documentsMax, STATUS_WEIGHT } from './memory.ts'
+import { type Pile, StatusRows } from './pile.ts'
 import { SeriesFilter } from './series.ts'
-import { markOf } from './states.ts'
+import { taxStatusOf } from './states.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 
 /**
@@ -83,8 +83,8 @@ export class Sorter {
    * means that the counter is not compared, and `closed` that its period is closed.
    */
   readonly #found = new Map<string, CounterDocuments | null | 'closed'>()
-  readonly #marked = new Map<CounterDocuments, MarkedRows>()
-  /** The memory that the kept numbers take, counted in plain documents. */
+  readonly #statusRows = new Map<CounterDocuments, StatusRows>()
+  /** The memory that the collected numbers take, in units of `DOCUMENT_SIZE`. */
   #weight = 0
   #position = 0
 
@@ -159,15 +159,15 @@ export class Sorter {
       this.#firstAmendment ??= error()
       return
     }
-    const mark = markOf(document, line)
+    const status = taxStatusOf(document, line)
     this.documents += 1
-    this.#weight += mark.state === 'document' ? 1 : MARK_WEIGHT
+    this.#weight += status.state === 'document' ? 1 : STATUS_WEIGHT
     if (this.#weight > this.#documentsMax)
       throw new ReconcileError('tooMany', { field: 'documents', expected: this.documents - 1 })
-    if (mark.state === 'document') pile.values.push(copyOf(value))
+    if (status.state === 'document') pile.values.push(copyOf(value))
     else {
-      if (!this.#marked.has(pile)) this.#marked.set(pile, new MarkedRows())
-      this.#marked.get(pile)!.add(copyOf(value), mark)
+      if (!this.#statusRows.has(pile)) this.#statusRows.set(pile, new StatusRows())
+      this.#statusRows.get(pile)!.add(copyOf(value), status)
     }
   }
 
@@ -179,7 +179,7 @@ export class Sorter {
     if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment
     for (const pile of this.piles.values()) {
       pile.values.sort()
-      Object.assign(pile, this.#marked.get(pile)?.mergeInto(pile.values))
+      Object.assign(pile, this.#statusRows.get(pile)?.mergeInto(pile.values))
     }
   }
 

@@ -38,7 +38,7 @@ export const meanings: Readonly<Record<NumberState, Meaning>> = {
 export const numberStates = Object.keys(meanings) as readonly NumberState[]
 
 /** The state of one number, with the authority's protocol number if the number is voided. */
-export interface Mark {
+export interface TaxStatus {
   readonly state: NumberState
   readonly protocol?: string
 }
@@ -48,10 +48,10 @@ export interface Mark {
  *
  * @throws ReconcileError if the state is unknown, or the protocol is not a short printable text
  */
-export function markOf(
+export function taxStatusOf(
   row: { readonly taxState?: unknown; readonly taxProtocol?: unknown },
   line: number,
-): Mark {
+): TaxStatus {
   const state = numberStates.find((one) => one === (row.taxState ?? 'document'))
   if (state === undefined)
     throw new ReconcileError('state', {

@@ -105,11 +105,11 @@ export class VoidedNumbers {
     for (const gap of gaps.filter((one) => crosses(one, range) && !isRecordedAsVoided(one, range))) {
       const part = overlap([gap], [range], digits)[0]!
       const state = gap.filing?.state
-      // Send this request first in any case, so that a caller who lacks the right to it leaves the record unchanged.
+      // `sequence.declareLost` comes first, so that a caller who lacks the right to it leaves the gap record unchanged.
       const { count } = await declare(part, { replace: true })
       if (count > 0) continue
-      // The cluster splits other gap records only if they are open, and only by marking the part as used. That mark is
-      // replaced at once.
+      // The request has not split this gap record. The cluster also splits an open record when a part of it is reported
+      // as used, so reopen the record, report the part, and then make that part a gap again.
       if (state === 'exported' || state === 'filed') await this.#file(gap, 'reopened')
       await reportDocumented(this.#session, { ...this.#about, repair: true }, [part])
       await declare(part, { replace: true })

@@ -1,5 +1,6 @@
 import { valueIn } from '../cells.ts'
 import type { Range } from '../compare.ts'
+import { endsOf } from '../listed-range.ts'
 import { clipped, END, joined, overlap, single, without } from '../ranges.ts'
 import { REPAIR_OWNER } from '../types.ts'
 import type { CounterView } from './counter-view.ts'
@@ -91,8 +92,7 @@ export function coverageOf(
   const absent = clipped(without(inUse, explained, digits), { from, to })
   const named = overlap(absent, namedAsGone(draft, view), digits)
   const rest = without(absent, named, digits)
-  // A voided number does not show where the list begins, because numbers are often voided a month after their use.
-  const smallest = values.find((value) => view.stateOf(value) !== 'voided') ?? values[0] ?? END
+  const smallest = endsOf(view.pile)?.from ?? values[0] ?? END
   // If the user has chosen where the compared part begins, no number of that part counts as archived.
   const isBeginningChosen = range !== undefined && (from !== '' || draft.answerTo('range') === 'yes')
   const oldest = isBeginningChosen ? [] : rest.filter((one) => one.to < smallest)

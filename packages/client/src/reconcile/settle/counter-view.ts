@@ -169,7 +169,7 @@ export class CounterView {
   /** Returns the listed numbers whose state is not `document`, and whose meaning passes `test`. */
   numbersWith(test: (meaning: Meaning) => boolean): Range[] {
     const values: string[] = []
-    for (const [value, { state }] of this.pile.marks ?? []) if (test(meanings[state])) values.push(value)
+    for (const [value, { state }] of this.pile.statuses ?? []) if (test(meanings[state])) values.push(value)
     return rangesOf(values.sort(), this.digits)
   }
 

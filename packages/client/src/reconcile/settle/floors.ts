@@ -3,7 +3,7 @@ import { documentsMax } from '../memory.ts'
 import { OPEN_AT_START_MAX } from '../ranges.ts'
 import { SeriesFilter } from '../series.ts'
 import { scopeKey, textOf } from '../sorter.ts'
-import { markOf, meanings } from '../states.ts'
+import { meanings, taxStatusOf } from '../states.ts'
 import type { DocumentNumber, ReconcileOptions } from '../types.ts'
 import type { Floor, ListedFloor, Selection } from './types.ts'
 
@@ -100,7 +100,7 @@ export class FloorFinder {
     this.#counters.set(key, counter)
     if (magnitude < counter.smallest) counter.smallest = magnitude
     if (magnitude > magnitudeOf(counter.largest)) counter.largest = value
-    if (meanings[markOf(document, line).state].isDocument) {
+    if (meanings[taxStatusOf(document, line).state].isDocument) {
       counter.documents.push(magnitude)
       this.#documents += 1
     }

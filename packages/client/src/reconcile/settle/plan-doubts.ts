@@ -114,7 +114,7 @@ function fateOf(
     if (document === DATABASE_BEHIND && !documents?.isInvoices) draft.relyOnList(shown)
     return 'confirm'
   }
-  // A number that an invoice of the list has is never freed, because the ERP may still send that invoice.
+  // The number of a rejected or unsent invoice is never freed, because the ERP may still send that invoice.
   const hasLoss =
     view.stateOf(value) !== undefined ||
     hasGone ||

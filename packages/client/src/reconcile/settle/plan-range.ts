@@ -1,4 +1,4 @@
-import { ListedRanges } from '../listed-range.ts'
+import { endsOf, ListedRanges } from '../listed-range.ts'
 import { single } from '../ranges.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
@@ -59,6 +59,6 @@ function absentOf(view: CounterView) {
  * Returns true if a restore has lost the whole counter, and the list begins after the sequence's start. The numbers
  * before the list could then become gaps.
  */
-function beginsLate({ facts, values }: CounterView): boolean {
-  return facts.isHeld && facts.last === undefined && (values[0] ?? '') > facts.spec.start
+function beginsLate({ facts, pile }: CounterView): boolean {
+  return facts.isHeld && facts.last === undefined && (endsOf(pile)?.from ?? '') > facts.spec.start
 }

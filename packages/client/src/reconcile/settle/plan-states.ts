@@ -7,7 +7,7 @@ import type { Move } from './plan-last.ts'
 import { reportUnresolved } from './unresolved.ts'
 
 // This file plans what follows for the numbers that are in the document list, but are not on a document. The table in
-// `../states.ts` decides that.
+// `../states.ts` gives the meaning of each state.
 
 /**
  * Returns the free numbers that become gaps because a rejected or unanswered invoice has them. A rejected invoice's

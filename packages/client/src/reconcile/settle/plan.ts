@@ -52,7 +52,7 @@ export function planSettlement(facts: SettlementFacts, answers: Answers = {}): S
   else if (draft.facts.documents !== undefined) checkList(draft, draft.facts.documents)
   if (draft.refusals.length === 0) planAll(draft)
   const isRefused = draft.firmRefusals.length > 0
-  // A list that lacks committed numbers may still be right for its own range.
+  // A refused document list is not yet wrong if the user can still limit the comparison to the list's own range.
   const isListWrong = isRefused && !draft.questions.has('range')
   const decisive = isListWrong ? 'goneNumbers' : 'range'
   const refusals = distinct(refusalsOf(draft))

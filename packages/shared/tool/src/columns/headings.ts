@@ -24,7 +24,7 @@ export class Headings {
     for (const [label, value] of labelsIn(cells) ?? []) this.above.set(label, value)
   }
 
-  /** Call it for each line below the titles, with the position of the number's column. Undefined means an ordinary row. */
+  /** Classifies a line below the titles, and remembers it if it is a heading. Returns undefined for an ordinary row. */
   read(cells: readonly string[], numberAt: number): 'heading' | 'footer' | undefined {
     const labels = labelsIn(cells)
     if (labels === undefined) return undefined

@@ -1,4 +1,4 @@
-/** The count of recent documents that are remembered at least. Items further apart appear as a double number. */
+/** At least this many recent documents are remembered. A document whose items lie further apart counts twice. */
 const REMEMBERED = 250_000
 
 /** Joins the rows of a report that has one row for each item, in bounded memory. */

@@ -5,7 +5,7 @@ import type { Sentence } from '../sentences.ts'
 export const ROLES = ['number', 'series', 'model', 'company', 'branch', 'status', 'item'] as const
 export type Role = (typeof ROLES)[number]
 
-/** The position of the column for each meaning. Only a title selects the last three. */
+/** The position of the column for each meaning. A person cannot choose those of period, sequence and protocol. */
 export type Places = Partial<Record<Role | 'period' | 'sequence' | 'protocol', number>> & { number: number }
 
 /** The title of a column for each role. An empty title says that the table has no such column. */

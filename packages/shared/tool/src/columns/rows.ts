@@ -154,7 +154,8 @@ export class DocumentRows {
 const loose = (code: string): string =>
   code
     .trim()
-    .replace(/^0+(?=.)|[.,]0+$/g, '')
+    .replace(/[.,]0+$/, '')
+    .replace(/^0+(?=.)/, '')
     .toLowerCase()
 
 const modelIn = (cell: string): string => modelOf(cell) ?? loose(cell)

@@ -22,7 +22,7 @@ const EXAMPLES_MAX = 3
 export class Table {
   /** The columns that a person has chosen during this run. */
   answers: ColumnChoices = {}
-  /** Valid after `open`. */
+  /** The converter from the table's rows to documents. `open` sets it. */
   rows!: DocumentRows
   #places!: Places
   readonly #label: string
@@ -113,7 +113,7 @@ export class Table {
     return warnings
   }
 
-  /** The reader of the titles has already followed an option that names the number's column. */
+  /** Returns the columns that options and answers name. `QueryOutput` has already applied the option for the number. */
   #chosen(): ColumnChoices {
     return { ...this.#options.columns, number: undefined, ...this.answers }
   }

@@ -11,7 +11,7 @@ import { StatusWords } from './status-words.ts'
 import { Table } from './table.ts'
 import { refusal } from './texts.ts'
 
-/** The count of first cells from which the columns are chosen. Their rows wait in memory until then. */
+/** The columns are chosen from this many cells at the start of a table. Those rows wait in memory for the choice. */
 const SAMPLE_CELLS = 200_000
 
 type Output = QueryOutput<'number'>
@@ -54,7 +54,7 @@ export class Tables {
     return { output, table: opened?.table }
   }
 
-  /** Call it after the last file. It returns the warnings. @throws SentenceError */
+  /** Finishes all tables after the last file, and returns their warnings. @throws SentenceError */
   async close(): Promise<Sentence[]> {
     const warnings: Sentence[] = []
     for (const table of this.all) warnings.push(...(await table.close()))

@@ -55,7 +55,7 @@ const ACKNOWLEDGMENT = /^2102\d\d$/
 /** The values of `tpEvento` that announce an NF-e or a CT-e which will be sent later. */
 const EPEC = /^(?:110140|110113)$/
 
-/** Empty: the file says nothing about a number. @throws SentenceError */
+/** Returns what an XML file says about invoice numbers, which may be nothing. @throws SentenceError */
 export function invoiceRecords(bytes: Uint8Array): (InvoiceRecord | VoidingRecord)[] {
   const records: (InvoiceRecord | VoidingRecord | undefined)[] = []
   let current: { readonly depth: number; readonly fields: Map<string, string>; cargo: number } | undefined

@@ -52,7 +52,7 @@ export class ListReader {
   readonly #ask: Ask
   /** The person's answers during this reading of the files. */
   readonly #given: Answer[] = []
-  /** The answers of the reading before. Each one spares the person the same question once. */
+  /** The answers from the previous reading of the files. Each is reused once, if its question comes again. */
   #earlier: Answer[] = []
 
   constructor(
@@ -71,7 +71,7 @@ export class ListReader {
   async read(upload: Upload): Promise<{ documents: SortedDocuments; list: DocumentList }> {
     for (let { options } = this.#start; ; ) {
       const list = this.#listOf(upload, options)
-      // The process began with the settlement.
+      // This process was started for the upload, so its uptime adds to the age of the files.
       const ageMs = this.#start.ageMs + process.uptime() * 1_000
       try {
         return { list, documents: await readDocuments(this.#cluster, list, { ...options, ageMs }) }
@@ -95,7 +95,7 @@ export class ListReader {
       ask: async (question, offered) => (await this.#choose(question, offered))[0],
       review: async (table) => {
         const key = JSON.stringify(table.titles)
-        // The reader asks about such a doubt first, and then calls this function again.
+        // If a doubtful column needs an answer, the reader asks for it, and then calls this function again.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         if (!showsColumns || hasDoubt || table.titles.length === 1 || reviewed.has(key)) return undefined
         reviewed.add(key)

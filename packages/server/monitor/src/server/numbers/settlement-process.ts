@@ -51,7 +51,7 @@ export class SettlementProcess {
     )
     child.on('message', (message: Message) => void this.#ipc.receive(message))
     child.on('error', () => {
-      // A process that has started fails to take a message only as it dies, and its exit then tells the cause.
+      // Without a process id, the child has not started. Any other error comes with an `exit` event, which tells the cause.
       if (child.pid === undefined) this.end(new PageProblem(500, say('aborted')))
     })
     child.on('exit', (code, signal) => {
