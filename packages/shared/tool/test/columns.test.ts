@@ -186,3 +186,11 @@ await t.test('an option that cannot apply gets a warning', async (t) => {
   ])
   t.strictSame(await flags(workbook({ a: [['NF'], [1]] }), { sheet: 'a', column: 'NF' }), [])
 })
+
+await t.test('a person chooses between two columns with the same meaning', async (t) => {
+  const file = table('Numero;Filial;F2_FILIAL', '1;01;0101|2;01;0101')
+  const { rows, list } = await read(file, { ask: async () => 1 })
+  t.strictSame([rows, list.answers.columns], ['1/0101 2/0101', { branch: 'F2_FILIAL' }])
+  await t.rejects(read(file), /mean the same: choose one with --branch-column/)
+  await t.rejects(read(table('Numero;Filial;FILIAL', '1;01;02'), { ask: async () => 1 }), /mean the same/)
+})

@@ -1,6 +1,6 @@
 import { excerpt } from '../documents/choice.ts'
 import { plainTitle } from '../read-table.ts'
-import { type ColumnChoices, HINTS, modelOf, type Places, ROLES, TITLES } from './roles.ts'
+import { type ColumnChoices, HINTS, modelOf, type Places, ROLES, type Role, TITLES } from './roles.ts'
 import { judgeStatus } from './status.ts'
 import { flagOf, refusal, say } from './texts.ts'
 
@@ -26,8 +26,16 @@ interface Wishes {
   readonly model?: string | undefined
 }
 
+/** Lets a person choose among the positions of several columns that fit a role. Undefined means no answer. */
+type PickColumn = (role: Role, candidates: readonly number[]) => Promise<number | undefined>
+
 /** Gives each role its column: the one that a person has chosen, or the one that title and values prove. @throws SentenceError */
-export function placesIn(sample: Sample, chosen: ColumnChoices, wishes: Wishes): Places {
+export async function placesIn(
+  sample: Sample,
+  chosen: ColumnChoices,
+  wishes: Wishes,
+  pick: PickColumn,
+): Promise<Places> {
   const { titles, plain, cells, line } = sample
   const places = chosenPlaces(sample, chosen)
   const free = (fits: (title: string, at: number) => boolean) =>
@@ -39,13 +47,19 @@ export function placesIn(sample: Sample, chosen: ColumnChoices, wishes: Wishes):
     const found = free((title) => TITLES[role].test(title))
     // A real column has priority over a heading of groups.
     const real = found.filter((at) => !titles[at]!.endsWith(':'))
-    const [first, second] = real.length > 0 ? real : found
+    const candidates = real.length > 0 ? real : found
+    const [first, second] = candidates
     if (second === undefined) {
       if (first !== undefined) places[role] = first
     } else if (role !== 'sequence' || wishes.hasSequences) {
       const values = { line, first: excerpt(titles[first!]!), second: excerpt(titles[second]!) }
       if (role === 'period' || role === 'sequence') throw refusal('twice', values)
-      throw refusal('twiceChoose', { text: say('twice', values), flag: flagOf(role) })
+      // A choice is kept as a title, so it cannot tell two columns with the same title apart.
+      const areDistinct = new Set(candidates.map((at) => plain[at])).size === candidates.length
+      const picked = areDistinct ? await pick(role, candidates) : undefined
+      if (picked === undefined)
+        throw refusal('twiceChoose', { text: say('twice', values), flag: flagOf(role) })
+      places[role] = picked
     }
   }
   const takeOnly = (role: keyof Places, fits: (title: string, at: number) => boolean) => {

@@ -72,7 +72,12 @@ export class Table {
     const cells = this.#sample.titles.map((_, at) => first.map((row) => row.cellAt(at)))
     this.#examples = cells.map((all) => [...new Set(all)].filter(Boolean).slice(0, EXAMPLES_MAX).map(excerpt))
     for (;;) {
-      this.#places = placesIn({ ...this.#sample, cells }, this.#chosen(), this.#options)
+      this.#places = await placesIn(
+        { ...this.#sample, cells },
+        this.#chosen(),
+        this.#options,
+        (role, candidates) => this.#pick(role, candidates),
+      )
       this.rows = new DocumentRows(this.#sample, this.#places, this.#options)
       await this.rows.from(first)
       const changes = (await this.#options.review?.(this.columns)) ?? (await this.#askNext())
@@ -138,6 +143,17 @@ export class Table {
   #advice({ role, title, text }: ColumnDoubt): Sentence {
     const other = role === 'number' ? excerpt(this.#sample.titles[this.#places.number]!) : 'none'
     return say('sayIt', { text, flag: flagOf(role), title: excerpt(title), other })
+  }
+
+  /** Asks which of several columns has a role, and returns its position. Undefined means that nobody has answered. */
+  async #pick(role: Role, candidates: readonly number[]): Promise<number | undefined> {
+    const { titles } = this.#sample
+    const offered = candidates.map((at) =>
+      say('offered', { title: excerpt(titles[at]!), values: this.#examples[at] }),
+    )
+    const at = candidates[(await this.#options.ask?.(say('which', { role: say(role) }), offered)) ?? -1]
+    if (at !== undefined) this.answers = { ...this.answers, [role]: titles[at] }
+    return at
   }
 
   /** Asks the next question that the first rows raise, and returns the answer. Undefined means that there is none. */
