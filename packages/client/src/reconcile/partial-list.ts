@@ -48,7 +48,7 @@ export function narrowed(compared: ComparedPile, ranges: ListedRanges): Compared
  * Stores the result of a partial comparison, with one request for each company and branch, because each has its own
  * range. Differences outside the range are not stored, because no later run of that range could end them.
  *
- * @returns how many earlier differences the cluster has kept, or undefined if it has not stored the result
+ * @returns how many earlier results the cluster keeps, or undefined if the cluster is below feature level 5
  */
 export async function recordRanges(
   session: Requester,

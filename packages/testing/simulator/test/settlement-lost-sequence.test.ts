@@ -21,9 +21,9 @@ const ofSeriesTwo = (list: readonly Document[]): Document[] =>
 t.test('only the chosen series counts, and two series need a choice', async (t) => {
   const { erp, list } = afterRestore()
   const mixed = [...list, ...ofSeriesTwo(list)]
-  await t.rejects(erp.plan(mixed, SURE), { problem: 'series' })
-  await t.rejects(erp.plan(mixed, SURE, { series: '3' }), { problem: 'outside' })
-  await t.rejects(erp.plan(erp.documents, SURE, { series: '1' }), { problem: 'noSeries' })
+  await t.rejects(erp.plan(mixed, SURE), /series '1' and '2'/)
+  await t.rejects(erp.plan(mixed, SURE, { series: '3' }), /none of the 13 documents/)
+  await t.rejects(erp.plan(erp.documents, SURE, { series: '1' }), /needs documents with a series/)
   t.strictSame(await erp.settle(mixed, SURE, { name: 'neo', series: '001' }), CONTINUES)
   t.equal(erp.post('neo'), 11)
 })
