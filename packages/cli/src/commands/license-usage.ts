@@ -1,4 +1,5 @@
 import type { ResultOf } from '@tranca/client'
+import { isCounted } from '@tranca/license-key/internal'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
@@ -301,7 +302,7 @@ async function report(context: Context, options: QueryOptions & ExportOptions): 
   const homologation = apart === undefined ? [] : reportLines(list.products, apart, spanMs)
   // The cluster's own peaks are over all types of installation.
   const pools = poolsOf(list.products, used)
-  const withUnits = pools.filter(({ nature }) => nature !== 'onDemand' && nature !== 'enabling')
+  const withUnits = pools.filter(({ nature }) => isCounted(nature))
   const isMixed = sumOf(pools, 'peakConnections') < sumOf(list.products, 'peakConnections')
   const peaks = {
     ...list.peaks,

@@ -7,15 +7,15 @@ interface ProductInUse {
   readonly query: number
 }
 
-/** Returns true if products of this nature have units. An enabled feature has none, and a metric counts something else. */
-export function hasUnits(nature: string | undefined): boolean {
+/** Returns true if products of this nature limit a number of units. An enabling product is only on or off, and an on-demand one limits a metric. */
+export function isCounted(nature: string | undefined): boolean {
   return nature !== undefined && nature !== 'enabling' && nature !== 'onDemand'
 }
 
 /** Adds up the units that production uses, and the connections (grants) of all installations. */
 export function totalUseOf(products: readonly ProductInUse[]): { units: number; connections: number } {
   const counted = products.filter(
-    ({ nature, installation }) => installation === 'production' && hasUnits(nature),
+    ({ nature, installation }) => installation === 'production' && isCounted(nature),
   )
   return {
     units: counted.reduce((sum, { used }) => sum + used, 0),

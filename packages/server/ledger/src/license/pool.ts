@@ -1,3 +1,4 @@
+import { isCounted } from '@tranca/license-key/internal'
 import type { Installation } from '../contract.ts'
 import type { Waiter, WaitQueue } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
@@ -155,7 +156,7 @@ export class Pool implements Row, WaitQueue {
    * enabling product, which is only on or off.
    */
   get isCounted(): boolean {
-    return this.spec.nature !== 'onDemand' && this.spec.nature !== 'enabling'
+    return isCounted(this.spec.nature)
   }
 
   /**

@@ -13,7 +13,7 @@ import {
   slowMembers,
   votersOf,
 } from '@tranca/health/internal'
-import { hasUnits, totalUseOf } from '@tranca/license-key/internal'
+import { isCounted, totalUseOf } from '@tranca/license-key/internal'
 import type { MemberGroup } from '../api/places.ts'
 import {
   type Attention,
@@ -304,7 +304,7 @@ function figuresOf(
   all: readonly Product[],
   today: Awaited<ReturnType<Readings['today']['get']>>['value'] | undefined,
 ): Figures {
-  const counted = all.filter(({ nature, installation }) => installation === 'production' && hasUnits(nature))
+  const counted = all.filter(({ nature, installation }) => installation === 'production' && isCounted(nature))
   const sum = (of: (product: Product) => number) => counted.reduce((total, product) => total + of(product), 0)
   const peak = today?.hours.toSorted((a, b) => b.peak - a.peak)[0]
   const [fullest] = counted

@@ -1,6 +1,6 @@
 import type { ResultOf } from '@tranca/client'
 import { isShortage } from '@tranca/license-key'
-import { hasUnits } from '@tranca/license-key/internal'
+import { isCounted } from '@tranca/license-key/internal'
 import { type Ask, type Explained, type ExplainRequest, explainAgain, requestOf } from './explain-again.ts'
 import { naturesOf, type Supply, supplyOf, wantedKey, wantedName, whoOf } from './supply.ts'
 import type { Denial, KeyNames, Product } from './views.ts'
@@ -220,7 +220,7 @@ function shortProducts(one: Case, natures: Natures): Explained['tried'] {
   if (cause === 'notInContract') return one.now.tried
   return one.now.tried.filter(
     ({ product, outcome }) =>
-      hasUnits(natures.get(product)) && (isShortage(outcome) || outcome === 'free' || outcome === 'reused'),
+      isCounted(natures.get(product)) && (isShortage(outcome) || outcome === 'free' || outcome === 'reused'),
   )
 }
 

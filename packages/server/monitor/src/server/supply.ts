@@ -1,4 +1,4 @@
-import { hasUnits } from '@tranca/license-key/internal'
+import { isCounted } from '@tranca/license-key/internal'
 import type { Explained } from './explain-again.ts'
 import type { Denial, KeyNames, Product } from './views.ts'
 
@@ -28,7 +28,7 @@ export function supplyOf(
 ): Supply {
   const supply = { used: 0, total: 0, free: 0 }
   for (const { product, outcome, used, total, overdraft } of tried) {
-    if (closed.has(outcome) || !hasUnits(natures.get(product))) continue
+    if (closed.has(outcome) || !isCounted(natures.get(product))) continue
     supply.used += used
     supply.total += total + overdraft
     supply.free += Math.max(0, total + overdraft - used)
