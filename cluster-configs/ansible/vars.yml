@@ -5,7 +5,7 @@ tranca_given: >-
   {{ tranca_options | combine(tranca_host_options | default({})) | to_json | from_json
      | dict2items | rejectattr('value', 'none') | items2dict }}
 
-# On the controller. tasks/paths.yml sets the paths of the files that the playbook writes there.
+# These options name files on the controller. tasks/paths.yml sets the paths of the files that the playbook writes there.
 tranca_file_options: [secret-file, password-file, smtp-password-file, vendor-key, license, alarm-ca]
 tranca_given_files: "{{ tranca_given | dict2items | selectattr('key', 'in', tranca_file_options) | items2dict }}"
 # A first password is generated only for a new cluster. The user of an existing cluster has a password already.

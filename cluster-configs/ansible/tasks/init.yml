@@ -12,7 +12,7 @@
       changed_when: tranca_first.rc == 0 and (tranca_first.stdout | from_json).changed
       failed_when: tranca_first.rc != 0 and tranca_first.stderr is not search(error_line, multiline=true)
 
-    # During the task before, another machine may still have answered with the files of an earlier run.
+    # In the previous task, a machine may have compared its options with the outdated files of another machine.
     - name: Compare again, now that all machines have the new files
       ansible.builtin.command: "{{ init }} -o json"
       register: tranca_second
@@ -29,7 +29,7 @@
         tranca_is_waiting: "{{ answer.state | default('') == 'waiting' }}"
         tranca_applied: "{{ tranca_applied | default([]) + answer.applied | default([]) }}"
 
-    # The other empty machines would wait in vain for a refused one. A member's refusal is reported at the end of the run.
+    # The other empty machines would wait in vain for a refused machine. If an existing member refuses an option, the run fails only at its end.
     - name: Stop if the set-up of an empty machine was refused
       vars:
         refused: "{{ tranca_empty_hosts | map('extract', hostvars) | selectattr('tranca_refusal') | map(attribute='inventory_hostname') | list }}"

@@ -59,7 +59,10 @@ const numeric: ReadonlySet<string> = new Set([
   'unused',
 ])
 
-/** The minor columns, the most useful first. All other columns are major, and so is the first column of a table. */
+/**
+ * The minor columns, which a narrow terminal may leave out, the most useful first. All other columns are major, and so is
+ * the first column of a table.
+ */
 const minor: readonly ColumnName[] = [
   'document',
   'next',
@@ -124,7 +127,7 @@ const minor: readonly ColumnName[] = [
   'thread',
 ]
 
-/** These counts point to trouble, so their columns are major unless all counts are zero. */
+/** The columns that count trouble. A narrow terminal leaves one out only if all its counts are zero. */
 const troubleCounts: readonly ColumnName[] = ['queued', 'waiting', 'gaps', 'denied']
 
 /** The columns whose cells are sentences or lists. */

@@ -42,7 +42,7 @@ export function collectFor(context: Context, listsAll = false): typeof collect {
   }
 }
 
-/** A list of what a namespace holds. */
+/** Describes how to read one kind of entries from a namespace, such as its locks, and how to show them in a table. */
 interface NamespaceList<Row> {
   readonly limit: number
   read(

@@ -14,7 +14,7 @@ export type OutputForm = (typeof outputForms)[number]
 interface TableOptions {
   /** The columns that a narrow terminal may leave out of this table, besides the usual ones. */
   readonly minor?: readonly ColumnName[]
-  /** The namespace to choose with `-n` so that a pipe gets rows of this table. */
+  /** The namespace for the option `-n` in the hint on how to see all columns. The hint uses a pipe, which lists only one namespace. */
   readonly namespace?: string | undefined
 }
 

@@ -50,7 +50,11 @@ export async function knownClients(admin: Admin): Promise<ResultOf<'credential.l
   return [...(await collect(admin, { op: 'credential.list' }, 'clients')).rows]
 }
 
-/** The command that writes a client's folder by hand. @param config the folder of the member's configuration */
+/**
+ * Returns the command line with which a person writes a client's folder.
+ *
+ * @param config the folder of the member's configuration
+ */
 export function clientCommand(config: string, name: string): string {
   const [certs, word] = [memberFiles(config).certs, name].map(shellWord)
   return `tranca cert client ${certs} ${word} --role client --out ${word}`

@@ -63,7 +63,7 @@ export const machineOptions = [
 export interface SetupOptions extends StartOptions {
   readonly secretFile?: string
   readonly createUntil?: string
-  /** The language of alarms. Only the file has this key; the command line has `--lang`. */
+  /** The language of alarms. It is a key of the `--config` file only. The command line has `--lang` instead. */
   readonly language?: Language
 }
 

@@ -19,7 +19,7 @@ import type { AlarmChange } from './setup/alarm-change.ts'
  *
  * @param form `folders` and `add` start nothing, `join` and `add` name few options, and `declared` installs a first license
  *   and adds clients
- * @param alarmChange what the caller will make of alarm.yml
+ * @param alarmChange the change that the caller is going to write to alarm.yml
  * @throws CliError `setupDiffers` with each difference, and the step that changes it
  */
 export async function mustBeAsGiven(
@@ -87,7 +87,7 @@ async function clusterFacts(connected: Context): Promise<ClusterFacts | undefine
   }
 }
 
-/** The commands that give an option its value. They have the given values, so that they work when pasted. */
+/** Returns the command lines that apply an option by hand. They contain the given values, so that they work when pasted. */
 function commandsFor(
   step: string,
   folder: string,

@@ -458,7 +458,7 @@ export interface CustomerActions {
       readonly contract: string
       readonly alias: string
       readonly type: InstallationType
-      /** It gets all units that are not distributed yet. If that is the whole contract, its share follows the contract. */
+      /** True if the new installation gets all undistributed units. If that is the whole contract, its share follows the contract. */
       readonly takesFreeUnits?: boolean
     }
     readonly answer: NewInstallation

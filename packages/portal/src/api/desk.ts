@@ -119,7 +119,7 @@ export interface MailRow {
   readonly state: 'waiting' | 'sent' | 'failed'
   readonly tries: number
   readonly error?: string
-  /** True if `passOnLink` may show its link; absent: it has none, or the mail server takes care of it. */
+  /** True if `passOnLink` may show the e-mail's link; absent: the e-mail has no link, or the mail server delivers it. */
   readonly canPassOn?: boolean
   readonly atMs: number
 }

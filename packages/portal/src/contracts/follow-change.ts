@@ -7,7 +7,7 @@ import { type ContractRow, shareChangesOf, sharedAmong, sharersOf, undistributed
 import { endWholeContract, followContract, wholeHolderOf } from './whole-contract.ts'
 
 interface Change {
-  /** Undefined: the contract is new. */
+  /** The contract before the change, or undefined if it is new. */
   readonly before: ContractRow | undefined
   readonly after: ContractRow
   readonly catalog: Catalog
@@ -35,7 +35,7 @@ export async function followChange(
   await tellOfShares(service, tx, after, shares)
   const undistributed = isOrder ? [] : undistributedOf(next)
   const earlier = new Map(old && undistributedOf(old).map(({ product, units }) => [product, units]))
-  // A customer may keep units in reserve. Only a change that adds to them is worth an e-mail.
+  // A customer may keep undistributed units on purpose, so an e-mail is sent only if their number has grown.
   if (undistributed.some(({ product, units }) => units > (earlier.get(product) ?? 0))) {
     await tellOfUndistributed(service, tx, after, undistributed)
   }

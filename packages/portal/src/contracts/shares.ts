@@ -34,7 +34,7 @@ export async function sharedContract(db: Db, contract: ContractRow, nowMs: numbe
   return sharedAmong(await sharersOf(db, contract.id), contract, await catalogOf(db), nowMs)
 }
 
-/** A contract with installations that were read before. */
+/** Combines a contract with installations that the caller has already read from the store. */
 export function sharedAmong(
   installations: readonly StoredSharer[],
   contract: ContractRow,

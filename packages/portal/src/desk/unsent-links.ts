@@ -10,7 +10,7 @@ import type { Settings } from '../service.ts'
 /** The templates of e-mails whose link lets a person choose a password. */
 const templatesWithLink = ['invitation', 'password']
 
-/** Tells whether the desk may see the link of an e-mail. The link opens an account, so it is shown only if no mail brings it. */
+/** Tells whether the desk may see the link of an e-mail. The link opens an account, so it is shown only if the e-mail cannot be sent. */
 export function canPassOn(
   { lacksMail }: Settings,
   { template, state }: Pick<MailRow, 'template' | 'state'>,

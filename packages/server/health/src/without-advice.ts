@@ -3,8 +3,8 @@ import { problemCatalogs } from './problems/catalogs.ts'
 import type { Style } from './texts/index.ts'
 
 /**
- * The end of the fact with which the template of a message begins. Advice follows in a further sentence, after a colon,
- * or as a command in parentheses. A colon before a placeholder only introduces a value.
+ * Matches the place in a message's template where the fact ends and the advice begins: a new sentence, a colon, or a
+ * command in parentheses. A colon before a placeholder does not match, because it only introduces a value.
  */
 const END_OF_FACT = /\. |: (?!\{)| \(tranca /
 

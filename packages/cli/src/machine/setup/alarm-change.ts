@@ -19,7 +19,7 @@ import { writeClusterFiles } from '../writer.ts'
 const RECORD_START = '# Keep this line. tranca init --config last applied: '
 const RECORD_LINE = new RegExp(`^${RECORD_START}(.*)\\r?\\n?`, 'm')
 
-/** The options that are one field of the file. */
+/** The path in alarm.yml of each option that sets a single field. */
 const FIELDS = {
   language: ['language'],
   watcher: ['watcher'],
@@ -34,19 +34,23 @@ type AlarmOption = keyof typeof FIELDS | 'mail' | 'webhook' | 'webhookFormat'
 /** The values of each option. An empty list turns the setting off, and a missing option leaves it alone. */
 type Values = Partial<Record<AlarmOption, readonly string[] | undefined>>
 
-/** What a run makes of alarm.yml. */
+/** The change to alarm.yml that one run of `tranca init --config` has planned. */
 export interface AlarmChange {
   /** The settings after the change. */
   readonly settings: Partial<AlarmSettings>
   /** The options that change a setting. */
   readonly applied: readonly AlarmOption[]
-  /** The options with a value that would overwrite a setting, when no record tells which of the two is newer. */
+  /** The options that differ from a setting in an alarm.yml without digests of the last run. The setting may be an edit by hand. */
   readonly undecided: readonly string[]
   /** The texts to write, by the names of their files. */
   readonly files: Readonly<Record<string, string>>
 }
 
-/** Writes nothing. @throws FileError if alarm.yml is wrong, or would be wrong with these options */
+/**
+ * Works out how the options change alarm.yml, and writes nothing.
+ *
+ * @throws FileError if alarm.yml is wrong, or would be wrong with these options
+ */
 export async function planAlarms(
   context: Context,
   folder: string,
@@ -123,7 +127,10 @@ export async function changeAlarms(context: Context, folder: string, change: Ala
   await tryAlarms(connectedTo(context, folder, config), folder, config)
 }
 
-/** The login and the TLS setting belong to `smtp`, and the format to `webhook`: with that option, their absence turns them off. */
+/**
+ * Returns the values that the options ask for. If `smtp` is given, a missing login or TLS option turns that setting off.
+ * If `webhook` is given, a missing format does the same.
+ */
 function valuesGiven(options: SetupOptions): Values {
   const { alarmCa, language, mail, smtp, smtpNoTls, smtpPasswordFile, smtpUser, watcher, webhook } = options
   const offWith = (other: string | undefined) => (other === undefined ? undefined : [])
@@ -161,13 +168,14 @@ function valuesInForce(settings: Partial<AlarmSettings>, webhook: string | undef
   }
 }
 
-/** @param change `isSingle`: the option had one value and has one now, so the target keeps its other fields, such as its quiet hours */
+/** Adds and removes the targets of alarms that are mail addresses, or those that are webhooks. */
 function changeTargets(
   document: Document,
   way: 'mail' | 'webhook',
   change: {
     readonly added: readonly string[]
     readonly dropped: readonly string[]
+    /** True if the option had one value and has one now. The target then keeps its other fields, such as its quiet hours. */
     readonly isSingle: boolean
   },
 ): void {
@@ -180,7 +188,7 @@ function changeTargets(
   for (const value of added) document.addIn(['targets'], document.createNode({ [way]: value }))
 }
 
-/** @param value undefined deletes the field */
+/** Sets the field of alarm.yml that belongs to an option, or deletes it if the value is undefined. */
 function changeField(
   document: Document,
   option: keyof typeof FIELDS | 'webhookFormat',

@@ -112,7 +112,7 @@ interface Found {
   readonly self: MemberLocation
   readonly isChanged: boolean
   readonly lacksLicense?: boolean
-  /** The options that this run has applied to an existing member, as the file names them. */
+  /** The options that this run has applied to an existing member, by their keys in the `--config` file. */
   readonly applied?: readonly string[]
 }
 

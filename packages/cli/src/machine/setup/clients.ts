@@ -20,8 +20,8 @@ const LOCK_WAIT_MS = 60_000
 /**
  * Writes a folder for each client whose name the cluster does not know. A revoked client is known, so it gets none.
  *
- * @param connected reaches the cluster as its administrator
- * @returns whether this member has written one
+ * @param connected a context that reaches the cluster as its administrator
+ * @returns whether this member has written a folder
  */
 export async function addClients(
   connected: Context,

@@ -106,7 +106,7 @@ export function DeskPeoplePage() {
             refresh()
             toast(words.saved(name))
             if (!me.lacksMail || person !== undefined) return
-            // A person who has a password already gets no invitation.
+            // Check whether an invitation exists, because a person who already has a password gets none.
             const { people } = await read('desk', {})
             if (people.some((one) => one.email === email.toLowerCase() && one.isInvited)) setInvited(email)
           }}

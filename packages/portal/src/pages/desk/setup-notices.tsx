@@ -2,7 +2,7 @@ import { Notice } from '@tranca/web'
 import { to, usePortal } from '../context.ts'
 import { useRead } from '../use-read.ts'
 
-/** Lists what the vendor has not set up yet. A notice stays until its cause is gone, so it is not a case. */
+/** Lists what the vendor has not set up yet. Unlike the desk's cases, a notice cannot be closed: it stays until its cause is gone. */
 export function SetupNotices() {
   const { texts, me } = usePortal()
   const { value: catalog } = useRead('catalog', {})

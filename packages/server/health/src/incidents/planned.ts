@@ -36,7 +36,7 @@ function isOfDrainedMember(event: TimelineEntry, lines: readonly TimelineEntry[]
 }
 
 function beganInDrill(event: TimelineEntry, lines: readonly TimelineEntry[]): boolean {
-  // An absence has the id of the line that ended it, so place it just after the last line before its beginning.
+  // `isDuringDrill` orders by id, but an absence has the id of the line that ended it. Use an id that lies at its beginning.
   const id = (lines.find(({ atMs }) => atMs < event.atMs)?.id ?? 0) + 0.5
   return isDuringDrill({ ...event, id }, lines)
 }

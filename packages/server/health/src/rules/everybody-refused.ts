@@ -4,7 +4,7 @@ import { type Finding, outage } from '../finding.ts'
 
 type Refusals = NonNullable<NonNullable<NodeHealth['service']>['refusedUsers']>['causes'][number]
 
-export interface EverybodyRefused {
+interface EverybodyRefused {
   readonly users: number
   /** The cause for which most of the users are refused. */
   readonly cause: string

@@ -21,7 +21,7 @@ export function AuditPage({ query }: PageProps) {
   const [dayAgoMs] = useState(() => Math.floor((nowMs() - DAY_MS) / MINUTE_MS) * MINUTE_MS)
   const asked = new URLSearchParams(query)
   if (query.get('from') === '24h') asked.set('from', String(dayAgoMs))
-  // The page shows faults as incidents. The route's own value `faults` lists them one by one, for programs.
+  // This page groups faults into incidents. The route's value `faults` returns them ungrouped, and is meant for programs.
   if (show === 'faults') asked.set('show', 'incidents')
   const isBackwards = Number(asked.get('to') || Number.POSITIVE_INFINITY) <= Number(asked.get('from'))
   const none = isBackwards ? words.backwards : show === 'faults' ? words.noFaults : words.none

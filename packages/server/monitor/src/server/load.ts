@@ -14,8 +14,8 @@ const stepMs = 10_000
 
 /** Merges the samples that the members have taken between `fromMs` and `toMs` into one series. */
 export function loadOf(members: MemberFacts, fromMs: number, toMs: number): Load {
-  // For each moment, the last sample in this list is used. That is the leader's, which alone has a delay, or else that of
-  // the member with the most samples: a member that has just started counts the commands that it catches up on.
+  // The samples are sorted so that the best one for each moment comes last. The leader's is best, because only it has a delay.
+  // Next is that of the member with the most samples, because a restarted member also counts the commands that it catches up on.
   const samples = [...members.values()]
     .map(({ examination }) => examination?.load ?? [])
     .toSorted((one, other) => one.length - other.length)

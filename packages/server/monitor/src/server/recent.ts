@@ -28,7 +28,7 @@ const everyMs = 1_500
 /** The time without a viewer after which the monitor's own samples are dropped. The members' samples replace them. */
 const holeMs = 60_000
 
-/** Remembers what the pages were told. The members' coarser samples fill the time before somebody looked. */
+/** Keeps the use of licenses that open pages were sent, for the first page's curve. The members' coarser samples fill the time before. */
 export class Recent {
   #samples: Sample[] = []
 
