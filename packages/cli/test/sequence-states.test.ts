@@ -56,7 +56,10 @@ async function filings(name: string) {
 
 await t.test('the advice for a voided number makes it an accepted gap', async (t) => {
   const compare = await prepare('voided', VOIDING)
-  t.match(await compare(), { code: exitCodes.refused, stdout: /voided, not recorded.*with --settle/s })
+  t.match(await compare(), {
+    code: exitCodes.refused,
+    stdout: /voided, not recorded.*reconcile voided .*--settle/s,
+  })
   t.strictSame(await filings('voided'), [])
   t.match(await compare('--settle', '--yes'), { code: 0, stdout: PROTOCOL })
   t.strictSame([await filings('voided'), (await compare()).code], [[[3, 'accepted', PROTOCOL]], 0])

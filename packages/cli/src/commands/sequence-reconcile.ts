@@ -12,7 +12,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { choicesOf, flagsFor } from '../numbering/column-choices.ts'
-import { commandLines, declareAdvice } from '../numbering/command-lines.ts'
+import { declareAdvice, reconcileAdvice } from '../numbering/command-lines.ts'
 import { DocumentFiles } from '../numbering/documents.ts'
 import { askRange, partsText, rangeOption } from '../numbering/list-range.ts'
 import { countOf } from '../numbering/missing.ts'
@@ -130,10 +130,13 @@ async function run(
     if (repair && rows === undefined && !(input.isComplete && input.isText))
       throw usage(texts.get('reconcile.needsCount'))
   }
+  let chosenRange = givenRange
   const range =
     givenRange ??
-    (async (parts: readonly ListPart[]) =>
-      input.mayBePart ? askRange(context, name, parts.slice(0, limit)) : 'all')
+    (async (parts: readonly ListPart[]) => {
+      if (input.mayBePart) chosenRange = await askRange(context, name, parts.slice(0, limit))
+      return chosenRange ?? 'all'
+    })
   const settings = {
     company,
     branch,
@@ -155,20 +158,24 @@ async function run(
       LONG_WORK,
     )
     .catch(input.explain)
-  context.out.data(result, () => show(context, result, limit))
-  if (!result.isRecorded) context.out.warn('reconcile.notRecorded')
-  if (result.hasEarlierDifferences) {
-    const chosen = { ...flagsFor(input.answers, options), ...(result.parts && { range: 'listed' }) }
-    const flags = repeatedFlags({ ...options, ...chosen, namespace: context.namespace, forget: true })
-    const words = [...[name, ...files].map(shellWord), ...flags]
-    context.io.stderr.write(wrapped(texts.get('reconcile.earlier')))
-    context.io.stderr.write(commandLines('tranca sequence reconcile', words))
-    if (files.length === 0 || files.includes(STDIN)) context.out.warn('settle.pipeAgain')
+  const chosen = {
+    ...options,
+    ...flagsFor(input.answers, options),
+    ...(chosenRange && { range: chosenRange }),
   }
+  const again = (more: ReconcileFlags = {}) => [
+    ...[name, ...(files.length === 0 ? [STDIN] : files)].map(shellWord),
+    ...repeatedFlags({ ...chosen, namespace: context.namespace, forget: false, ...more }),
+  ]
+  context.out.data(result, () => show(context, result, limit, again()))
+  if (!result.isRecorded) context.out.warn('reconcile.notRecorded')
+  if (result.hasEarlierDifferences)
+    context.io.stderr.write(reconcileAdvice(context, 'reconcile.earlier', again({ forget: true })))
   if (!result.isClean) throw new Exit(exitCodes.refused)
 }
 
-function show(context: Context, result: Reconciliation, limit: number): void {
+/** @param again the arguments that repeat this comparison, with all that the person has chosen */
+function show(context: Context, result: Reconciliation, limit: number, again: readonly string[]): void {
   const { out, texts } = context
   const { name, counters, differences, doubts, drafts, amendments } = result
   const paragraph = (key: TextKey, values?: TextValues) =>
@@ -224,6 +231,7 @@ function show(context: Context, result: Reconciliation, limit: number): void {
       context,
       context.namespace,
       declarable.map((one) => ({ ...one, name, code: one.kind })),
+      again,
     ),
   )
   for (const state of ['onDocument', 'undecided', 'lost', 'held'] as const) {
@@ -232,7 +240,7 @@ function show(context: Context, result: Reconciliation, limit: number): void {
   }
   out.line('')
   if (findings.some((one) => !one.isRepaired && (!NEED_PERSON.has(one.word) || 'gap' in one)))
-    paragraph('reconcile.settle')
+    out.raw(reconcileAdvice(context, 'reconcile.settle', [...again, '--settle']))
   if (result.parts !== undefined) {
     out.raw(partsText(context, name, result.parts.slice(0, limit)))
     out.raw(wrapped(texts.phrase(settlementText({ code: 'onlyListed' }))))

@@ -78,7 +78,9 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     dialog.say('settle.namespace', { name: namespace })
     const { plan, answers, typed } = await dialog.plan(facts, given)
     const again = (asked: readonly string[]): string[] => {
-      const answer = (options.answer ?? []).filter((text) => !asked.includes(idOf(text)))
+      const retyped = typed.map(idOf)
+      const earlier = (options.answer ?? []).filter((text) => !retyped.includes(idOf(text)))
+      const answer = [...earlier, ...picked, ...typed].filter((text) => !asked.includes(idOf(text)))
       return [...words, '--settle', ...repeatedFlags({ ...options, ...chosen, namespace, answer })]
     }
     showPlan(dialog, plan)
@@ -101,8 +103,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
         dialog.say('settle.declareGaps')
       dialog.section('settle.changed', outcome.steps)
     } else if (plan.steps.length > 0) {
-      const said = [...picked, ...typed].map((one) => `--answer ${shellWord(one)}`)
-      dialog.command('settle.notApplied', [...again(typed.map(idOf)), ...said, '--yes'])
+      dialog.command('settle.notApplied', [...again([]), '--yes'])
     }
     dialog.showRest(outcome, facts, (asked) => [...again(asked), ...(yes ? ['--yes'] : [])])
     outcomes.push(outcome)
@@ -156,7 +157,7 @@ function answersOf(context: Context, { answer = [], rows, range, forget }: Recon
  *
  * @param picked gets the counters that the person gives to invoices, as values of `--answer`
  * @returns `isPiped`: the list came from standard input, and no argument says so. `chosen`: the person's answers
- *   about the columns, as options
+ *   about the files, as options
  */
 async function gather(
   context: Context,

@@ -57,13 +57,16 @@ export function choicesOf({ texts }: Context, flags: FileFlags): DocumentListOpt
   }
 }
 
-/** Returns the options that repeat what a person has answered about the tables. */
-export function flagsFor({ columns, statuses }: DocumentList['answers'], given: FileFlags): FileFlags {
+/** Returns the options that repeat what a person has answered about the files. */
+export function flagsFor(
+  { columns, statuses, ...chosen }: DocumentList['answers'],
+  given: FileFlags,
+): FileFlags {
   const named = Object.entries(columns).map(([role, title]) =>
     role === 'number' ? ['column', title] : [`${role}Column`, title || 'none'],
   )
   const words = Object.entries(statuses).map(([word, state]) => `${word}=${state}`)
-  return { ...Object.fromEntries(named), status: [...(given.status ?? []), ...words] }
+  return { ...chosen, ...Object.fromEntries(named), status: [...(given.status ?? []), ...words] }
 }
 
 /** Lets a person change the column of one role. Undefined means that the person keeps all columns. */

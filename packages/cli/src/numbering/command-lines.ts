@@ -2,6 +2,8 @@ import type { Line } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
+import type { TextKey } from '../texts/index.ts'
+import { STDIN } from './query-files.ts'
 import { paragraphFor } from './wrapped.ts'
 
 const LINE_WIDTH = 80
@@ -18,11 +20,26 @@ export function commandLines(command: string, words: readonly string[]): string 
   return `${lines.join(' \\\n')}\n`
 }
 
+/** Returns a paragraph that ends with a call of `sequence reconcile`, which has the arguments `words`. */
+export function reconcileAdvice({ io, texts }: Context, key: TextKey, words: readonly string[]): string {
+  const paragraph = (one: TextKey) => paragraphFor(io.stdout, texts.get(one))
+  const pipe = words.includes(STDIN) ? paragraph('settle.pipeAgain') : ''
+  return `${paragraph(key)}${commandLines('tranca sequence reconcile', words)}${pipe}`
+}
+
 /**
  * Returns a paragraph with the commands that make gaps of the numbers of rejected and unanswered invoices. The result
  * is empty if `lines` has no such numbers.
+ *
+ * @param again the arguments that repeat the comparison, whose stored result a declaration does not change
  */
-export function declareAdvice({ io, texts }: Context, namespace: string, lines: readonly Line[]): string {
+export function declareAdvice(
+  context: Context,
+  namespace: string,
+  lines: readonly Line[],
+  again: readonly string[],
+): string {
+  const { io, texts } = context
   const unsent = lines.filter(({ code }) => code === 'rejected' || code === 'unanswered')
   const commands = unsent.map(({ name, scope, from, to }) =>
     commandLines('tranca sequence declare', [
@@ -37,5 +54,5 @@ export function declareAdvice({ io, texts }: Context, namespace: string, lines: 
   )
   return commands.length === 0
     ? ''
-    : `\n${paragraphFor(io.stdout, texts.get('reconcile.declare'))}${commands.join('')}`
+    : `\n${paragraphFor(io.stdout, texts.get('reconcile.declare'))}${commands.join('')}${reconcileAdvice(context, 'reconcile.compareAgain', again)}`
 }

@@ -1,9 +1,11 @@
+import { realpathSync } from 'node:fs'
 import { ReconcileError, TrancaError } from '@tranca/client'
 import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
 import { reconcileProblem } from '@tranca/messages'
 import { printable } from '@tranca/tool'
 import { DocumentList, type DocumentListOptions, type DocumentRow } from '@tranca/tool/internal'
 import type { Sentence } from '@tranca/tool/sentences'
+import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { changeColumn } from './column-choices.ts'
@@ -17,6 +19,8 @@ const FILE_GRACE_MS = 60_000
 const FILE_TIME_SLACK_MS = 100
 /** The limit is announced when the rows reach this share of it. */
 const ANNOUNCED_SHARE = 0.1
+/** How often a question with one choice is put if the person only presses Enter. */
+const PROMPTS_MAX = 3
 
 /** An application's documents: files, folders or pipes. */
 export class DocumentFiles extends DocumentList {
@@ -32,7 +36,7 @@ export class DocumentFiles extends DocumentList {
     files: readonly string[],
     { isDialog = false, ...options }: DocumentListOptions & { readonly isDialog?: boolean } = {},
   ) {
-    const inputs = (files.length === 0 ? [undefined] : files).map((file) => {
+    const opened = (files.length === 0 ? [undefined] : files).map((file) => {
       const input = openInput(context, file)
       const isFolder = input.label === file && input.stats.isDirectory()
       return {
@@ -41,6 +45,7 @@ export class DocumentFiles extends DocumentList {
         path: isFolder || (input.label === file && !input.isPipe) ? file : undefined,
       }
     })
+    const inputs = withoutRepeats(context, opened)
     let shown = ''
     super(inputs, {
       ask: (question, choices) => pick(context, question, choices),
@@ -111,6 +116,32 @@ export class DocumentFiles extends DocumentList {
   }
 }
 
+/** Leaves out a file that was named before, because each of its numbers would seem to be on two documents. */
+function withoutRepeats<One extends Input & { readonly path: string | undefined }>(
+  { out }: Context,
+  inputs: readonly One[],
+): One[] {
+  const seen = new Set<string>()
+  return inputs.filter(({ path, label }) => {
+    // A path such as /dev/stdin may lead to a file that has no name.
+    if (path === undefined || path.startsWith('/dev/')) return true
+    const real = realpathSync(path)
+    const isFirst = !seen.has(real)
+    if (!isFirst) out.warn('reconcile.givenTwice', { file: printable(label) })
+    seen.add(real)
+    return isFirst
+  })
+}
+
+/** Asks whether the only choice is right. Enter is no answer, because that choice may be another company's invoices. */
+async function confirmOnly({ texts }: Context, ask: (prompt: string) => Promise<string>): Promise<boolean> {
+  for (let count = 0; count < PROMPTS_MAX; count++) {
+    const typed = (await ask(texts.get('reconcile.prompt.only'))).trim()
+    if (typed !== '') return typed === '1' || yesOrNo(typed) === 'yes'
+  }
+  return false
+}
+
 function print({ io, texts }: Context, sentence: Sentence): void {
   io.stderr.write(wrapped(texts.phrase(sentence)))
 }
@@ -127,6 +158,7 @@ async function pick(
   print(context, question)
   for (const [at, choice] of choices.entries())
     io.stderr.write(wrapped(`${at + 1}) ${typeof choice === 'string' ? choice : texts.phrase(choice)}`))
+  if (choices.length === 1) return (await confirmOnly(context, ask)) ? 0 : undefined
   const typed = (await ask(`[1-${choices.length}] `)).trim()
   if (typed === '') return undefined
   return /^\d+$/.test(typed) ? Number(typed) - 1 : -1
@@ -147,8 +179,13 @@ export async function pickEach(
   for (const [at, label] of labels.entries()) io.stderr.write(wrapped(`${at + 1}) ${printable(label)}`))
   for (const group of groups) {
     print(context, group)
-    const typed = (await ask(texts.get('settle.prompt.counter', { max: labels.length }))).trim()
-    picked.push(labels[Number(typed) - 1] ?? typed)
+    if (labels.length === 1 && groups.length === 1)
+      return (await confirmOnly(context, ask)) ? [...labels] : []
+    const prompt = labels.length === 1 ? 'settle.prompt.onlyCounter' : 'settle.prompt.counter'
+    const typed = (await ask(texts.get(prompt, { max: labels.length }))).trim()
+    const answer = labels.length === 1 ? yesOrNo(typed) : undefined
+    if (answer === undefined) picked.push(labels[Number(typed) - 1] ?? typed)
+    else picked.push(answer === 'yes' ? labels[0]! : '')
   }
   return picked
 }

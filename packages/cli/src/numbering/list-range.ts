@@ -18,18 +18,18 @@ export function partsText({ texts }: Context, name: string, parts: readonly List
 
 /**
  * Shows what a partial list covers, and asks whether to compare only that. Without a yes, the counters are compared
- * whole, so that no loss is missed.
+ * whole, so that no loss is missed. The result is undefined if nobody can be asked.
  */
 export async function askRange(
   context: Context,
   name: string,
   parts: readonly ListPart[],
-): Promise<'listed' | 'all'> {
+): Promise<'listed' | 'all' | undefined> {
   const { io, texts } = context
   io.stderr.write(partsText(context, name, parts))
   if (io.ask === undefined) {
     io.stderr.write(`${wrapped(texts.get('reconcile.rangeAdvice'))}\n`)
-    return 'all'
+    return undefined
   }
   io.stderr.write(wrapped(texts.phrase(settlementText({ code: 'range' }))))
   return yesOrNo((await io.ask(texts.get('reconcile.prompt.range'))).trim()) === 'yes' ? 'listed' : 'all'

@@ -131,7 +131,7 @@ export class SettleDialog {
     else {
       this.section('settle.notes', plan.notes)
       this.section('settle.open', open)
-      this.#write(declareAdvice(this.#context, namespace, open.slice(0, this.#limit)))
+      this.#write(declareAdvice(this.#context, namespace, open.slice(0, this.#limit), again([])))
     }
     if (plan.isListWrong) {
       for (const { id } of plan.questions.slice(0, 1))

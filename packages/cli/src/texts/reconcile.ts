@@ -134,6 +134,10 @@ export const reconcileEn = {
   'reconcile.do.conflict':
     'On a document, but voided: ask the tax authority which of the two is valid, and remove the other from the list.',
   'reconcile.declare': 'If an invoice will never be sent, this makes its number a gap to declare:',
+  'reconcile.compareAgain': "Then compare again, so that 'tranca doctor' stops reporting those numbers:",
+  'reconcile.givenTwice': 'The file {file} was given twice. It is read only once.',
+  'reconcile.prompt.only': 'yes if this is right, or no to stop: ',
+  'settle.prompt.onlyCounter': 'yes for this counter, or Enter for none: ',
   'reconcile.declareReason': 'the invoice was never authorized',
   'reconcile.do.doubtUsed':
     'In doubt, on a document: --repair confirms it, unless the document was sent. For that one, ask its receiver.',
@@ -148,7 +152,7 @@ export const reconcileEn = {
   'reconcile.rows.lost':
     'Confirmed numbers that are in no table and on no document: {count}. Check that the query has all databases and canceled documents. If a document has left the company, enter it again and compare again.',
   'reconcile.rows.held': 'Numbers that were open when the database changed, and are on no document: {count}.',
-  'reconcile.settle': 'To put the numbers right, repeat this command with --settle.',
+  'reconcile.settle': 'To put the numbers right, repeat this command with --settle:',
   'reconcile.firstUnknown':
     'A counter does not know its first number, so the comparison began at the smallest one that is known. Give --from to begin elsewhere.',
   'reconcile.foreign': 'Documents from before the counter began, or from a jump: {count}.',
@@ -306,6 +310,11 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'Em documento, mas inutilizado: consulte na Sefaz qual dos dois vale e tire o outro da lista.',
   'reconcile.declare':
     'Se uma nota nunca será transmitida, isto transforma o número em lacuna, para inutilizar:',
+  'reconcile.compareAgain':
+    "Depois, compare de novo, para que o 'tranca doctor' deixe de apontar esses números:",
+  'reconcile.givenTwice': 'O arquivo {file} foi informado duas vezes. Ele é lido uma vez só.',
+  'reconcile.prompt.only': 'sim se estiver certo, ou não para parar: ',
+  'settle.prompt.onlyCounter': 'sim para este contador, ou Enter para nenhum: ',
   'reconcile.declareReason': 'a nota nunca foi autorizada',
   'reconcile.do.doubtUsed':
     'Em dúvida, em documento: --repair o confirma, a menos que o documento tenha sido enviado. Nesse caso, consulte o destinatário.',
@@ -321,7 +330,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'Números confirmados que não estão na tabela nem em documento: {count}. Confira se a consulta inclui todos os bancos e os documentos cancelados. Se um documento já saiu da empresa, lance-o de novo e repita a comparação.',
   'reconcile.rows.held':
     'Números que estavam em aberto quando o banco mudou e não estão em documento: {count}.',
-  'reconcile.settle': 'Para acertar os números, repita este comando com --settle.',
+  'reconcile.settle': 'Para acertar os números, repita este comando com --settle:',
   'reconcile.firstUnknown':
     'Um contador não conhece seu primeiro número, por isso a comparação começou no menor número conhecido. Informe --from para começar em outro ponto.',
   'reconcile.foreign': 'Documentos anteriores ao início do contador, ou de um salto: {count}.',

@@ -2,6 +2,7 @@ import { type TableOptions, uselessOptions } from './columns/options.ts'
 import type { ColumnChoices, TableColumns, WordState } from './columns/roles.ts'
 import type { DocumentRow } from './columns/rows.ts'
 import { Tables } from './columns/tables.ts'
+import type { DocumentChoices } from './documents/choice.ts'
 import type { FileReader } from './documents/file-reader.ts'
 import { sniff } from './documents/format.ts'
 import type { InvoiceGroup } from './documents/invoice-index.ts'
@@ -57,14 +58,15 @@ export class DocumentList {
   readonly #inputs: readonly DocumentInput[]
   readonly #options: DocumentListOptions
   readonly #tables: Tables
+  readonly #chosen: DocumentChoices = {}
   #hasWorkbook = false
   #reader: FileReader | undefined
 
   constructor(inputs: readonly DocumentInput[], options: DocumentListOptions = {}) {
     this.files = inputs.length
     this.#inputs = inputs
-    this.#options = options
-    this.#tables = new Tables(options)
+    this.#options = { ...options, onChoice: (choices) => Object.assign(this.#chosen, choices) }
+    this.#tables = new Tables(this.#options)
   }
 
   /** How the tables were read, once for each set of titles. */
@@ -79,10 +81,11 @@ export class DocumentList {
     return !isQuery && this.tables.some(({ isPlain }) => !isPlain)
   }
 
-  /** What a person has answered about the tables during `read`, as options for another run. */
-  get answers(): { columns: ColumnChoices; statuses: Record<string, WordState> } {
+  /** What a person has answered about the files during `read`, as options for another run. */
+  get answers(): DocumentChoices & { columns: ColumnChoices; statuses: Record<string, WordState> } {
     const { all, words } = this.#tables
     return {
+      ...this.#chosen,
       columns: Object.assign({}, ...all.map(({ answers }) => answers)),
       statuses: Object.fromEntries(words.answers),
     }

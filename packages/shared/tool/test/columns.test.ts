@@ -104,6 +104,13 @@ await t.test('one counter has one model', async (t) => {
   t.equal(await rowsOf(untitled, { model: '55' }), '1')
 })
 
+await t.test('neither `Não autorizada` nor the example for an unknown status makes a document', async (t) => {
+  const report = (word: string) => table('Numero;Situação', `1;Autorizada|2;${word}`)
+  for (const word of ['Não autorizada', 'NF não autorizada', 'Not authorized'])
+    t.equal(await rowsOf(report(word), changing), '1 2/unanswered')
+  await t.rejects(read(report('Impressa'), changing), /--status Impressa=unanswered/)
+})
+
 await t.test('a status gives its row a state', async (t) => {
   const words =
     '1;Autorizada;|2;NF-e cancelada;|3;Uso Denegado;|4;Rejeitada;|5;Inutilizada;135260000000001|6;Não enviada;'

@@ -1,5 +1,8 @@
+import { successor } from '@tranca/protocol'
+import type { Range } from '../compare.ts'
 import { endsOf, ListedRanges } from '../listed-range.ts'
-import { single } from '../ranges.ts'
+import { largest, single } from '../ranges.ts'
+import type { ListPart } from '../types.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
 import { branchKeyOf, groupBy, keyOf } from './names.ts'
@@ -7,7 +10,8 @@ import { branchKeyOf, groupBy, keyOf } from './names.ts'
 /**
  * Decides whether the plan concludes anything from the absence of numbers outside the range that the document list
  * covers. Invoice files and reports often hold only one month, so a person is asked if they end before the numbers in
- * use. A list that lacks only its oldest numbers needs no question, because those count as archived.
+ * use. A list that lacks only its oldest numbers needs no question, because those count as archived. After a
+ * restore it does need one, because such a list may also end early, and the cluster no longer knows the later numbers.
  */
 export function planRange(draft: Draft, views: readonly CounterView[]): void {
   const { documents } = draft.facts
@@ -26,7 +30,8 @@ export function planRange(draft: Draft, views: readonly CounterView[]): void {
   const mayBePart = counters.some(
     ({ view, given, parts }) =>
       given.to === undefined &&
-      (parts.some(({ code }) => code === 'afterList') || (given.from === undefined && beginsLate(view))),
+      (parts.some(({ code }) => code === 'afterList') ||
+        (given.from === undefined && beginsLate(view, parts))),
   )
   const isAsked = draft.answerTo('range') !== undefined || (documents.mayBePart === true && mayBePart)
   const isListed = isAsked && draft.ask({ code: 'range', about, isOptional: true }) === true
@@ -50,15 +55,21 @@ export function planRange(draft: Draft, views: readonly CounterView[]): void {
 
 /** Returns the numbers that are or may be in use, and that the document list lacks. */
 function absentOf(view: CounterView) {
-  const { answered, rows, unknown } = view
-  const last = answered === undefined || /^0+$/.test(answered) ? [] : [single(answered)]
-  return [...view.faults('lost'), ...view.notInList([...rows, ...unknown, ...last])]
+  const { rows, unknown } = view
+  return [...view.faults('lost'), ...view.notInList([...rows, ...unknown, ...upToAnswered(view)])]
 }
 
-/**
- * Returns true if a restore has lost the whole counter, and the list begins after the sequence's start. The numbers
- * before the list could then become gaps.
- */
-function beginsLate({ facts, pile }: CounterView): boolean {
-  return facts.isHeld && facts.last === undefined && (endsOf(pile)?.from ?? '') > facts.spec.start
+/** Returns the last number that a person has entered, with all numbers between the largest known one and it. */
+function upToAnswered({ answered, facts, values, digits }: CounterView): Range[] {
+  if (answered === undefined || /^0+$/.test(answered)) return []
+  const known = largest(facts.last, values.at(-1))
+  if (known === undefined || known >= answered) return [single(answered)]
+  return [{ from: successor(known, digits) ?? answered, to: answered }]
+}
+
+/** Returns true if the counter is held after a restore, and the list lacks its first numbers. */
+function beginsLate({ facts, pile }: CounterView, parts: readonly ListPart[]): boolean {
+  if (!facts.isHeld) return false
+  if (facts.last === undefined) return (endsOf(pile)?.from ?? '') > facts.spec.start
+  return parts.some(({ code }) => code === 'beforeList')
 }

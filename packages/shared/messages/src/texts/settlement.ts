@@ -120,7 +120,7 @@ const { say } = catalog(
       'Have you looked these numbers up in the ERP and at the tax authority, and found no document, not even a canceled one?',
     complete: 'Was the list made just now, from all databases of the ERP, and with the canceled documents?',
     latest:
-      'Is this the last one, also at the tax authority, and counting canceled documents and voided numbers?',
+      'Later documents may exist that the files and the cluster lack. If you overlook one, its number is issued again. Is this the last one, also at the tax authority, and counting canceled documents and voided numbers?',
     range:
       'Is the list meant to cover only this range, such as one month? With yes, the numbers outside it are not compared. Say no if a first or last document may be lost.',
     forget:
@@ -142,7 +142,7 @@ const { say } = catalog(
     accepted: "{counter}: has the receiver accepted the document '{document}' with the number {value}?",
     claim:
       '{counter}: the ERP reports {value}, far beyond all other numbers. Has a real document had that number?',
-    last: '{counter}: what is the last number, also at the tax authority, and counting canceled documents and voided numbers (0 for none)?',
+    last: '{counter}: what is the last number, also at the tax authority, and counting canceled documents and voided numbers (0 for none)? Later documents may exist that the files and the cluster lack. If you overlook one, its number is issued again.',
 
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: documents have {numbers}',
@@ -270,7 +270,7 @@ const { say } = catalog(
     absent: 'Você procurou estes números no ERP e na Sefaz, e não achou nenhum documento, nem cancelado?',
     complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',
     latest:
-      'Este é o último, também na Sefaz, e contando os documentos cancelados e os números inutilizados?',
+      'Pode haver documentos posteriores que faltam nos arquivos e no cluster. Se você esquecer algum, o número dele será emitido de novo. Este é o último, também na Sefaz, e contando os documentos cancelados e os números inutilizados?',
     range:
       'A lista deve abranger só esta faixa, como a de um mês? Com sim, os números fora dela não são comparados. Responda não se o primeiro ou o último documento pode ter se perdido.',
     forget:
@@ -292,7 +292,7 @@ const { say } = catalog(
     accepted: "{counter}: o destinatário aceitou o documento '{document}' com o número {value}?",
     claim:
       '{counter}: o ERP informa {value}, muito além de todos os outros números. Algum documento real teve esse número?',
-    last: '{counter}: qual é o último número, também na Sefaz, e contando os documentos cancelados e os números inutilizados (0 se nenhum)?',
+    last: '{counter}: qual é o último número, também na Sefaz, e contando os documentos cancelados e os números inutilizados (0 se nenhum)? Pode haver documentos posteriores que faltam nos arquivos e no cluster. Se você esquecer algum, o número dele será emitido de novo.',
 
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: há documentos com {numbers}',

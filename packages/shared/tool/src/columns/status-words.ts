@@ -41,7 +41,8 @@ export class StatusWords {
     const { ask, isChanging } = this.#options
     const word = excerpt(cell)
     const text = say('word', { word, line, title })
-    const advice = { text, example: `${word}=document` }
+    // People paste the example. The state `unanswered` neither hides a gap nor lets a number be issued again.
+    const advice = { text, example: `${word}=unanswered` }
     if (!isChanging) {
       if (this.#unknown.length >= UNKNOWN_MAX) return 'document'
       this.#unknown.push(say('wordAdvice', advice))

@@ -14,9 +14,10 @@ const WORDS: readonly (readonly [WordState, RegExp])[] = [
   ],
   // Some rejections say that the authority already has the number, so their state is not known from the word.
   ['rejected', /^(?:rejeitad[ao]|rejected|rejeicao(?:[: ](?!.*(?:duplic|inutiliz|cancel|deneg)).*)?)$/],
+  // `Não autorizada` may stand for a rejected, a denied or an unsent invoice, so a person must look the invoice up.
   [
     'unanswered',
-    /^(?:nao (?:enviad|transmitid)[ao]|assinad[ao]|pendente(?: de envio)?|not sent|unsent|pending)$/,
+    /^(?:nao (?:enviad|transmitid|autorizad)[ao]|not authori[sz]ed|assinad[ao]|pendente(?: de envio)?|not sent|unsent|pending)$/,
   ],
 ]
 /** Words that show a column to be about the tax authority. */

@@ -62,7 +62,7 @@ export class Tables {
   }
 
   #output(): Output {
-    const { columns, column, ask } = this.#options
+    const { columns, column, ask, onChoice } = this.#options
     return new QueryOutput({
       titles: { number: TITLES.number },
       main: 'number',
@@ -83,7 +83,11 @@ export class Tables {
       report: {
         mainTitles: REPORT_NUMBER,
         chosenTitle: columns?.number ?? column,
-        choose: (titles) => choose(ask, 'column', titles, excerpt),
+        choose: async (titles) => {
+          const title = await choose(ask, 'column', titles, excerpt)
+          onChoice?.({ column: title })
+          return title
+        },
       },
     })
   }

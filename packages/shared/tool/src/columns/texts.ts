@@ -35,7 +35,7 @@ const sentences = catalog(
     word: 'The status \'{word}\' in line {line} of the column "{title}" is unknown.',
     wordQuestion: '{text} What does it mean?',
     wordAdvice:
-      '{text} Say what it means, as in --status {example:arg} (or voided, rejected, unanswered), or say --status-column none.',
+      '{text} Say what it means, as in --status {example:arg} (or rejected, or voided), or say --status-column none. Say document only for authorized, canceled or denied invoices.',
     wordsCount: 'Rows with an unknown status count as documents.',
     tooManyWords:
       'the column "{title}" has more than {max} unknown statuses: name another with --status-column, or say --status-column none',
@@ -83,7 +83,7 @@ const sentences = catalog(
     word: 'A situação \'{word}\' na linha {line} da coluna "{title}" é desconhecida.',
     wordQuestion: '{text} O que ela significa?',
     wordAdvice:
-      '{text} Informe o significado, como em --status {example:arg} (ou voided, rejected, unanswered), ou informe --status-column none.',
+      '{text} Informe o significado, como em --status {example:arg} (ou rejected, ou voided), ou informe --status-column none. Use document só para notas autorizadas, canceladas ou denegadas.',
     wordsCount: 'As linhas com situação desconhecida contam como documentos.',
     tooManyWords:
       'a coluna "{title}" tem mais de {max} situações desconhecidas: indique outra com --status-column, ou informe --status-column none',

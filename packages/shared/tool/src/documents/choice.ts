@@ -14,6 +14,13 @@ export type DocumentChoices = {
 /** Asks a person. It returns the position of the chosen option, or undefined without an answer. */
 export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) => Promise<number | undefined>
 
+/** The choices that are known beforehand, and the way to get the others from a person. */
+export interface Choosing extends DocumentChoices {
+  readonly ask?: Ask | undefined
+  /** Receives each answer, as the choices that make its question unnecessary in another run. */
+  readonly onChoice?: (choices: DocumentChoices) => void
+}
+
 /** @throws SentenceError that names the options, if nobody chooses one */
 export async function choose<Option>(
   ask: Ask | undefined,

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Sentence, SentenceError } from '../sentences.ts'
 import { printable } from '../table.ts'
 import type { Assignment } from './assignment.ts'
-import type { Ask, DocumentChoices } from './choice.ts'
+import type { Choosing } from './choice.ts'
 import { type ForeignFormat, type Format, formatOf, HEAD_SIZE } from './format.ts'
 import { InvoiceIndex } from './invoice-index.ts'
 import { invoiceRecords } from './invoice-xml.ts'
@@ -24,8 +24,7 @@ const MAY_ACCOMPANY_INVOICES: ReadonlySet<ForeignFormat> = new Set(['pdf', 'ods'
 
 type UnreadFormat = 'xlsx' | 'workbook2003' | ForeignFormat
 
-export interface ReaderOptions extends DocumentChoices {
-  readonly ask?: Ask | undefined
+export interface ReaderOptions extends Choosing {
   readonly assignment?: Assignment
   readonly onProgress?: (progress: Sentence) => void
 }
@@ -60,7 +59,7 @@ export class FileReader {
       if (kind === undefined) return undefined
       if (kind === 'xlsx' || kind === 'workbook2003') {
         const sheets = await (kind === 'xlsx' ? xlsxSheets(source) : sheets2003(source, label))
-        return (await chooseSheet(sheets, this.#options.sheet, this.#options.ask)).csv()
+        return (await chooseSheet(sheets, this.#options)).csv()
       }
       if (kind === 'binaryOffice' && (await isEncrypted(source))) throw refusal('encryptedWorkbook')
       if (!MAY_ACCOMPANY_INVOICES.has(kind)) throw refusal(kind)

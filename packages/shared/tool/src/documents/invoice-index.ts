@@ -7,7 +7,7 @@ import {
   type InvoiceCounter,
   NAMED_MAX,
 } from './assignment.ts'
-import { type Ask, choose, type DocumentChoices } from './choice.ts'
+import { type Choosing, choose } from './choice.ts'
 import { companyOf, InvoiceOwners } from './invoice-owners.ts'
 import { copyOf, InvoiceSeries, type StatedNumber } from './invoice-series.ts'
 import type { InvoiceRecord, VoidingRecord } from './invoice-xml.ts'
@@ -35,8 +35,7 @@ export interface InvoiceGroup {
   readonly counter?: InvoiceCounter | undefined
 }
 
-type Choosing = DocumentChoices & {
-  readonly ask?: Ask | undefined
+type Selecting = Choosing & {
   readonly assignment?: Assignment
   readonly nowMs?: number | undefined
 }
@@ -76,7 +75,7 @@ export class InvoiceIndex {
 
   /** The numbers of the chosen series, and what a person should know of the rest. @throws SentenceError */
   async select(
-    choices: Choosing,
+    choices: Selecting,
   ): Promise<{ chosen: readonly Tally[]; groups: InvoiceGroup[]; notes: Sentence[] }> {
     const all = this.#tallies(choices.nowMs ?? Date.now())
     const homologation = this.#homologation.size
@@ -123,7 +122,10 @@ export class InvoiceIndex {
     return tallies.sort((a, b) => b.invoices - a.invoices)
   }
 
-  async #choose(all: readonly Tally[], { cnpj, model, series, ask, assignment }: Choosing): Promise<Tally[]> {
+  async #choose(
+    all: readonly Tally[],
+    { cnpj, model, series, ask, onChoice, assignment }: Selecting,
+  ): Promise<Tally[]> {
     const named = cnpj
       ?.replace(/[-./\s]/g, '')
       .toUpperCase()
@@ -148,7 +150,10 @@ export class InvoiceIndex {
     const withInvoices = fitting.filter(({ invoices }) => invoices > 0)
     const likely = withInvoices.length > 0 ? withInvoices : fitting
     if (likely.length === 1 && isOwn(likely[0]!)) return likely
-    return [await choose(ask, 'series', offered, describe)]
+    const chosen = await choose(ask, 'series', offered, describe)
+    const { files } = chosen
+    onChoice?.({ cnpj: files.issuer, model: String(files.model), series: String(files.series) })
+    return [chosen]
   }
 }
 

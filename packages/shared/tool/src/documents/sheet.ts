@@ -1,5 +1,5 @@
 import { plainTitle } from '../read-table.ts'
-import { type Ask, choose, excerpt } from './choice.ts'
+import { type Choosing, choose, excerpt } from './choice.ts'
 import { checkCount, checkUnpacked, limits } from './limits.ts'
 import { refusal } from './texts.ts'
 
@@ -61,13 +61,15 @@ export class Sheet {
 /** Finds the sheet with the documents, and asks if several may have them. @throws SentenceError */
 export async function chooseSheet(
   sheets: readonly Sheet[],
-  wanted: string | undefined,
-  ask: Ask | undefined,
+  { sheet: wanted, ask, onChoice }: Choosing,
 ): Promise<Sheet> {
   const filled = sheets.filter(({ hasDigit }) => hasDigit)
   if (filled.length === 0) throw refusal('empty')
   const fitting = filled.filter(({ name }) => plainTitle(wanted ?? name) === plainTitle(name))
-  return fitting.length === 1 ? fitting[0]! : choose(ask, 'sheet', filled, ({ name }) => excerpt(name))
+  if (fitting.length === 1) return fitting[0]!
+  const chosen = await choose(ask, 'sheet', filled, ({ name }) => excerpt(name))
+  onChoice?.({ sheet: chosen.name })
+  return chosen
 }
 
 /** The text of a numeric cell. A spreadsheet keeps only 15 digits, so a longer number must not look exact. */
