@@ -1,6 +1,7 @@
 import type { ResultOf } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
 import { stateInGap } from '@tranca/health/internal/gap-filing'
+import { gapReasonText } from '@tranca/messages/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -89,7 +90,7 @@ export function addLookup(kit: Kit, sequence: Command): void {
               client,
               atMs === undefined ? undefined : formatMoment(atMs),
               document,
-              reason,
+              reason && gapReasonText(reason, context.texts.language),
             ],
           ],
         )

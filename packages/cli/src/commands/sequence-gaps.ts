@@ -12,6 +12,7 @@ import {
   xmlOf,
 } from '@tranca/client/inutnfe'
 import { plainCnpj } from '@tranca/license-key/cnpj'
+import { gapReasonText } from '@tranca/messages/internal'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -163,7 +164,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
           gap.filing === undefined ? undefined : out.word(`filing.${gap.filing.state}`),
           formatMoment(gap.wallMs),
           gap.owner,
-          gap.reason,
+          gapReasonText(gap.reason, context.texts.language),
         ]),
       )
     })

@@ -34,8 +34,11 @@ export async function playIncident(directory: string) {
   }
 }
 
-/** Restores a member from a backup. The lists name a counter, such as `nf|0101`, for each number that is issued before and after the backup. */
-export async function playRestore(directory: string, early: readonly string[], late: readonly string[]) {
+/**
+ * Restores a member from a backup. The lists name a counter, such as `nf|0101`, for each number that is issued before and after
+ * the backup. Without `late`, nothing is restored.
+ */
+export async function playRestore(directory: string, early: readonly string[], late?: readonly string[]) {
   const cluster = await startDevCluster({ directory, members: 1, fresh: true, ports: 'free', tls: true })
   const { addresses, network } = cluster
   await cluster.whenReady()
@@ -61,16 +64,27 @@ export async function playRestore(directory: string, early: readonly string[], l
     for (const [name, role] of Object.entries(users))
       await session.request({ op: 'user.set', name, role, password: hash })
   })
-  const backup = join(directory, 'erp.tranca')
-  const admin = openAdmin(addresses, network)
-  await pipeline(admin.backup(addresses[0]!), createWriteStream(backup)).finally(() => admin.close())
-  const after = await post(late)
-  await cluster.kill('n1')
-  const tranca = (...args: string[]) => promisify(execFile)(process.execPath, [BIN, ...args])
-  const { index } = JSON.parse((await tranca('backup', 'show', backup, '-o', 'json')).stdout)
-  await tranca('restore', '--from', backup, '--config', cluster.member('n1').config, '--index', String(index))
-  await cluster.restart('n1')
-  await cluster.whenReady()
+  const after: string[] = []
+  if (late !== undefined) {
+    const backup = join(directory, 'erp.tranca')
+    const admin = openAdmin(addresses, network)
+    await pipeline(admin.backup(addresses[0]!), createWriteStream(backup)).finally(() => admin.close())
+    after.push(...(await post(late)))
+    await cluster.kill('n1')
+    const tranca = (...args: string[]) => promisify(execFile)(process.execPath, [BIN, ...args])
+    const { index } = JSON.parse((await tranca('backup', 'show', backup, '-o', 'json')).stdout)
+    await tranca(
+      'restore',
+      '--from',
+      backup,
+      '--config',
+      cluster.member('n1').config,
+      '--index',
+      String(index),
+    )
+    await cluster.restart('n1')
+    await cluster.whenReady()
+  }
   const gateway = await openGateway({
     listen: '127.0.0.1:0',
     cluster: { nodes: addresses, tls: network.tls },
@@ -97,6 +111,13 @@ export function invoice(series: number, number: number): Buffer {
     `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`,
   )
 }
+
+const issuer = '<CNPJ>11222333000181</CNPJ>'
+const keyOf = (number: number) => `3526121122233300018155001${String(number).padStart(9, '0')}1000000010`
+export const answered = (number: number, status: number) =>
+  `<nfeProc><NFe><infNFe Id="NFe${keyOf(number)}"><ide><mod>55</mod><serie>1</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit>${issuer}</emit></infNFe></NFe><protNFe><infProt><tpAmb>1</tpAmb><chNFe>${keyOf(number)}</chNFe><cStat>${status}</cStat></infProt></protNFe></nfeProc>`
+export const voided = (number: number) =>
+  `<retInutNFe><infInut><tpAmb>1</tpAmb><cStat>102</cStat><ano>26</ano>${issuer}<mod>55</mod><serie>1</serie><nNFIni>${number}</nNFIni><nNFFin>${number}</nNFFin><nProt>13526000000000${number}</nProt></infInut></retInutNFe>`
 
 /** Returns a function that calls a route of the page Numbers as this user, and adds the status to the answer. */
 export async function signIn(url: string, name: string) {

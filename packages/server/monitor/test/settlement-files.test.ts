@@ -2,7 +2,7 @@
 import t from 'tap'
 import type { OpenRow } from '../src/api/numbers.ts'
 import { SettlementProcess } from '../src/server/numbers/settlement-process.ts'
-import { playRestore, signIn } from './incident.ts'
+import { answered, playRestore, signIn, voided } from './incident.ts'
 
 t.setTimeout(600_000)
 const times = (count: number, counter: string): string[] => Array(count).fill(counter)
@@ -76,13 +76,6 @@ await t.test('a person takes the number from another column, and chooses one of 
   t.strictSame((await plan({ picked: [2] })).choice.options, ['55', '65'])
   t.match(await plan({ picked: [2] }), { lastNumbers: [{ known: '0000040' }] })
 })
-
-const issuer = '<CNPJ>11222333000181</CNPJ>'
-const keyOf = (number: number) => `3526121122233300018155001${String(number).padStart(9, '0')}1000000010`
-const answered = (number: number, status: number) =>
-  `<nfeProc><NFe><infNFe Id="NFe${keyOf(number)}"><ide><mod>55</mod><serie>1</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit>${issuer}</emit></infNFe></NFe><protNFe><infProt><tpAmb>1</tpAmb><chNFe>${keyOf(number)}</chNFe><cStat>${status}</cStat></infProt></protNFe></nfeProc>`
-const voided = (number: number) =>
-  `<retInutNFe><infInut><tpAmb>1</tpAmb><cStat>102</cStat><ano>26</ano>${issuer}<mod>55</mod><serie>1</serie><nNFIni>${number}</nNFIni><nNFFin>${number}</nNFFin><nProt>13526000000000${number}</nProt></infInut></retInutNFe>`
 
 await t.test(
   'of canceled, rejected and voided invoices, only the rejected ones are left to declare',

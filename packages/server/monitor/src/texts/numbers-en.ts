@@ -51,6 +51,11 @@ export const numbersEn: typeof numbersPtBr = {
   },
   unsent: {
     title: (numbers: string) => `Give up ${numbers}, and make a gap?`,
+    titleOfMany: 'Give up these numbers, and make gaps?',
+    all: {
+      rejected: 'Make gaps of all rejected invoices above',
+      unanswered: 'Make gaps of all unanswered invoices above',
+    },
     check: 'Do this only if the tax authority does not have the invoice, and it will never be sent.',
     will: 'The gap appears among the open items, where you download its declaration.',
     usualReason: 'the invoice was never authorized',

@@ -50,6 +50,11 @@ export const numbersPtBr = {
   },
   unsent: {
     title: (numbers: string) => `Desistir de ${numbers} e criar uma lacuna?`,
+    titleOfMany: 'Desistir destes números e criar lacunas?',
+    all: {
+      rejected: 'Criar lacunas para todas as notas rejeitadas acima',
+      unanswered: 'Criar lacunas para todas as notas sem resposta acima',
+    },
     check: 'Faça isto só se a Sefaz não tem a nota e ela nunca será transmitida.',
     will: 'A lacuna entra nas pendências, onde você baixa a inutilização.',
     usualReason: 'a nota nunca foi autorizada',

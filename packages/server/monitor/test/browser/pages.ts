@@ -4,7 +4,7 @@ import { checkAccess, checkTables, checkWidth, openBrowser, openPage } from '@tr
 import type { BrowserContextOptions, Locator, Page, Request } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { hashPassword } from '../../src/server/index.ts'
-import { invoice, listOf, playIncident } from '../incident.ts'
+import { answered, invoice, listOf, playIncident, playRestore, voided } from '../incident.ts'
 import { pageNames } from './page-names.ts'
 import { password, playScene } from './scene.ts'
 
@@ -302,7 +302,6 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   t.match(await page.locator('.settle .notice').innerText(), /sign-in ended.*Repeating is safe.*list\.txt/s)
   t.equal(await apply.count(), 0)
   await page.getByRole('button', { name: 'Plan again' }).click()
-  await page.getByRole('button', { name: 'Continue' }).click()
   for (const id of ['latest', 'complete', 'nothingNew'])
     await page.locator(`.plan [data-question=${id}]`).getByRole('button', { name: 'Yes' }).click()
   await apply.click()
@@ -311,6 +310,51 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   await page.getByText('Have you declared 0000004').waitFor()
   t.strictSame(await postAll(), ['nf|0101|0000006', 'nf|0102|0000006', 'orders||0000006', 'cte|0101|0000004'])
   await page.locator('.verdict .ok').waitFor()
+})
+
+await t.test('the invoices of a month: the range is asked first, and new gaps end the alarm', async (t) => {
+  const { url, close } = await playRestore(t.testdir(), Array(60).fill('nf|0101'))
+  t.teardown(close)
+  const page = await openPage(t, {
+    browser,
+    url,
+    timeoutMs: patience.timeout,
+    locale: 'pt-BR',
+    viewport: desktop,
+  })
+  await enter(page, url, 'ana')
+  await page.goto(`${url}/monitor/numbers`)
+  const statuses: Readonly<Record<number, number>> = { 25: 101, 28: 225, 34: 225, 37: 225 }
+  const files = Array.from({ length: 20 }, (_, at) => at + 21).map((number) => ({
+    name: `${number}.xml`,
+    mimeType: 'text/xml',
+    buffer: Buffer.from(number === 31 ? voided(number) : answered(number, statuses[number] ?? 100)),
+  }))
+  await page.getByLabel('Notas ou relatório').setInputFiles(files)
+  await page.locator('[data-question=choice] select').selectOption('nf/0101')
+  await page.getByRole('button', { name: 'Continuar' }).click()
+  const range = page.locator('.plan > :first-child[data-question=range]')
+  t.match(await range.and(page.locator(':focus')).innerText(), /0000041.*0000060/)
+  await checkAccess(t, page, 'the question about the range')
+  await range.getByRole('button', { name: 'Sim' }).click()
+  await page.locator('[data-code=onlyListed]').waitFor()
+  await page.getByRole('button', { name: /^Aplicar/ }).click()
+  const result = page.locator('.result')
+  const giveUp = async (name: string) => {
+    await result.getByRole('button', { name }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Criar lacuna' }).click()
+  }
+  const alarm = page.locator('.verdict', { hasText: /diferença/ })
+  await alarm.waitFor()
+  await giveUp('Criar lacuna 0000028')
+  await page.locator('.settle .notice', { hasText: /1 número virou lacuna.*0000028/ }).waitFor()
+  await giveUp('todas as notas rejeitadas')
+  await page.locator('.settle .notice', { hasText: '2 números viraram lacuna' }).waitFor()
+  await result.getByText('não achou mais nada a acertar').waitFor()
+  await alarm.waitFor({ state: 'detached' })
+  for (const number of [28, 34, 37]) await page.getByText(`Você já inutilizou 00000${number}`).waitFor()
+  await page.getByRole('button', { name: /^Outras lacunas/ }).click()
+  t.match(await page.locator('.cards li', { hasText: '0000031' }).innerText(), 'inutilizado na Sefaz')
 })
 
 await t.test('lists sort, filter and page on the server, and names are text', async (t) => {

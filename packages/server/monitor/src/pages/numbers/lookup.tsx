@@ -1,3 +1,4 @@
+import { gapReasonText } from '@tranca/messages/internal'
 import { Dialog, Notice, Pairs, useAnswer } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { LookedUp } from '../../api/numbers.ts'
@@ -62,7 +63,7 @@ function Found({ number, filters, onClose }: { number: string; filters: Filters;
               [numbering.by, [one.owner, one.client].filter(Boolean).join(', ')],
               [numbering.at, one.atMs && format.exact(one.atMs)],
               [numbering.document, one.document],
-              [numbering.reason, one.reason],
+              [numbering.reason, one.reason && gapReasonText(one.reason, format.language)],
             ]}
           />
         </div>

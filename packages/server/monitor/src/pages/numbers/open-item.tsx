@@ -1,4 +1,5 @@
 import { isOverdue, isToFile } from '@tranca/health/internal/gap-filing'
+import { gapReasonText } from '@tranca/messages/internal'
 import { shellWord } from '@tranca/tool/sentences'
 import { Badge, Dialog, Icon, useLive } from '@tranca/web'
 import type { ComponentChildren } from 'preact'
@@ -114,7 +115,7 @@ function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {
       </>
     )
   const facts = [
-    reason || numbering.gapKinds[gap.kind],
+    gapReasonText(reason, format.language) || numbering.gapKinds[gap.kind],
     owner,
     kind !== 'twice' && filing && `${numbering.filings[filing.state]} ${filing.code || filing.protocol}`,
   ]

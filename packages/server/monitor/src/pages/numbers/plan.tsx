@@ -6,7 +6,7 @@ import { useMonitor } from '../context.ts'
 import { namesOf } from './files.ts'
 import { LastNumbers } from './last-numbers.tsx'
 import { RoleButton } from './role-button.tsx'
-import { GiveUp } from './unsent.tsx'
+import { GiveUp, GiveUpAll } from './unsent.tsx'
 import type { Settling } from './use-settlement.ts'
 
 /** What would change, with the questions that only a person can answer. */
@@ -18,18 +18,25 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
   const { refusals, questions, steps, open, notes, lastNumbers, rows } = plan
   const mustAnswer = questions.some(({ isOptional }) => !isOptional)
   const needed = questions.filter(({ id, isOptional }) => !isOptional && id !== 'latest')
-  const optional = questions.filter(({ id, isOptional }) => isOptional && !id.startsWith('last:'))
+  // If the files cover only a month, the warnings about all other numbers are false. So this question comes first.
+  const range = questions.find(({ id }) => id === 'range')
+  const optional = questions.filter(
+    ({ id, isOptional }) => isOptional && id !== 'range' && !id.startsWith('last:'),
+  )
   const isOnlyUnanswered = mustAnswer && refusals.shown.every(({ code }) => code === 'unproven')
   const ask = (question: QuestionView) => (
     <Question
       key={question.id}
       question={question}
-      onAnswer={(value) => settling.answer({ ...answered, [question.id]: { text: question.text, value } })}
+      onAnswer={(value) =>
+        settling.answer({ ...answered, [question.id]: { text: question.text, about: question.about, value } })
+      }
     />
   )
   const files = namesOf(start?.files ?? [])
   return (
     <fieldset class="stack plan" disabled={busy !== ''}>
+      {range && ask(range)}
       <p class="quiet">
         {texts.locks.namespace}: {start?.namespace}.{' '}
         {rows === undefined ? words.noList : words.read(files, format.number(rows))}{' '}
@@ -64,7 +71,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         </details>
       )}
       <LineList title={words.steps} lines={steps} tone="ok" />
-      <LineList title={words.stays} lines={open} tone="warn" onGap={settling.repeat} />
+      <LineList title={words.stays} lines={open} tone="warn" onGap={settling.compareAfter} />
       <LineList title={words.notes} lines={notes} tone="info" />
       {steps.total + refusals.total + open.total === 0 && !mustAnswer && (
         <Notice tone="ok" title={words.nothing} />
@@ -111,11 +118,12 @@ function Question({
 }) {
   const words = useMonitor().texts.numbers.settle
   const [typed, setTyped] = useState('')
+  const isProminent = !isOptional || id === 'range'
   return (
     <form
-      class={`question stack tight ${isOptional ? '' : 'needed'}`}
+      class={`question stack tight ${isProminent ? 'needed' : ''}`}
       data-question={id}
-      tabIndex={isOptional ? undefined : -1}
+      tabIndex={isProminent ? -1 : undefined}
       onSubmit={(event) => {
         event.preventDefault()
         if (typed.trim() !== '') onAnswer(typed.trim())
@@ -144,7 +152,7 @@ function Question({
             </button>
           ))
         )}
-        <span class="quiet small">{isOptional ? words.optional : words.preview}</span>
+        <span class="quiet small">{isProminent ? words.preview : words.optional}</span>
       </div>
     </form>
   )
@@ -172,7 +180,7 @@ export function Result({
         </Notice>
       )}
       <LineList title={words.refused} lines={after.refusals} tone="bad" />
-      <LineList title={words.stays} lines={after.open} tone="warn" onGap={settling.repeat} />
+      <LineList title={words.stays} lines={after.open} tone="warn" onGap={settling.compareAfter} />
       <LineList title={words.notes} lines={after.notes} tone="info" />
     </div>
   )
@@ -188,7 +196,7 @@ function LineList({
   lines: Lines
   tone: 'ok' | 'info' | 'warn' | 'bad'
   /** Is called after the person has made a gap of a line's numbers. */
-  onGap?: () => void
+  onGap?: (confirmation: string) => void
 }) {
   const { texts, format } = useMonitor()
   if (total === 0) return null
@@ -200,11 +208,12 @@ function LineList({
           <li key={at} data-code={code}>
             <Icon name={tone} tone={tone} />
             <span>
-              {text} {unsent && onGap && <GiveUp unsent={unsent} onDone={onGap} />}
+              {text} {unsent && onGap && <GiveUp ranges={[unsent]} onDone={onGap} />}
             </span>
           </li>
         ))}
       </ul>
+      {onGap && <GiveUpAll lines={shown} onDone={onGap} />}
       {total > shown.length && (
         <p class="strong">{texts.numbers.more(format.number(total - shown.length))}</p>
       )}

@@ -32,6 +32,7 @@ export function SettlePanel({ settling, namespace }: { settling: Settling; names
   return (
     <Panel title={plan === undefined ? words.title : words.plan}>
       <div class="panel-body stack settle" aria-busy={isBusy} ref={body} tabIndex={-1}>
+        {settling.confirmation !== '' && <Notice tone="ok" title={settling.confirmation} />}
         {applied && <Result applied={applied} settling={settling} />}
         {interrupted && <Interrupted input={interrupted} settling={settling} />}
         {asked &&

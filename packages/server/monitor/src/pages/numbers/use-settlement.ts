@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import {
   type Applied,
   type Asked,
+  type Lines,
   type ListOptions,
   type PlanView,
   type SettlementStart,
@@ -15,19 +16,31 @@ import { base64Of } from './files.ts'
 /** The server ends the work after this time. */
 const WORK_MS = 15 * 60_000
 
-/** What the person has said, with the question's words. `answers` are sent in the place of `value`. */
-export type Answered = Readonly<
-  Record<
-    string,
-    { readonly text: string; readonly value: string; readonly answers?: Readonly<Record<string, string>> }
-  >
->
+interface Answer {
+  /** The words of the question. */
+  readonly text: string
+  /** The numbers that the question has shown. */
+  readonly about?: Lines
+  readonly value: string
+  /** These are sent in the place of `value`. */
+  readonly answers?: Readonly<Record<string, string>>
+}
+
+/** What the person has said, by the id of the question. */
+export type Answered = Readonly<Record<string, Answer>>
 
 /** What the person has chosen for a plan. */
 export interface Input {
   readonly namespace: string
   readonly options: ListOptions
   readonly files: readonly File[]
+}
+
+/** What the person has said since the files were chosen. */
+interface Said {
+  /** The picked options for each question about the files. The key is the question as JSON. */
+  readonly picks: Map<string, readonly number[]>
+  answered: Answered
 }
 
 interface State {
@@ -44,12 +57,16 @@ export interface Settling extends State {
   /** What is being done now, in words; empty: nothing. */
   readonly busy: string
   readonly trouble: string
+  /** What the person's last action has done, in words; empty: nothing. */
+  readonly confirmation: string
   /** The namespace that the person has chosen for the next list. */
   readonly chosen: string | undefined
   choose(namespace: string): void
   begin(namespace: string, options?: ListOptions, files?: readonly File[], answered?: Answered): void
-  /** Makes a new plan with the same files and options. */
+  /** Makes a new plan with the same files, options and answers. */
   repeat(): void
+  /** Compares again after the person has changed numbers, and shows `confirmation`. */
+  compareAfter(confirmation: string): void
   pick(picked: readonly number[]): void
   answer(answered: Answered): void
   apply(reason: string): void
@@ -63,6 +80,24 @@ function endsPlan(error: Error): boolean {
   return status === 401 || status === 410 || status >= 500 || kind === 'aborted' || kind === 'outOfMemory'
 }
 
+/**
+ * Returns the earlier answers that still hold for the questions of `plan`. An answer covers only the numbers that its
+ * question has shown. But the answer to `range` is about the files, so it also holds after the counter has moved on.
+ */
+function stillValid(earlier: Answered, { questions }: PlanView): Answered {
+  const same = questions.filter(({ id, text, about }) => {
+    const answer = earlier[id]
+    return answer?.text === text && (id === 'range' || JSON.stringify(answer.about) === JSON.stringify(about))
+  })
+  return Object.fromEntries(same.map(({ id }) => [id, earlier[id]!]))
+}
+
+/** Returns true if applying `plan` changes no number, and only stores the result of the comparison. */
+function onlyRecords({ steps: { shown, total }, questions }: PlanView): boolean {
+  const records = shown.filter(({ code }) => code === 'record')
+  return total > 0 && records.length === total && questions.every(({ isOptional }) => isOptional)
+}
+
 /** The steps of one settlement: upload, plan, answers, apply. */
 export function useSettlement(): Settling {
   const { server, texts, format } = useMonitor()
@@ -70,9 +105,11 @@ export function useSettlement(): Settling {
   const [state, setState] = useState<State>({})
   const [busy, setBusy] = useState('')
   const [trouble, setTrouble] = useState('')
+  const [confirmation, setConfirmation] = useState('')
   const [chosen, choose] = useState<string>()
   const id = useRef('')
   const input = useRef<Input>(undefined)
+  const said = useRef<Said>({ picks: new Map(), answered: {} })
   const isApplying = useRef(false)
   const post = <T>(step: string, body: object = {}) =>
     server.ask<T>(`/v1/monitor/numbers/${step}`, {
@@ -95,6 +132,45 @@ export function useSettlement(): Settling {
       reply = await ask({ offset, base64: await base64Of(bytes.slice(offset, offset + chunkSize)) })
     }
     return 'choice' in reply || 'columns' in reply ? { asked: reply } : { answered, plan: reply }
+  }
+  /** Uploads the chosen files, and returns the first plan or question. */
+  const open = async (answered: Answered): Promise<State> => {
+    const { namespace, options, files } = input.current!
+    setState({})
+    // The time of an invoice's file does not say when the list was made.
+    const lists = files.filter(({ name }) => !/\.xml$/i.test(name))
+    const ageMs = Math.ceil(Math.max(0, ...lists.map(({ lastModified }) => Date.now() - lastModified)))
+    const start = {
+      namespace,
+      options,
+      ageMs,
+      isInteractive: true,
+      showsColumns: true,
+      files: files.map(({ name, size }) => ({ name, size })),
+    }
+    id.current = (await post<{ id: string }>('start', start)).id
+    return { start, ...(await planWith(answered).catch(abandon)) }
+  }
+  /** Plans again with the same files, and answers each question that the person has answered before. */
+  const reopen = async (): Promise<State> => {
+    const { picks, answered: earlier } = said.current
+    const { start, ...first } = await open({})
+    for (let next: State = first; ; ) {
+      const picked = picks.get(JSON.stringify(next.asked))
+      const valid = next.plan ? stillValid(earlier, next.plan) : {}
+      if (picked !== undefined) next = await planWith({}, picked).catch(abandon)
+      else if (Object.keys(valid).some((key) => !next.answered?.[key]))
+        next = await planWith({ ...next.answered, ...valid })
+      else return { start, ...next }
+    }
+  }
+  const applyPlan = async (plan: PlanView | undefined, reason: string): Promise<State> => {
+    isApplying.current = true
+    const applied = await post<Applied>('apply', { version: plan?.version, reason }).finally(() => {
+      isApplying.current = false
+    })
+    id.current = ''
+    return { applied }
   }
   /** Files that were refused cannot be read on. */
   const abandon = (error: unknown): never => {
@@ -125,49 +201,41 @@ export function useSettlement(): Settling {
     ...state,
     busy,
     trouble,
+    confirmation,
     chosen,
     choose,
     begin: (namespace, options = {}, files = [], answered = {}) =>
-      run(words.planning, async () => {
+      run(words.planning, () => {
         input.current = { namespace, options, files }
-        setState({})
-        // The time of an invoice's file does not say when the list was made.
-        const lists = files.filter(({ name }) => !/\.xml$/i.test(name))
-        const ageMs = Math.ceil(Math.max(0, ...lists.map(({ lastModified }) => Date.now() - lastModified)))
-        const start = {
-          namespace,
-          options,
-          ageMs,
-          isInteractive: true,
-          showsColumns: true,
-          files: files.map(({ name, size }) => ({ name, size })),
-        }
-        id.current = (await post<{ id: string }>('start', start)).id
-        return { start, ...(await planWith(answered).catch(abandon)) }
+        said.current = { picks: new Map(), answered }
+        setConfirmation('')
+        return open(answered)
       }),
-    repeat: () => {
-      const { namespace, options, files } = input.current!
-      settling.begin(namespace, options, files)
+    repeat: () => run(words.planning, reopen),
+    compareAfter: (done) => {
+      setConfirmation(done)
+      run(words.planning, async () => {
+        const next = await reopen()
+        // The applied plan has stored its differences. Their alarm stays until a new result is stored.
+        return state.applied && next.plan && onlyRecords(next.plan) ? applyPlan(next.plan, '') : next
+      })
     },
     pick: (picked) =>
-      run(words.planning, async () => ({
-        start: state.start,
-        ...(await planWith({}, picked).catch(abandon)),
-      })),
-    answer: (answered) => run(words.planning, async () => ({ ...state, ...(await planWith(answered)) })),
-    apply: (reason) =>
-      run(words.applying, async () => {
-        isApplying.current = true
-        const applied = await post<Applied>('apply', { version: state.plan?.version, reason }).finally(() => {
-          isApplying.current = false
-        })
-        id.current = ''
-        return { applied }
+      run(words.planning, async () => {
+        said.current.picks.set(JSON.stringify(state.asked), picked)
+        return { start: state.start, ...(await planWith({}, picked).catch(abandon)) }
       }),
+    answer: (answered) =>
+      run(words.planning, async () => {
+        said.current.answered = answered
+        return { ...state, ...(await planWith(answered)) }
+      }),
+    apply: (reason) => run(words.applying, () => applyPlan(state.plan, reason)),
     close: () => {
       discard()
       setState({})
       setTrouble('')
+      setConfirmation('')
     },
   }
   return settling

@@ -1,0 +1,23 @@
+/** The keys are the reasons that the client and the ledger write into gap records. A stored reason is always English. */
+const portuguese: ReadonlyMap<string, string> = new Map([
+  ['voided at the tax authority', 'inutilizado na Sefaz'],
+  ['on no document in a reconciliation', 'em nenhum documento, segundo uma conferência'],
+  ['settled by a reconciliation', 'acerto após uma conferência'],
+  [
+    'used, not a gap: found on a document by a reconciliation',
+    'usado, não é lacuna: uma conferência o achou em um documento',
+  ],
+  ['used, not a gap: issued in an emergency', 'usado, não é lacuna: emitido em emergência'],
+  ['issued in an emergency and rolled back', 'emitido em emergência e devolvido'],
+  [
+    'issued twice: in an emergency, and by the cluster or in a declaration',
+    'emitido duas vezes: em emergência, e pelo cluster ou em uma inutilização',
+  ],
+  ['in no authorized range', 'fora das faixas autorizadas'],
+  ['numbers that the center gave to this site', 'números que a central cedeu a este site'],
+])
+
+/** Returns the reason of a gap in the reader's language. A reason that a person has typed stays as it is. */
+export function gapReasonText(reason: string, language: string): string {
+  return (language === 'pt-BR' && portuguese.get(reason)) || reason
+}
