@@ -76,7 +76,7 @@ const paste = (words: readonly string[]) => tranca([...words, ...cluster.adminOp
 
 await draw(20)
 const backup = join(state, 'november.backup')
-await trancaJson(['backup', backup, ...cluster.adminOptions], cluster.surroundings)
+await trancaJson(['backup', '--out', backup, ...cluster.adminOptions], cluster.surroundings)
 await draw(40)
 
 await t.test('a file that is given twice is read once', async (t) => {
@@ -84,28 +84,34 @@ await t.test('a file that is given twice is read once', async (t) => {
   t.match(text, /was given twice.*Differences: 1\./)
 })
 
-await t.test('the printed commands have the chosen issuer, model and series', async (t) => {
-  const args = ['sequence', 'reconcile', 'nf', folderWith('two', [1, 2]), '--range', 'listed']
-  const { commands } = await atTerminal(args, [[/Which CNPJ/, '2']])
-  t.match(commands.at(-1)!.join(' '), `--series 2 --cnpj ${ISSUER} --model 55`)
-})
-
 await t.test('the printed commands have the chosen range, and end the alarm', async (t) => {
   const { commands } = await atTerminal(COMPARE, [[/only this range/, 'yes']])
-  const [declare, compare, settle] = commands
-  t.match(settle!.join(' '), /--range listed .*--settle/)
+  const [declare, compare] = commands
+  t.match(compare!.join(' '), '--range listed')
   t.equal((await paste(declare!)).code, 0)
   t.equal((await paste(compare!)).code, 0)
 })
 
-await cluster.kill(1)
-const { index } = await trancaJson<{ index: number }>(['backup', 'show', backup], cluster.surroundings)
-await trancaJson(
-  ['restore', '--from', backup, '--config', cluster.configOf(1), '--index', String(index)],
-  cluster.surroundings,
-)
-cluster.startMember(1)
-await cluster.whenServing()
+await t.test('the printed commands have the chosen issuer, model and series', async (t) => {
+  const folder = folderWith('two', [1, 2])
+  // The cluster has never issued this number, so the comparison prints a command to settle it.
+  writeFileSync(join(folder, '2-61.xml'), invoice(61, 2))
+  const args = ['sequence', 'reconcile', 'nf', folder, '--range', 'listed']
+  const { commands } = await atTerminal(args, [[/Which CNPJ/, '1']])
+  t.match(commands.at(-1)!.join(' '), `--series 2 --cnpj ${ISSUER} --model 55`)
+})
+
+await t.test('a restore of the backup of November holds the counter', async (t) => {
+  await cluster.kill(1)
+  const { index } = await trancaJson<{ index: number }>(['backup', 'show', backup], cluster.surroundings)
+  const restored = await trancaJson(
+    ['restore', '--from', backup, '--config', cluster.configOf(1), '--index', String(index)],
+    cluster.surroundings,
+  )
+  t.match(restored, { held: 1 })
+  cluster.startMember(1)
+  await cluster.whenServing()
+})
 
 await t.test('the only counter takes a yes, and the printed command has every answer', async (t) => {
   const { code, text, commands, prompts } = await atTerminal(
@@ -120,7 +126,8 @@ await t.test('the only counter takes a yes, and the printed command has every an
   t.notMatch(prompts.join(), '1-1')
   t.match(text, /Later documents may exist.*Is this the last one/)
   t.match(commands[0]!.join(' '), `--answer invoices:${ISSUER}/55/1=nf/01/0101 --answer range=no`)
-  t.match((await paste(commands[0]!.map((word) => word.replace('ANSWER', 'yes')))).stdout, 'Plan:')
+  const { stdout } = await paste(commands[0]!.map((word) => word.replace('ANSWER', 'yes')))
+  t.strictSame(stdout.match(/^\[\w+\]/gm), ['[absent]'], 'only the next question is left')
 })
 
 await t.test('the question about the range names all numbers up to the entered last one', async (t) => {
@@ -136,6 +143,6 @@ await t.test('a report is asked about its range, and its differences stay as pla
       'yes',
     ]),
   )
-  t.match(text, /only this range.*\(differences: 1\).*Steps applied/)
-  t.notMatch(text, 'differences: 21')
+  t.match(text, /only this range.*\(differences: 0\).*Steps applied/)
+  t.notMatch(text, /differences: [1-9]/)
 })

@@ -309,8 +309,10 @@ await t.test('one file has several branches and periods, written in several ways
   )
   const { stdout } = await run(all)
   t.match(stdout, /0102 +2021 +000001 +000001 +1 +confirmed, no document/)
+  // The printed command has the file's path, which cannot be folded.
+  const lines = stdout.replaceAll(all, 'pv.csv').split('\n')
   t.strictSame(
-    stdout.split('\n').filter((line) => line.length > 80 && !line.startsWith('  tranca ')),
+    lines.filter((line) => line.length > 80),
     [],
   )
   t.equal(
