@@ -60,6 +60,15 @@ await t.test('the program prints what the page says', async (t) => {
   t.strictSame(await postgres.query('SELECT number FROM invoice'), [{ number: '000000001' }])
 })
 
+await t.test('the program for an owner prints what "Other calls" says', async (t) => {
+  const [program] = blocksOf('other-calls.md', 'js')
+  t.strictSame(blocksOf('pt-BR/outras-chamadas.md', 'js'), [program])
+  const here = program!.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
+  const printed = await run(process.execPath, '--input-type=module', '--eval', here)
+  t.equal(printed, 'held true true\n')
+  t.ok(program!.endsWith(`// ${printed}`))
+})
+
 await t.test('the recipe for HTTP settles the numbers of a program that dies', async (t) => {
   const [table] = blocksOf('numbers-table.md', 'sql')
   await postgres.query(`DROP TABLE tranca_numbers; DELETE FROM invoice; ${table}`)

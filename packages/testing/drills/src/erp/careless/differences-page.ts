@@ -6,12 +6,12 @@ const END = '<!-- end of differences -->'
 
 export const pages = [
   {
-    url: new URL('connect-an-erp.md', docs),
+    url: new URL('other-calls.md', docs),
     language: 'en',
     head: '| client | how its numbers in a transaction differ |',
   },
   {
-    url: new URL('pt-BR/conectar-um-erp.md', docs),
+    url: new URL('pt-BR/outras-chamadas.md', docs),
     language: 'pt',
     head: '| cliente | o que muda nos seus números dentro da transação |',
   },
