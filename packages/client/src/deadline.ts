@@ -29,8 +29,8 @@ export interface DeadlineOptions {
  * The client's conservative estimate of when its session expires. A request that a leader has provably answered as
  * leader is a proof that the session is alive. The deadline is the time at which the client **sent** the last such
  * request, plus the TTL, minus a margin. The cluster counts from the time when it received that request, or from when a
- * later leader took over. So the client's deadline always passes first, whatever the network does (docs/guarantees.md,
- * O6). Clocks of different machines are never compared.
+ * later leader took over. So the client's deadline always passes first, whatever the network does (rule O6 in
+ * docs/internals/invariants.md). Clocks of different machines are never compared.
  *
  * After the machine has slept, the session is not guaranteed until there is a newer proof. The session is not given up
  * immediately, because a wall clock that was set forward cannot be distinguished from a sleep.

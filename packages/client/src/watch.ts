@@ -25,7 +25,7 @@ export interface WatchHost {
 /**
  * Delivers the cluster's events, each once and in order, even across broken connections and changes of leader. If
  * events were missed and the cluster no longer stores them, the iteration throws WatchCompactedError
- * (docs/guarantees.md, O23).
+ * (rule O23 in docs/internals/invariants.md).
  *
  * Memory use is limited for a slow reader: when the buffer is full, the watch is stopped at the cluster, and it later
  * continues from the same revision.

@@ -16,8 +16,8 @@ interface Disturbance {
 const roundingMs = 2
 
 /**
- * The judge, written from docs/guarantees.md. It predicts nothing. It says whether what happened has an explanation: each method
- * that judges returns a complaint, or undefined.
+ * The judge, written from docs/lock-rules.md, docs/number-rules.md and docs/cluster-rules.md. It predicts nothing. It
+ * says whether what happened has an explanation: each method that judges returns a complaint, or undefined.
  */
 export class Model {
   readonly calls: Call[] = []
