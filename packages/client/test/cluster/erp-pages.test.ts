@@ -50,8 +50,10 @@ async function run(command: string, ...words: string[]): Promise<string> {
   return (await promisify(execFile)(command, words, { cwd: `${root}packages/client`, env })).stdout
 }
 
-await t.test('the program prints what the page says', async (t) => {
-  const program = blocksOf('connect-an-erp.md', 'js').join('')
+await t.test('the program prints what the pages say', async (t) => {
+  // The examples of "Concepts" continue the guide's program, before its last block closes the connections.
+  const guide = blocksOf('connect-an-erp.md', 'js')
+  const program = [...guide.slice(0, -1), ...blocksOf('concepts.md', 'js'), guide.at(-1)].join('')
   const here = program.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
   const printed = await run(process.execPath, '--input-type=module', '--eval', here)
   const shown = [...program.matchAll(/^\/\/ (.*)$/gm)].map(([, line]) => line)
@@ -97,6 +99,7 @@ await t.test('the recipe for HTTP settles the numbers of a program that dies', a
 
 await t.test('both languages have the same examples', async (t) => {
   t.strictSame(blocksOf('pt-BR/conectar-um-erp.md', 'js'), blocksOf('connect-an-erp.md', 'js'))
+  t.strictSame(blocksOf('pt-BR/conceitos.md', 'js'), blocksOf('concepts.md', 'js'))
   t.strictSame(
     blocksOf('pt-BR/tabela-de-numeros.md', '(?:sh|sql)'),
     blocksOf('numbers-table.md', '(?:sh|sql)'),
