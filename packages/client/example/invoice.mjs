@@ -1,6 +1,7 @@
 import { Connector } from '@tranca/client'
 import knex from 'knex'
 
+// The ERP's own database.
 const db = knex({
   client: 'better-sqlite3',
   connection: { filename: '.tranca/dev/erp.db' },
@@ -9,18 +10,24 @@ const db = knex({
 })
 await db.raw('CREATE TABLE IF NOT EXISTS invoice (number text PRIMARY KEY)')
 
+// Connect. If the cluster is down, calls fail after five seconds.
 const addresses = ['127.0.0.1:5555']
 const tranca = new Connector({ addresses, namespace: 'production', failFast: true, patienceMs: 5000 })
 const numbers = await tranca.numbers(db)
 
-await tranca.seat(4000, { user: 'maria', group: 'sales' }).acquire(30 * 60_000)
-await tranca.withLock('order/4711', () =>
-  numbers.transaction(async (tx, draw) => {
-    const { text } = await draw('invoice')
-    await tx('invoice').insert({ number: text })
-    console.log('invoice', text)
-  }),
-)
+// A license: Maria gets a seat of the product 4000 for 30 minutes.
+const seat = tranca.seat(4000, { user: 'maria', group: 'sales' })
+await seat.acquire(30 * 60_000)
+
+// A lock: every other request for this order waits, on any server.
+await tranca.withLock('order/4711', async () => {
+  // A number: it is committed together with its invoice.
+  await numbers.transaction(async (tx, draw) => {
+    const number = await draw('invoice')
+    await tx('invoice').insert({ number: number.text })
+    console.log('invoice', number.text)
+  })
+})
 
 await tranca.close()
 await db.destroy()
