@@ -60,9 +60,12 @@ export const areas = {
     ...drills('windows'),
   ],
   'erp-drill': [...packages('client-python'), ...drills('erp/tryton erp/rig')],
-  vendure: packages(
-    'client/src/database client/README.md client/test/vendure client/test/cluster/vendure.ts client/test/cluster/typeorm-cases.ts',
-  ),
+  vendure: [
+    ...packages(
+      'client/src/database client/test/vendure client/test/cluster/vendure.ts client/test/cluster/typeorm-cases.ts',
+    ),
+    'docs/frameworks.md',
+  ],
   odoo: [...packages('client-python distribution/src/odoo.ts'), ...drills('erp/odoo erp/rig')],
   interrupted: packages('cli/src/machine cli/test/interrupted.test.ts'),
   'long-lists': packages('monitor'),

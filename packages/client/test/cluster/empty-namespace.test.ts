@@ -41,7 +41,8 @@ print("done")`
     return ['python3', '-B', '-c', example + example + onOneDatabase]
   },
   async java(example) {
-    const imports = 'import tranca.*; import java.util.Map; import static org.junit.Assert.assertEquals;'
+    const imports =
+      'import tranca.*; import java.time.Duration; import java.util.Map; import static org.junit.Assert.assertEquals;'
     const main = `public static void main(String[] args) { ${example} ${example} System.out.println("done"); }`
     writeFileSync(join(folder, 'Example.java'), `${imports} class Example { ${main} }`)
     const source = join(home, 'packages/client-java/src/main')

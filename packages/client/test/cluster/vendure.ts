@@ -1,4 +1,4 @@
-// npm run test:vendure: the recipes of the README, as printed, in the real NestJS and Vendure. ../vendure has the servers.
+// npm run test:vendure: the recipes of docs/frameworks.md, as printed, in the real NestJS and Vendure. ../vendure has the servers.
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -28,7 +28,7 @@ const files = {
   'package.json': '{ "type": "commonjs" }',
   'numbering.service.ts': recipes.service,
   'order-codes.plugin.ts': recipes.plugin,
-  'nest.ts': sourceOf('nest.ts').replace('// The call of the README.', recipes.call),
+  'nest.ts': sourceOf('nest.ts').replace('// The call of the recipe.', recipes.call),
   'shop.ts': sourceOf('shop.ts'),
 }
 for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)

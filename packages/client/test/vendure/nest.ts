@@ -1,4 +1,4 @@
-// A NestJS server with the service of the README. ../cluster/vendure.ts compiles it, and puts the README's call at its mark.
+// A NestJS server with the service of the recipe. ../cluster/vendure.ts compiles it, and puts the recipe's call at its mark.
 import { Controller, Module, Post } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { TypeOrmModule } from '@nestjs/typeorm'
@@ -23,7 +23,7 @@ class InvoiceController {
 
   @Post()
   async create(): Promise<void> {
-    // The call of the README.
+    // The call of the recipe.
   }
 }
 

@@ -1,4 +1,4 @@
-// A Vendure server with the plugin of the README. The header `x-plan` of a request says what happens after its order was stored.
+// A Vendure server with the plugin of the recipe. The header `x-plan` of a request says what happens after its order was stored.
 import type { INestApplication } from '@nestjs/common'
 import * as vendure from '@vendure/core'
 import { OrderCodesPlugin } from './order-codes.plugin'
