@@ -15,7 +15,9 @@ import { source } from './source.ts'
 
 t.setTimeout(800_000)
 
-const { cluster, gateway } = await startCluster(t)
+const { cluster, gateway, installKey } = await startCluster(t)
+// The example of the README takes a license.
+await installKey()
 
 await t.test('the dialects are up to date: npm run contract -w @tranca/client-advpl', async (t) => {
   t.equal(source, withDialects(source))
@@ -216,8 +218,10 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
         new ApplicationServer(readProgram(`${source}\n${example}`), gateway.url, { namespace }),
       )
       const number = String(9 + at).padStart(6, '0')
-      t.equal(await thread.run('U_Pedido'), number)
+      t.equal(await thread.run('U_Faturar', '000017'), number)
       t.equal(await stateOf(number), 'confirmed')
+      t.equal(await thread.run('U_TrHasLock', 'pedido/000017'), false)
+      t.equal(await thread.run('U_TrLogoff'), true)
     })
   }
 
