@@ -97,6 +97,32 @@ await t.test('the recipe for HTTP settles the numbers of a program that dies', a
   t.strictSame({ next, free, inDoubt, reserved }, { next: '000000004', free: 0, inDoubt: 0, reserved: [] })
 })
 
+await t.test('the example with savepoints gives the number of a failed order to the next one', async (t) => {
+  await postgres.query(`DROP TABLE tranca_numbers, invoice;
+    CREATE TABLE invoice (number text PRIMARY KEY, order_id int CHECK (order_id <> 2))`)
+  const example = blocksOf('numbers-table.md', 'js').find((block) => block.includes('SAVEPOINT'))!
+  t.ok(blocksOf('pt-BR/tabela-de-numeros.md', 'js').includes(example))
+  const program = `
+    import { Connector } from '@tranca/client'
+    import pg from 'pg'
+    const pool = new pg.Pool()
+    const tranca = new Connector({ addresses: ${JSON.stringify(addresses)}, namespace: 'savepoints' })
+    const numbers = await tranca.numbers(pool)
+    const connection = await pool.connect()
+    for (const orders of [[{ id: 1 }, { id: 2 }, { id: 3 }], [{ id: 4 }]]) {
+      ${example}
+    }
+    connection.release()
+    await tranca.close()
+    await pool.end()`
+  await run(process.execPath, '--input-type=module', '--eval', program)
+  t.strictSame(await postgres.query('SELECT number, order_id FROM invoice ORDER BY 1'), [
+    { number: '000000001', order_id: 1 },
+    { number: '000000002', order_id: 4 },
+    { number: '000000003', order_id: 3 },
+  ])
+})
+
 await t.test('both languages have the same examples', async (t) => {
   t.strictSame(blocksOf('pt-BR/conectar-um-erp.md', 'js'), blocksOf('connect-an-erp.md', 'js'))
   t.strictSame(blocksOf('pt-BR/conceitos.md', 'js'), blocksOf('concepts.md', 'js'))
