@@ -54,6 +54,7 @@ export const areas = {
   ],
   mutants: packages('mutants'),
   browser: packages('monitor portal web playground'),
+  'manual-browser': ['scripts/site', 'docs'],
   windows: [
     ...packages('tool/src storage/src distribution/test/windows'),
     ...installation,

@@ -105,6 +105,7 @@ const ofEachChange = [
     needs: ['ansible'],
   },
   { name: 'unused', short: 'npm run -s unused', seconds: 6 },
+  { name: 'manual', short: 'npm run -s site', seconds: 25 },
   {
     name: 'outside',
     short: 'npm run -s test:outside -- --jobs 1',
@@ -306,6 +307,12 @@ const ofReleases = [
     seconds: 330,
     alone: true,
     needs: ['browser', 'vendor'],
+  },
+  {
+    name: 'manual-browser',
+    full: 'npm run -s site && node scripts/site/browser-test.mjs',
+    alone: true,
+    needs: ['browser'],
   },
   {
     name: 'windows',

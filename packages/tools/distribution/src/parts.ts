@@ -14,6 +14,7 @@ import { makeOdooModule } from './odoo.ts'
 import { makeServerPackages, makeVendorPackage } from './package.ts'
 import { findPython, makeWheels } from './python.ts'
 import { makeReference } from './reference.ts'
+import { makeSite } from './site.ts'
 
 interface Part {
   /** @throws MissingToolError */
@@ -29,6 +30,7 @@ export const parts = {
   java: { check: checkJdk, make: makeJar },
   dotnet: { check: findDotnet, make: makeNugetPackage },
   reference: { check: checkJdk, make: makeReference },
+  site: { make: makeSite },
   server: { check: () => checkLinux(['strip', 'dpkg-deb']), make: makeServerPackages },
   container: {
     check() {

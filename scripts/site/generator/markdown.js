@@ -1,0 +1,31 @@
+// Makes VitePress read Markdown as GitHub does.
+
+/** The highlighter does not know these languages, so their code is shown as plain text. */
+const plainLanguages = ['advpl', 'crontab', 'haproxy']
+
+export const markdown = {
+  // GitHub gives braces after a paragraph no meaning.
+  attrs: { disable: true },
+  anchor: {
+    slugify: (heading) =>
+      heading
+        .toLowerCase()
+        .replace(/[^\p{L}\p{N} _-]/gu, '')
+        .replaceAll(' ', '-'),
+  },
+  config({ renderer: { rules }, utils }) {
+    const { fence } = rules
+    rules.fence = (tokens, at, ...rest) => {
+      const block = tokens[at]
+      if (block.info === 'mermaid')
+        return `<pre class="diagram" v-pre>${utils.escapeHtml(block.content)}</pre>`
+      if (plainLanguages.includes(block.info)) block.info = 'text'
+      return fence(tokens, at, ...rest)
+    }
+    // Vue would take two braces for an expression.
+    for (const name of ['text', 'code_inline']) {
+      const render = rules[name]
+      rules[name] = (...args) => render(...args).replaceAll('{{', '&#123;&#123;')
+    }
+  },
+}

@@ -1,0 +1,30 @@
+// Draws the Mermaid diagrams of a page. Mermaid is large, so only a page with a diagram loads it.
+{
+  const library = new URL('mermaid.js', document.currentScript.src)
+  /** A diagram shrinks to this part of its size at most. A wider one scrolls, so that its text stays readable. */
+  const SCALE_MIN = 0.6
+  let loaded
+  let count = 0
+
+  const load = () =>
+    new Promise((onload, onerror) => {
+      document.head.append(Object.assign(document.createElement('script'), { src: library, onload, onerror }))
+    }).then(() =>
+      window.mermaid.initialize({ startOnLoad: false, theme: 'neutral', suppressErrorRendering: true }),
+    )
+
+  window.drawDiagrams = async () => {
+    const blocks = [...document.querySelectorAll('main .diagram:not([data-taken])')]
+    if (blocks.length === 0) return
+    for (const block of blocks) block.dataset.taken = ''
+    loaded ??= load()
+    await loaded
+    for (const block of blocks) {
+      block.innerHTML = (await window.mermaid.render(`diagram-${count++}`, block.textContent)).svg
+      const picture = block.querySelector('svg')
+      picture.style.minWidth = `${picture.viewBox.baseVal.width * SCALE_MIN}px`
+    }
+    // The diagrams have moved the headings below them.
+    document.getElementById(decodeURIComponent(location.hash.slice(1)))?.scrollIntoView()
+  }
+}

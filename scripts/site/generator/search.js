@@ -1,0 +1,53 @@
+// The local search. VitePress sends these functions to the browser as text, so those that run there use nothing outside themselves.
+
+/**
+ * Returns the form under which a word is indexed and searched: in lower case, without accents, and without a common ending.
+ * So "licencas" finds "licença", and "restoring" finds "restore". The small words of a question are left out.
+ */
+function processTerm(word) {
+  const english =
+    'a an and are as at be by can do does for from how i if in is it my of on or should that the this to what when where which why with'
+  const portuguese =
+    'ao com como da das de devo dos e em eu faco meu minha na nas nos o onde os ou para por posso qual quais quando que se um uma'
+  const plain = word.toLowerCase().normalize('NFD').replace(/\p{M}/gu, '')
+  if (`${english} ${portuguese}`.split(' ').includes(plain)) return null
+  return plain.replace(/(?<=.{4})(acao|acoes|ation|ando|endo|[ai]d[ao]|ing|ed|[aei]r|ou|ao|oe|[aeo])?s?$/, '')
+}
+
+/**
+ * @param {string} base
+ * @param {Record<string, { weight: number, purpose: string }>} pages by their places
+ */
+export function searchOptions(base, pages) {
+  const pageOf = (id) =>
+    pages[
+      id
+        .split('#')[0]
+        .replace(/\/$/, '/index.html')
+        .slice(base.length)
+        .replace(/\.html$/, '.md')
+    ]
+  return {
+    detailedView: true,
+    _render: (text, env, markdown) => (pages[env.relativePath].weight > 0 ? markdown.render(text, env) : ''),
+    miniSearch: {
+      options: {
+        storeFields: ['title', 'titles', 'weight'],
+        tokenize: (text) => text.replace(/&#?\w+;/g, ' ').split(/[^\p{L}\p{N}]+/u),
+        processTerm,
+        // It runs only in the build. The words of the index page about a page lead to that page's first section.
+        extractField: (section, field) => {
+          if (field === 'weight') return pageOf(section.id).weight
+          if (field === 'text' && section.titles.length === 0)
+            return `${pageOf(section.id).purpose} ${section.text}`
+          return section[field]
+        },
+      },
+      searchOptions: {
+        prefix: (term) => term.length >= 3,
+        fuzzy: (term) => (term.length >= 6 ? 1 : false),
+        boostDocument: (_id, _term, stored) => stored.weight,
+      },
+    },
+  }
+}
