@@ -8,6 +8,7 @@ const generators = [
   ['packages/shared/protocol/dist/test/kit/files.js', 'golden'],
   ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
   ['packages/cli/dist/test/commands-page.js'],
+  ['packages/server/health/dist/test/findings-page/pages.js'],
   ['packages/testing/drills/dist/src/erp/careless/differences-main.js'],
   // With TRANCA_UPDATE, these tests write the tables of checks, limits and packages.
   ['packages/tools/distribution/dist/test/table-of-checks.test.js'],

@@ -116,7 +116,7 @@ const ptBr: typeof en = {
   },
 }
 
-const texts = { en, 'pt-BR': ptBr }
+export const texts = { en, 'pt-BR': ptBr }
 
 /**
  * The limit on the reasons that the text of a health verdict shows, and on the names in each of its lists. The
