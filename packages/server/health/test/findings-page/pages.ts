@@ -105,21 +105,20 @@ export const sections: readonly { title: Both; about?: Both; guides?: readonly B
 
 export const findingPages = ([0, 1] as const).map((column) => {
   const folder = new URL(`../../../../../../docs/${['', 'pt-BR/'][column]}`, import.meta.url)
-  const read = (file: string) => readFileSync(new URL(file, folder), 'utf8')
   const file = ['findings.md', 'diagnosticos.md'][column]!
-  const guideLink = (guide: Both) => `[${/^# (.*)/.exec(read(guide[column]))![1]}](${guide[column]})`
+  const guideLink = (guide: Both) => `[${guide[column]}](${guide[column]})`
   const anchorOf = (title: string) =>
     title
       .toLowerCase()
       .replace(/[^\p{L} ]/gu, '')
       .replaceAll(' ', '-')
   const parts = [
-    `${read(file).split(MARK)[0]}${MARK}`,
+    `${readFileSync(new URL(file, folder), 'utf8').split(MARK)[0]}${MARK}`,
     sections.map(({ title }) => `- [${title[column]}](#${anchorOf(title[column])})`).join('\n'),
     ...sections.flatMap(({ title, about, guides = [], entries }) => [
       `## ${title[column]}`,
       ...(about ? [about[column]] : []),
-      ...(guides.length > 0 ? [`${labels.guides[column]} ${guides.map(guideLink).join('; ')}.`] : []),
+      ...(guides.length > 0 ? [`${labels.guides[column]} ${guides.map(guideLink).join(', ')}.`] : []),
       ...entries.map((entry) => entryText(entry, column)),
     ]),
   ]
