@@ -35,6 +35,8 @@ const groupWeights = new Map([
   ['Concepts', 1],
   ['Reference', 0.7],
 ])
+/** The clients' pages repeat the same headings for each language, and would fill the list of results. */
+const CLIENT_WEIGHT = 0.7
 /** The weight of pages for contributors, and of pages that are in no index. */
 const LOW_WEIGHT = 0.2
 /** These pages name nearly every word of the product, and seldom answer a user's question. */
@@ -83,9 +85,14 @@ export function collectSite(home) {
     const language = place.startsWith('pt-BR/') ? 'pt-BR' : 'en'
     const row = rows.find(({ english, portuguese }) => english.file === file || portuguese.file === file)
     const isSearched = file.endsWith('.md') && !Object.values(indexes).includes(file)
-    const weight = (!broadPages.includes(file) && groupWeights.get(row?.english.group ?? '')) || LOW_WEIGHT
     const purpose = (language === 'en' ? row?.english : row?.portuguese)?.purpose ?? ''
-    const page = { file, text: '', twin: '', weight: isSearched ? weight : 0, purpose }
+    const page = {
+      file,
+      text: '',
+      twin: '',
+      weight: isSearched ? weightOf(file, row?.english.group) : 0,
+      purpose,
+    }
     site.pages.set(place, page)
 
     const other = language === 'en' ? 'pt-BR' : 'en'
@@ -115,6 +122,16 @@ export function collectSite(home) {
 
   add(indexes.en, 'en')
   return site
+}
+
+/**
+ * @param {string} file
+ * @param {string} group the English name of its group in the index, if it has one
+ */
+function weightOf(file, group = '') {
+  const weight = groupWeights.get(group)
+  if (weight === undefined || broadPages.includes(file)) return LOW_WEIGHT
+  return file.startsWith('packages/') ? CLIENT_WEIGHT : weight
 }
 
 /**

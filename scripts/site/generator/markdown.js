@@ -3,6 +3,9 @@
 /** The highlighter does not know these languages, so their code is shown as plain text. */
 const plainLanguages = ['advpl', 'crontab', 'haproxy']
 
+/** A line that has only the link to the page's translation. The site has a language switch instead. */
+const LANGUAGE_LINE = /^\*?\[(English|In English|Português do Brasil|Em português)\]\([^)]+\)[.*]*$/m
+
 export const markdown = {
   // GitHub gives braces after a paragraph no meaning.
   attrs: { disable: true },
@@ -13,7 +16,10 @@ export const markdown = {
         .replace(/[^\p{L}\p{N} _-]/gu, '')
         .replaceAll(' ', '-'),
   },
-  config({ renderer: { rules }, utils }) {
+  config({ core, renderer: { rules }, utils }) {
+    core.ruler.after('normalize', 'language-line', (state) => {
+      state.src = state.src.replace(LANGUAGE_LINE, '')
+    })
     const { fence } = rules
     rules.fence = (tokens, at, ...rest) => {
       const block = tokens[at]

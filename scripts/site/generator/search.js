@@ -6,9 +6,9 @@
  */
 function processTerm(word) {
   const english =
-    'a an and are as at be by can do does for from how i if in is it my of on or should that the this to what when where which why with'
+    'a an and are as at be by can do does for from how i if in is it must my of on or our should that the this to we what when where which who why with'
   const portuguese =
-    'ao com como da das de devo dos e em eu faco meu minha na nas nos o onde os ou para por posso qual quais quando que se um uma'
+    'ao com como da das de devo dos e em esta eu faco meu minha na nas nos o onde os ou para por posso qual quais quando que quem se um uma'
   const plain = word.toLowerCase().normalize('NFD').replace(/\p{M}/gu, '')
   if (`${english} ${portuguese}`.split(' ').includes(plain)) return null
   return plain.replace(/(?<=.{4})(acao|acoes|ation|ando|endo|[ai]d[ao]|ing|ed|[aei]r|ou|ao|oe|[aeo])?s?$/, '')
@@ -44,7 +44,9 @@ export function searchOptions(base, pages) {
         },
       },
       searchOptions: {
-        prefix: (term) => term.length >= 3,
+        // Only the last word may be unfinished.
+        prefix: (term, at, terms) => term.length >= 3 && at === terms.length - 1,
+        weights: { prefix: 0.25, fuzzy: 0.15 },
         fuzzy: (term) => (term.length >= 6 ? 1 : false),
         boostDocument: (_id, _term, stored) => stored.weight,
       },
