@@ -104,10 +104,11 @@ await t.test(
 
 await t.test('a process that runs out of memory gives a refusal that says so', async (t) => {
   const start = { namespace, options: {}, files: [], ageMs: 0, isInteractive: false }
-  // So small a heap cannot even hold the program.
-  const settlement = new SettlementProcess('ana', start, 6)
+  const settlement = new SettlementProcess('ana', start, 32)
   t.teardown(() => settlement.end())
-  const input = { answers: {}, language: 'en', chunk: undefined, picked: undefined } as const
+  // These answers need several times the 32 MiB of the process's heap.
+  const answers = { many: Array.from({ length: 3_000_000 }, () => ({})) } as never
+  const input = { answers, language: 'en', chunk: undefined, picked: undefined } as const
   await t.rejects(settlement.call('plan', input, { request: () => new Promise(() => undefined) }), {
     status: 422,
     message: 'outOfMemory',
