@@ -2,15 +2,21 @@
  * The references of the clients for TypeScript and Java, as pages for a browser in one archive. Python's is in its
  * docstrings, and that of .NET in the NuGet package.
  */
-import { writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { output } from './command.ts'
 import { put } from './image.ts'
 import type { Job } from './job.ts'
+import { groupsOf } from './reference-groups.ts'
 import { epochOf } from './release.ts'
 import { versionOf } from './version.ts'
 import { zip } from './zip.ts'
+
+/** The part of TypeDoc's JSON model that decides how the first page is sorted. */
+interface TypeDocModel {
+  readonly children: readonly { readonly id: number; readonly name: string }[]
+}
 
 export function makeReference({ home, target, work }: Job): string[] {
   const name = `tranca-reference-${versionOf(home)}`
@@ -27,12 +33,56 @@ function writeTypeDoc(project: string, out: string): void {
   const tsconfig = join(out, '../../tsconfig.json')
   const compilerOptions = { module: 'nodenext', target: 'esnext', skipLibCheck: true, types: [] }
   put(tsconfig, JSON.stringify({ compilerOptions, files: [entry] }))
-  const look = ['--name', '@tranca/client', '--readme', 'none', '--disableSources', '--excludePrivate']
-  const args = ['--tsconfig', tsconfig, '--skipErrorChecking', ...look, '--out', out, entry]
-  output(process.execPath, [join(typedoc, 'bin/typedoc'), ...args], project)
+  const run = (...args: string[]) =>
+    output(
+      process.execPath,
+      [join(typedoc, 'bin/typedoc'), '--name', '@tranca/client', '--readme', 'none', ...args],
+      project,
+    )
+
+  // TypeDoc groups names by their kind. So it first writes its model, and makes the pages after the groups are replaced.
+  const model = join(out, '../../typedoc.json')
+  run(
+    '--tsconfig',
+    tsconfig,
+    '--skipErrorChecking',
+    '--disableSources',
+    '--excludePrivate',
+    '--json',
+    model,
+    entry,
+  )
+  put(model, JSON.stringify(withGroups(JSON.parse(readFileSync(model, 'utf8')))))
+  run('--entryPointStrategy', 'merge', '--navigation.includeGroups', '--out', out, model)
+}
+
+function withGroups(model: TypeDocModel): object {
+  const publicNames = model.children.map(({ name }) => name)
+  const idsOf = (name: string) => model.children.filter((child) => child.name === name).map(({ id }) => id)
+  const groups = groupsOf('typescript', publicNames).map(({ title, description, names }) => ({
+    title,
+    description: [{ kind: 'text', text: description }],
+    children: names.flatMap(idsOf),
+  }))
+  return { ...model, groups }
 }
 
 function writeJavadoc(project: string, out: string): void {
+  const overview = join(out, '../../overview.html')
+  put(overview, overviewOf(join(project, 'src/main/java/tranca')))
   const look = ['-notimestamp', '-Xdoclint:none', '-encoding', 'UTF-8', '-docencoding', 'UTF-8']
-  output('javadoc', [...look, '-sourcepath', 'src/main/java', '-subpackages', 'tranca', '-d', out], project)
+  const sources = ['-overview', overview, '-sourcepath', 'src/main/java', '-subpackages', 'tranca']
+  output('javadoc', [...look, ...sources, '-d', out], project)
+}
+
+/** The first page of the Javadoc: a link to each public class of the folder, sorted into the groups. */
+function overviewOf(folder: string): string {
+  const publicNames = readdirSync(folder)
+    .filter((file) => /^public /m.test(readFileSync(join(folder, file), 'utf8')))
+    .map((file) => file.replace('.java', ''))
+  const sections = groupsOf('java', publicNames).map(({ title, description, names }) => {
+    const items = names.map((name) => `<li>{@link tranca.${name}}</li>`)
+    return `<h2>${title}</h2><p>${description}</p><ul>${items.join('')}</ul>`
+  })
+  return `<html><body><p>The Java client of Tranca.</p>${sections.join('')}</body></html>`
 }

@@ -1,0 +1,74 @@
+/** The groups of the API references: which names a reader needs first, and which only existing programs need. */
+
+export type Language = 'typescript' | 'java'
+
+/** A heading of a reference's first page, with the names below it. */
+export interface Group {
+  readonly title: string
+  readonly description: string
+  readonly names: readonly string[]
+}
+
+/** The names that the guides teach, in the order in which a program meets them. */
+const startHere: Record<Language, string> = {
+  typescript: `
+    Connector ConnectorOptions TlsOptions Seat SeatOptions SeatGrant TaskLock WithLockOptions
+    Numbers Draws DrawOptions drawInTypeOrm TrancaError RefusedError isTrancaError emptyNamespace`,
+  java: `
+    Tranca Connector Tls Seat LockRequest LockView Numbers DrawnNumber Sequence
+    TrancaException RefusedException UnreachableException SessionLostException EmptyNamespace`,
+}
+
+/** Single sessions, the application's own fallback, other names for the same thing, and helpers of Tranca's own tools. */
+const compatibility: Record<Language, string> = {
+  typescript: `
+    connect openSession withSession
+    Fallback EmergencyAwareSession EmergencyAwareOwner EmergencyAwareGrant EmergencyAwareLock
+    EmergencyAwareDraw EmergencyAwareNumber
+    SteadySession SteadyOwner SteadyGrant SteadyLock SteadyDraw SteadyNumber SteadyEvents LicensePool PoolUse
+    needing markSettled unsettledJournals settleUse findEmergency Journal Memory EmergencyMode EmergencyNumber
+    isHost isLoopback readAddress parseAddress`,
+  java: '',
+}
+
+/**
+ * Sorts the public names of a client into its groups. A name that is in neither list above is "Advanced". A group
+ * without names is left out.
+ *
+ * @throws Error if a list has a name that the client does not have
+ */
+export function groupsOf(language: Language, publicNames: readonly string[]): Group[] {
+  const first = namesIn(startHere[language])
+  const last = namesIn(compatibility[language])
+  const listed = [...first, ...last]
+  const unknown = listed.filter((name) => !publicNames.includes(name))
+  if (unknown.length > 0)
+    throw new Error(`reference-groups.ts: the ${language} client has no ${unknown.join(', ')}`)
+
+  const others = [...new Set(publicNames)].filter((name) => !listed.includes(name))
+  const groups = [
+    {
+      title: 'Start here',
+      description:
+        'Most applications need only these. Make one Connector, and call its seat, withLock and numbers.',
+      names: first,
+    },
+    {
+      title: 'Advanced',
+      description:
+        'These are for special cases. The page "Other calls" of the manual says when each call is right.',
+      names: others.sort((one, other) => one.localeCompare(other, 'en')),
+    },
+    {
+      title: 'Compatibility',
+      description:
+        "Existing programs and Tranca's own tools use these. They keep working, but a new program rarely needs them.",
+      names: last,
+    },
+  ]
+  return groups.filter(({ names }) => names.length > 0)
+}
+
+function namesIn(list: string): string[] {
+  return list.match(/\w+/g) ?? []
+}
