@@ -6,12 +6,13 @@
  */
 function processTerm(word) {
   const english =
-    'a an and are as at be by can do does for from how i if in is it must my of on or our should that the this to we what when where which who why with'
+    'a an and are as at be by can do does for from how i if in is it must my of on or our should that the this to using we what when where which why with'
   const portuguese =
-    'ao com como da das de devo dos e em esta eu faco meu minha na nas nos o onde os ou para por posso qual quais quando que quem se um uma'
+    'ao com como da das de devo dos e em esta eu faco meu minha na nas nos o onde os ou para por posso qual quais quando que se um uma'
   const plain = word.toLowerCase().normalize('NFD').replace(/\p{M}/gu, '')
   if (`${english} ${portuguese}`.split(' ').includes(plain)) return null
-  return plain.replace(/(?<=.{4})(acao|acoes|ation|ando|endo|[ai]d[ao]|ing|ed|[aei]r|ou|ao|oe|[aeo])?s?$/, '')
+  const singular = plain.replace(/(?<=.{2}[^s])s$/, '')
+  return singular.replace(/(?<=.{4})(acao|acoe|ation|ando|endo|[ai]d[ao]|ing|ed|[ai]r|ou|ao|oe|[aeo])$/, '')
 }
 
 /**
