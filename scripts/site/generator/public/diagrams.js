@@ -3,6 +3,11 @@
   const library = new URL('mermaid.js', document.currentScript.src)
   /** A diagram shrinks to this part of its size at most. A wider one scrolls, so that its text stays readable. */
   const SCALE_MIN = 0.6
+  /** Less space than Mermaid's default, so that more diagrams fit a phone. */
+  const spacing = {
+    flowchart: { nodeSpacing: 20 },
+    sequence: { width: 110, actorMargin: 30, diagramMarginX: 20 },
+  }
   let loaded
   let count = 0
 
@@ -10,7 +15,12 @@
     new Promise((onload, onerror) => {
       document.head.append(Object.assign(document.createElement('script'), { src: library, onload, onerror }))
     }).then(() =>
-      window.mermaid.initialize({ startOnLoad: false, theme: 'neutral', suppressErrorRendering: true }),
+      window.mermaid.initialize({
+        startOnLoad: false,
+        theme: 'neutral',
+        suppressErrorRendering: true,
+        ...spacing,
+      }),
     )
 
   window.drawDiagrams = async () => {
