@@ -9,8 +9,9 @@ export const en = {
   votesNone:
     '{there} of {all} voters are up and {leader} leads: if one more fails, the cluster stops. Bring the missing members back.',
   votesInvited:
-    'Only {leader} has a vote: if it fails, nothing is left. Invited, but without a vote yet: {names}.',
-  votesSingle: 'The cluster has one member, {leader}: if it fails, nothing is left. Add two more members.',
+    'Only {leader} has a vote: while it is down, no ERP is served. Invited, but without a vote yet: {names}.',
+  votesSingle:
+    'The cluster has one member, {leader}: while it is down, no ERP is served. Add two members, so that one machine may fail: tranca member invite NAME=HOST',
   members: 'Members that answer: all {count}.',
   memberSilent:
     '{name} does not answer at {client} ({reason:said}). Look at its log, and start it. If it runs, check its network and whether its disk hangs.',
@@ -28,7 +29,7 @@ export const en = {
     'One path from {from} to {to} does not work: {address} ({reason:said}). Check its cable and switch.',
   addresses: 'The configurations have the same members and addresses as the cluster.',
   configuredAlone:
-    "The configuration of {node} names only itself. If its disk is lost, it may found a new cluster alone and issue the same numbers again. Add {names} to 'members' in the file, as in: tranca member list",
+    "The configuration of {node} names only itself. If its disk is lost, it may found a new cluster alone and issue the same numbers again. Add {names} to 'members' in the file if they are missing, and then restart {node}. Their addresses are in: tranca member list",
   configuredOther:
     'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file. For a new host, run there: tranca member move {name:arg} --to HOST',
   configuredStranger:

@@ -8,9 +8,9 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   votesNone:
     '{there} de {all} membros com voto estão no ar e {leader} lidera: se mais um falhar, o cluster para. Traga de volta os que faltam.',
   votesInvited:
-    'Só {leader} tem voto: se ele falhar, não sobra nada. Convidados, mas ainda sem voto: {names}.',
+    'Só {leader} tem voto: enquanto ele estiver fora do ar, nenhum ERP é atendido. Convidados, mas ainda sem voto: {names}.',
   votesSingle:
-    'O cluster tem um só membro, {leader}: se ele falhar, não sobra nada. Adicione mais dois membros.',
+    'O cluster tem um só membro, {leader}: enquanto ele estiver fora do ar, nenhum ERP é atendido. Acrescente dois membros, para que uma máquina possa falhar: tranca member invite NOME=HOST',
   members: 'Membros que respondem: todos os {count}.',
   memberSilent:
     '{name} não responde em {client} ({reason:said}). Veja o log dele e inicie-o. Se ele está rodando, verifique a rede e se o disco travou.',
@@ -28,7 +28,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Um caminho de {from} a {to} não funciona: {address} ({reason:said}). Verifique o cabo e o switch.',
   addresses: 'As configurações têm os mesmos membros e endereços que o cluster.',
   configuredAlone:
-    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, com os dados de: tranca member list",
+    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
   configuredOther:
     'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo. Para um novo host, execute lá: tranca member move {name:arg} --to HOST',
   configuredStranger:
