@@ -53,7 +53,10 @@ function writeTypeDoc(project: string, out: string): void {
     entry,
   )
   put(model, JSON.stringify(withGroups(JSON.parse(readFileSync(model, 'utf8')))))
-  run('--entryPointStrategy', 'merge', '--navigation.includeGroups', '--out', out, model)
+  // In a narrow window, the list "On This Page" shares the sidebar with the groups, and opens at its last names.
+  const css = join(out, '../../custom.css')
+  put(css, '@media (max-width: 1199px) { .tsd-page-navigation { display: none } }')
+  run('--entryPointStrategy', 'merge', '--navigation.includeGroups', '--customCss', css, '--out', out, model)
 }
 
 function withGroups(model: TypeDocModel): object {
