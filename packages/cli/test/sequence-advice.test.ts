@@ -1,6 +1,6 @@
 // Needs: cluster
 // A clerk answers the questions about December's files, and pastes the printed commands, before and after a restore.
-import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'
 import t from 'tap'
@@ -78,6 +78,13 @@ await draw(20)
 const backup = join(state, 'november.backup')
 await trancaJson(['backup', '--out', backup, ...cluster.adminOptions], cluster.surroundings)
 await draw(40)
+
+await t.test('a copy of a report gets a warning', async (t) => {
+  const copy = join(state, 'rel-dez (1).csv')
+  copyFileSync(report, copy)
+  const { text } = await atTerminal([...COMPARE, copy, '--range', 'listed'])
+  t.match(text, /\(1\)\.csv has the same content as \S+rel-dez\.csv/)
+})
 
 await t.test('a file that is given twice is read once', async (t) => {
   const { text } = await atTerminal([...COMPARE, `${state}/./rel-dez.csv`, '--range', 'listed'])

@@ -1,4 +1,3 @@
-import { realpathSync } from 'node:fs'
 import { ReconcileError, TrancaError } from '@tranca/client'
 import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
 import { reconcileProblem } from '@tranca/messages'
@@ -10,6 +9,7 @@ import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { changeColumn } from './column-choices.ts'
 import { type Input, openInput, unreadable } from './query-files.ts'
+import { warnOfCopies, withoutRepeats } from './repeated-files.ts'
 import { wrapped } from './wrapped.ts'
 
 /** A query in a pipe begins with this process. The time of a file is that of the query's end. */
@@ -46,6 +46,7 @@ export class DocumentFiles extends DocumentList {
       }
     })
     const inputs = withoutRepeats(context, opened)
+    warnOfCopies(context, inputs)
     let shown = ''
     super(inputs, {
       ask: (question, choices) => pick(context, question, choices),
@@ -114,23 +115,6 @@ export class DocumentFiles extends DocumentList {
     const text = printable(this.#context.texts.phrase(reconcileProblem(error)))
     throw usage('line' in error.values && error.values.line !== 0 ? `${this.label}: ${text}` : text)
   }
-}
-
-/** Leaves out a file that was named before, because each of its numbers would seem to be on two documents. */
-function withoutRepeats<One extends Input & { readonly path: string | undefined }>(
-  { out }: Context,
-  inputs: readonly One[],
-): One[] {
-  const seen = new Set<string>()
-  return inputs.filter(({ path, label }) => {
-    // A path such as /dev/stdin may lead to a file that has no name.
-    if (path === undefined || path.startsWith('/dev/')) return true
-    const real = realpathSync(path)
-    const isFirst = !seen.has(real)
-    if (!isFirst) out.warn('reconcile.givenTwice', { file: printable(label) })
-    seen.add(real)
-    return isFirst
-  })
 }
 
 /** Asks whether the only choice is right. Enter is no answer, because that choice may be another company's invoices. */

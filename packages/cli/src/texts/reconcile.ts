@@ -136,6 +136,8 @@ export const reconcileEn = {
   'reconcile.declare': 'If an invoice will never be sent, this makes its number a gap to declare:',
   'reconcile.compareAgain': "Then compare again, so that 'tranca doctor' stops reporting those numbers:",
   'reconcile.givenTwice': 'The file {file} was given twice. It is read only once.',
+  'reconcile.sameContent':
+    'The file {file} has the same content as {original}, so each of its numbers counts twice. If it is only a copy, leave it out, and cancel no document.',
   'reconcile.prompt.only': 'yes if this is right, or no to stop: ',
   'settle.prompt.onlyCounter': 'yes for this counter, or Enter for none: ',
   'reconcile.declareReason': 'the invoice was never authorized',
@@ -313,6 +315,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.compareAgain':
     "Depois, compare de novo, para que o 'tranca doctor' deixe de apontar esses números:",
   'reconcile.givenTwice': 'O arquivo {file} foi informado duas vezes. Ele é lido uma vez só.',
+  'reconcile.sameContent':
+    'O arquivo {file} tem o mesmo conteúdo de {original}, por isso cada número dele conta duas vezes. Se for só uma cópia, deixe-o de fora e não cancele nenhum documento.',
   'reconcile.prompt.only': 'sim se estiver certo, ou não para parar: ',
   'settle.prompt.onlyCounter': 'sim para este contador, ou Enter para nenhum: ',
   'reconcile.declareReason': 'a nota nunca foi autorizada',

@@ -17,7 +17,13 @@ const portuguese: ReadonlyMap<string, string> = new Map([
   ['numbers that the center gave to this site', 'números que a central cedeu a este site'],
 ])
 
+/** After a restore, the ledger puts these words before the reason. */
+const AFTER_RESTORE = /^restored from index (\d+): (.*)$/s
+
 /** Returns the reason of a gap in the reader's language. A reason that a person has typed stays as it is. */
 export function gapReasonText(reason: string, language: string): string {
-  return (language === 'pt-BR' && portuguese.get(reason)) || reason
+  if (language !== 'pt-BR') return reason
+  const [, index, rest = reason] = AFTER_RESTORE.exec(reason) ?? []
+  const translated = portuguese.get(rest) ?? rest
+  return index === undefined ? translated : `restaurado a partir do índice ${index}: ${translated}`
 }
