@@ -39,7 +39,14 @@ export async function playIncident(directory: string) {
  * the backup. Without `late`, nothing is restored.
  */
 export async function playRestore(directory: string, early: readonly string[], late?: readonly string[]) {
-  const cluster = await startDevCluster({ directory, members: 1, fresh: true, ports: 'free', tls: true })
+  const cluster = await startDevCluster({
+    directory,
+    members: 1,
+    fresh: true,
+    ports: 'free',
+    tls: true,
+    canSetDate: true,
+  })
   const { addresses, network } = cluster
   await cluster.whenReady()
   const asErp = <T>(work: (session: Session) => Promise<T>) =>
@@ -58,6 +65,8 @@ export async function playRestore(directory: string, early: readonly string[], l
       return rows
     })
   const before = await post(early)
+  // A comparison leaves out the numbers of the last minute, unless a restore came after them.
+  if (late === undefined) await cluster.setDate(Date.now() + 120_000)
   const hash = await hashPassword(password)
   await asErp(async (session) => {
     await session.request({ op: 'sequence.configure', name: 'nf', mustFile: true })

@@ -344,7 +344,7 @@ await t.test('the invoices of a month: the range is asked first, and new gaps en
     await result.getByRole('button', { name }).click()
     await page.getByRole('dialog').getByRole('button', { name: 'Criar lacuna' }).click()
   }
-  const alarm = page.locator('.verdict', { hasText: /diferença/ })
+  const alarm = page.locator('.verdict', { hasText: /não conferia/ })
   await alarm.waitFor()
   await giveUp('Criar lacuna 0000028')
   await page.locator('.settle .notice', { hasText: /1 número virou lacuna.*0000028/ }).waitFor()
