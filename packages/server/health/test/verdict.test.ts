@@ -153,14 +153,27 @@ t.test('licenses do not work while everybody is refused', async (t) => {
   t.equal(verdictOfProbe({ address: '', passed: [], tookMs: 1, health }).licenses.state, 'partly')
 })
 
+t.test('licenses are in doubt, and not stopped, while the refused program may be a test', async (t) => {
+  const report = refusing('notInContract', 4, { otherGrantAgeMs: 2_000 })
+  const facts = cluster({ status: { 1: { service: report } } })
+  t.equal(
+    said(facts),
+    'It is not known whether licenses work: the last 4 users who asked got no license, but they may come from a test program. Numbers and locks work.',
+  )
+  t.strictSame(causes(facts), [])
+  const health = { ok: true, leader: true, reasons: [], warnings: [], service: report }
+  t.equal(verdictOfProbe({ address: '', passed: [], tookMs: 1, health }).licenses.state, 'unknown')
+})
+
 t.test('some refused users are not everybody', async (t) => {
   const cases = [
     ['a rule for one user', refusing('excluded', 1), 'works'],
     ['a rule for all', refusing('excluded', 3), 'partly'],
     ['the limit of a rule is reached', refusing('overMax', 30, { holders: 5 }), 'works'],
     ['a few try a module that was not bought', refusing('unknownFeature', 4, { holders: 20 }), 'works'],
-    ['a test program at night', refusing('invalid', 200, { holders: 2, otherHolders: 2 }), 'works'],
-    ['a test program between short grants', refusing('invalid', 200, { otherGrantAgeMs: 5_000 }), 'works'],
+    ['a test program at night', refusing('invalid', 200, { holders: 2, otherHolders: 2 }), 'unknown'],
+    ['a test program between short grants', refusing('invalid', 200, { otherGrantAgeMs: 5_000 }), 'unknown'],
+    ['a test program by day', refusing('invalid', 4, { holders: 20, otherHolders: 20 }), 'works'],
     ['the ERP has a new name', refusing('invalid', 22, { otherGrantAgeMs: 60_000 }), 'partly'],
     ['one user is left from before', refusing('invalid', 22, { holders: 1 }), 'partly'],
     ['two servers of three', refusing('invalid', 22, { programs: 2, holders: 2, otherHolders: 2 }), 'partly'],

@@ -26,6 +26,21 @@ const BY_RULE = ['excluded', 'overMax', 'reservedForOthers', 'notAssigned', 'coo
  * the leader already reports a stop for these refusals, as it does for an expired key.
  */
 export function everybodyRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
+  return refusedAmong(service, (one) => !isFromTestProgram(one))
+}
+
+/**
+ * Like {@link everybodyRefused}, but also counts the refusals of what may be a faulty test program. An updated ERP
+ * looks the same at first, so these refusals leave it in doubt whether licenses work.
+ */
+export function everybodyMayBeRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
+  return refusedAmong(service, () => true)
+}
+
+function refusedAmong(
+  service: NodeHealth['service'],
+  counts: (refusals: Refusals) => boolean,
+): EverybodyRefused | undefined {
   if (service?.refusedUsers === undefined) return undefined
   const { causes, holders } = service.refusedUsers
   const stops = service.stops.filter((stop) => stop.service === 'licenses')
@@ -33,7 +48,7 @@ export function everybodyRefused(service: NodeHealth['service']): EverybodyRefus
   const counted = causes
     .filter(({ cause }) => holders === 0 || !BY_RULE.includes(cause))
     .filter(({ cause }) => !stops.some((stop) => stop.cause === cause))
-    .filter((one) => !isFromTestProgram(one))
+    .filter(counts)
     .toSorted((one, other) => other.users - one.users)
   const users = counted.reduce((sum, one) => sum + one.users, 0)
   if (users < USERS_MIN || users <= holders) return undefined

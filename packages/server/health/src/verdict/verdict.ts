@@ -5,7 +5,7 @@ import type { Facts } from '../facts.ts'
 import type { Finding, FindingCode } from '../finding.ts'
 import type { ProbeResult } from '../probe/steps.ts'
 import { problemsOf } from '../problems/problem.ts'
-import { everybodyRefused, refusedProgramsIn } from '../rules/everybody-refused.ts'
+import { everybodyMayBeRefused, everybodyRefused, refusedProgramsIn } from '../rules/everybody-refused.ts'
 import { isUnreached } from '../rules/service.ts'
 import { isSurelyDown } from '../silence.ts'
 import { votersOf, votesOf } from '../survival.ts'
@@ -174,17 +174,17 @@ function evidenceFromLeader(
 
 /**
  * Returns the evidence that everybody who asks for a license is refused. The stop is never total, because another kind
- * of request might still be granted.
+ * of request might still be granted. Refusals that may come from a test program only make the state unknown.
  */
 function evidenceFromRefusals(service: NodeHealth['service'], clients: readonly string[] = []): Evidence[] {
-  const found = everybodyRefused(service)
+  const proven = everybodyRefused(service)
+  const found = proven ?? everybodyMayBeRefused(service)
   if (found === undefined) return []
   const { users: count, sinceMs } = found
   return [
     {
       service: 'licenses',
-      code: 'everybodyRefused',
-      isTotal: false,
+      ...(proven ? { code: 'everybodyRefused', isTotal: false } : { code: 'programRefused' }),
       count,
       sinceMs,
       ...(clients.length > 0 && { clients }),

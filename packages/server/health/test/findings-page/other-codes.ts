@@ -107,6 +107,7 @@ export const reasons: Readonly<Record<keyof typeof texts.en.reasons, readonly Fi
   notDistributed: ['noUnits', 'usersRefused'],
   metricExceeded: [],
   everybodyRefused: ['everybodyRefused'],
+  programRefused: ['everybodyRefused'],
   leaseEnded: ['siteLeaseEnded'],
   leaseLate: ['siteLeaseLate'],
 }
