@@ -108,3 +108,15 @@ await t.test('a tenant gets only the findings of its namespace', async (t) => {
   const shown = visible(answer.value, operations['history.list'].result.fields, (one) => till.maySee(one))
   t.strictSame([shown.lines, shown.open], [[], []], 'a finding may be about other names')
 })
+
+await t.test('the findings of a new cluster are recorded only if they last', async (t) => {
+  for (const code of ['neverBackedUp', 'votesSingle', 'votesInvited', 'memberNotJoined']) {
+    const { rounds, lines } = cluster()
+    const finding = { ...(code === 'memberNotJoined' ? lost : slow), key: code, code }
+    rounds(8, [finding])
+    rounds(2, [])
+    t.strictSame(lines(), [], code)
+    rounds(41, [finding])
+    t.match(lines(), [{ kind: 'finding.began', name: code, sinceMs: 11 * ROUND_MS }])
+  }
+})

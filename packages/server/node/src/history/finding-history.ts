@@ -22,6 +22,11 @@ const FOLLOWED_MAX = { warn: 50, bad: 80 }
  * Some findings depend on what a leader has observed over time, so a new leader needs time to detect them again.
  */
 const NEW_LEADER_MS = 90_000
+/**
+ * The findings that every new cluster has until its members have joined and its first backup is written. They are
+ * recorded only once they have lasted for `graceMs`.
+ */
+const SETUP = { codes: ['neverBackedUp', 'votesSingle', 'votesInvited', 'memberNotJoined'], graceMs: 600_000 }
 
 /**
  * Records in the history (audit trail) when findings (problems that the health checks report) begin and end. The start
@@ -53,11 +58,12 @@ export class FindingHistory implements Part {
     const nowMs = environment.clock.nowMs()
     const before = this.#differences
     this.#differences = new Map()
-    const propose = (change: Change, isSure: (isRepeated: boolean) => boolean): void => {
+    const propose = (change: Change, isSure: (isRepeated: boolean, ageMs: number) => boolean): void => {
       const key = `${change.step} ${change.incident}`
       const firstMs = before.get(key) ?? nowMs
       this.#differences.set(key, firstMs)
-      if (isSure(before.has(key))) replica()!.proposeDuty({ ...change, ageMs: Math.round(nowMs - firstMs) })
+      const ageMs = Math.round(nowMs - firstMs)
+      if (isSure(before.has(key), ageMs)) replica()!.proposeDuty({ ...change, ageMs })
     }
     const open = ledger()
       .incidents.open()
@@ -74,7 +80,8 @@ export class FindingHistory implements Part {
         if (isWorse(finding, known.about)) replica()!.proposeDuty({ ...change, step: 'revised' })
       } else if (!this.#isAbsence(finding, round) && (known || followed < FOLLOWED_MAX[severity])) {
         if (!known) followed += 1
-        propose(change, (isRepeated) => isRepeated || severity === 'bad')
+        const graceMs = SETUP.codes.includes(finding.code) ? SETUP.graceMs : 0
+        propose(change, (isRepeated, ageMs) => (isRepeated || severity === 'bad') && ageMs >= graceMs)
       }
     }
     for (const [incident, { about, end }] of missing) {
