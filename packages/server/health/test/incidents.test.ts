@@ -112,3 +112,12 @@ t.test('no message of a member gives an order in the history', async (t) => {
     }
   }
 })
+
+t.test('refusals are not over while the history keeps them open', async (t) => {
+  const refused = line('users.refused', 'notInContract', [100, 110])
+  const earlier = line('users.refused', 'notInContract', [10, 20], { id: 7 })
+  const endsOf = (...lines: TimelineEntry[]) =>
+    incidentsOf({ lines, open: [refused] }).map(({ isLasting, untilMs }) => isLasting ?? untilMs)
+  t.strictSame(endsOf(earlier), [true, 20_000])
+  t.strictSame(endsOf(line('service.interrupted', 'n1', [90, 115], { id: 7 })), [115_000])
+})

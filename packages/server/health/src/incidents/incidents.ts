@@ -76,15 +76,23 @@ function periodsOf(outage: TimelineEntry): Period[] {
   return [outage.atMs, endOf(outage)].map((ms) => ({ fromMs: ms, toMs: ms }))
 }
 
-function incidentOf(group: readonly TimelineEntry[], { lines }: History): Incident {
+function incidentOf(group: readonly TimelineEntry[], { lines, open = [] }: History): Incident {
   const entries = group.toSorted((a, b) => a.atMs - b.atMs)
   // Warnings set the end of an incident only if it has nothing worse, because a warning may outlast an outage by weeks.
   const serious = entries.filter((entry) => isOutage(entry) || entry.severity === 'bad')
   const untilMs = Math.max(...(serious.length > 0 ? serious : entries).map(endOf))
+  // The history keeps refusals open while they are repeated, and their `untilMs` is only the latest one. Refusals
+  // during a stop end with that stop.
+  const isStillRefusing =
+    !entries.some(stopOf) &&
+    entries.some(
+      ({ kind, incident, sinceMs }) =>
+        kind === 'users.refused' && open.some((one) => one.incident === incident && one.sinceMs === sinceMs),
+    )
   const severity = entries.some((entry) => entry.severity === 'bad') ? 'bad' : 'warn'
   return {
     atMs: entries[0]!.atMs,
-    ...(Number.isFinite(untilMs) ? { untilMs } : { isLasting: true }),
+    ...(Number.isFinite(untilMs) && !isStillRefusing ? { untilMs } : { isLasting: true }),
     severity,
     ...(isPlanned(entries, lines) && { isPlanned: true }),
     entries,
