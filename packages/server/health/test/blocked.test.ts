@@ -1,6 +1,7 @@
 import { fill } from '@tranca/tool/sentences'
 import t from 'tap'
 import { checkBlocked } from '../src/rules/blocked.ts'
+import { lineOf } from '../src/texts/index.ts'
 
 const example = {
   feature: 'fiscal',
@@ -42,4 +43,14 @@ t.test('the advice repeats the request', async (t) => {
     fill('{wanted:arg}{request:options}', found!.values),
     "module:7 --user 'ana maria' --installation production",
   )
+})
+
+t.test('a product without a name shows its number once', async (t) => {
+  const style = { language: 'en', number: String, said: String } as never
+  const lineFor = (name: string) => {
+    const one = { ...usual, name, cause: 'notInContract', refused: 4, example: { ...example, feature: '' } }
+    return lineOf(checkBlocked({ blocked: [one] } as never)[0]!, style)
+  }
+  t.match(lineFor(''), /^4000: 4 users/)
+  t.match(lineFor('Full'), /^Full \(4000\): 4 users/)
 })

@@ -83,7 +83,10 @@ t.test('a story counts each user once, and says who cannot be known', async (t) 
     refused(190, 'bia, caio'),
   )
   const { title, notes } = storyOf(incident!, new Wording('en'), style)
-  t.match(title, /^Numbers, locks and licenses stopped for 1m ?20s\. Cause: .*n1 did not reach n2, n3$/)
+  t.match(
+    title,
+    /^Numbers, locks and licenses stopped for 1m ?20s\. Cause: there was no majority, because n1 did not reach n2, n3$/,
+  )
   t.strictSame(notes, [
     'licenses were refused (the license key had ended); 3 users: ana, bia, caio',
     'users who tried while no member led are not recorded',

@@ -146,7 +146,7 @@ t.test('licenses do not work while everybody is refused', async (t) => {
   })
   t.equal(
     said(facts),
-    'Licenses are STOPPED for some since -9s: the last 22 users who asked got no license (refused: erp). Numbers and locks work.',
+    'Licenses are STOPPED for some since -9s: the last 22 users who asked got no license (program: erp). Numbers and locks work.',
   )
   t.strictSame(causes(facts), ['everybodyRefused'])
   const health = { ok: true, leader: true, reasons: [], warnings: [], service: report }

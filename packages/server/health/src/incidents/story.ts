@@ -21,7 +21,9 @@ export interface Story {
 
 export function storyOf({ entries }: Incident, texts: Wording, style: Style): Story {
   const textOf = (entry: TimelineEntry): string => {
-    const text = historyText(texts, { ...entry, title: findingTitle(entry, style) })
+    const whole = historyText(texts, { ...entry, title: findingTitle(entry, style) })
+    // The text of an interruption begins with "no service: ", which the summary has already said.
+    const text = entry.kind === 'service.interrupted' ? whole.replace(/^[^:(]+: /, '') : whole
     const { incident, namespace } = entry
     return incident && namespace ? `${text}; ${texts.get('incident.namespace', { namespace })}` : text
   }

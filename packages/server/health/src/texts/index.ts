@@ -96,7 +96,10 @@ export function adviceOf(finding: Shown, style: Style): AdvicePart[] {
 
 function write(text: string, { values, problem, platform = 'linux' }: Shown, style: Style): string {
   const known = words[style.language]
-  return fill(forSystem(text, platform), values, {
+  // A product that the key lacks has no name, so its number stands for the name and is not repeated.
+  const template =
+    values.name === String(values.product) ? text.replace('{name} ({product})', '{name}') : text
+  return fill(forSystem(template, platform), values, {
     moment: (value) => style.moment(Number(value)),
     date: (value) => style.date(Number(value)),
     duration: (value) => style.duration(Number(value)),

@@ -18,6 +18,7 @@ const en = {
   and: ' and ',
   since: ' since {moment}',
   refused: 'refused: {clients}',
+  programs: '{count:program|programs}: {clients}',
   heldOfAll: '{count} of {of} {of:counter|counters} {count:is|are} held',
   reasons: {
     sequenceHeld: '{count} {count:counter is|counters are} held',
@@ -75,6 +76,7 @@ const ptBr: typeof en = {
   and: ' e ',
   since: ' desde {moment}',
   refused: 'recusados: {clients}',
+  programs: '{count:programa|programas}: {clients}',
   heldOfAll: '{count} de {of} {of:contador|contadores} {count:está retido|estão retidos}',
   reasons: {
     sequenceHeld: '{count} {count:contador está retido|contadores estão retidos}',
@@ -100,7 +102,8 @@ const ptBr: typeof en = {
     leaseLate: 'podem parar em uma filial, cuja cessão não foi renovada a tempo',
     metricExceeded: 'uma métrica passou do limite',
     everybodyRefused: 'os últimos {count} usuários que pediram ficaram sem licença',
-    programRefused: 'os últimos {count} usuários que pediram ficaram sem licença, mas podem vir de um programa de teste',
+    programRefused:
+      'os últimos {count} usuários que pediram ficaram sem licença, mas podem vir de um programa de teste',
     diskFull: 'o disco do líder está cheio',
     disksHang: 'poucos membros conseguem gravar em disco',
     noMajority: '{count} de {of} membros com voto {count:está|estão} fora do ar',
@@ -219,9 +222,11 @@ function reasonText(reason: Reason, words: typeof en, since: string): string {
   })
   const some = (names: readonly string[], all = names.length) => listOf(names.slice(0, SHOWN_MAX), all)
   const names = [...counterNames(counters), ...products]
+  // After a sentence about users, the names of clients would be taken for the names of those users.
+  const label = code === 'everybodyRefused' || code === 'programRefused' ? words.programs : words.refused
   const whom = [
     ...(names.length > 0 ? [some(names, count)] : []),
-    ...(clients.length > 0 ? [fill(words.refused, { clients: some(clients) })] : []),
+    ...(clients.length > 0 ? [fill(label, { clients: some(clients), count: clients.length })] : []),
   ]
   return whom.length === 0 ? text : `${text} (${whom.join('; ')})`
 }
