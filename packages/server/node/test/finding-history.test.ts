@@ -120,3 +120,13 @@ await t.test('the findings of a new cluster are recorded only if they last', asy
     t.match(lines(), [{ kind: 'finding.began', name: code, sinceMs: 11 * ROUND_MS }])
   }
 })
+
+await t.test('two voters are no incident while the third member joins, unless a voter is down', async (t) => {
+  const { rounds, lines } = cluster()
+  const invited = { ...lost, key: 'memberNotJoined n3', code: 'memberNotJoined' }
+  const votes = (all: number) => ({ ...lost, key: 'votesNone', code: 'votesNone', values: { all, there: 2 } })
+  rounds(8, [votes(2), invited])
+  t.strictSame(lines(), [])
+  rounds(1, [votes(3), invited])
+  t.match(lines(), [{ name: 'votesNone' }])
+})

@@ -80,7 +80,7 @@ export class FindingHistory implements Part {
         if (isWorse(finding, known.about)) replica()!.proposeDuty({ ...change, step: 'revised' })
       } else if (!this.#isAbsence(finding, round) && (known || followed < FOLLOWED_MAX[severity])) {
         if (!known) followed += 1
-        const graceMs = SETUP.codes.includes(finding.code) ? SETUP.graceMs : 0
+        const graceMs = isOfSetup(finding, round) ? SETUP.graceMs : 0
         propose(change, (isRepeated, ageMs) => (isRepeated || severity === 'bad') && ageMs >= graceMs)
       }
     }
@@ -105,6 +105,13 @@ export class FindingHistory implements Part {
         (one.key === key || (one.key === partOf && own.length === 0)),
     )
   }
+}
+
+function isOfSetup({ code, values }: RoundFinding, { findings }: FindingRound): boolean {
+  // Between the first join and the second, the cluster has two voters and cannot spare one, although both run.
+  if (code === 'votesNone')
+    return values.there === values.all && findings.some((one) => one.code === 'memberNotJoined')
+  return SETUP.codes.includes(code)
 }
 
 function changeOf(finding: RoundFinding): Change {
