@@ -51,9 +51,11 @@ async function run(command: string, ...words: string[]): Promise<string> {
 }
 
 await t.test('the program prints what the pages say', async (t) => {
-  // The examples of "Concepts" continue the guide's program, before its last block closes the connections.
+  // The examples of two other pages continue the guide's program, before its last block closes the connections.
   const guide = blocksOf('connect-an-erp.md', 'js')
-  const program = [...guide.slice(0, -1), ...blocksOf('concepts.md', 'js'), guide.at(-1)].join('')
+  const [ownTransaction] = blocksOf('other-calls.md', 'js')
+  const further = [...blocksOf('concepts.md', 'js'), ownTransaction]
+  const program = [...guide.slice(0, -1), ...further, guide.at(-1)].join('')
   const here = program.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
   const printed = await run(process.execPath, '--input-type=module', '--eval', here)
   const shown = [...program.matchAll(/^\/\/ (.*)$/gm)].map(([, line]) => line)
@@ -63,8 +65,8 @@ await t.test('the program prints what the pages say', async (t) => {
 })
 
 await t.test('the program for an owner prints what "Other calls" says', async (t) => {
-  const [program] = blocksOf('other-calls.md', 'js')
-  t.strictSame(blocksOf('pt-BR/outras-chamadas.md', 'js'), [program])
+  const [ownTransaction, program] = blocksOf('other-calls.md', 'js')
+  t.strictSame(blocksOf('pt-BR/outras-chamadas.md', 'js'), [ownTransaction, program])
   const here = program!.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
   const printed = await run(process.execPath, '--input-type=module', '--eval', here)
   t.equal(printed, 'held true true\n')
