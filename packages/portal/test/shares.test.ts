@@ -282,6 +282,30 @@ await t.test('units that are not distributed are named in the preview, a mail an
   t.strictSame([(await head.refresh()).undistributed, head.units(10)], [undefined, 25])
 })
 
+await t.test(
+  'a cluster learns whether a refresh would bring more units, and asking leaves no trace',
+  async (t) => {
+    const desk = await signInDesk()
+    const acme = await Customer.open('growing', desk)
+    const [head, branch] = [await acme.activate('Matriz', 12), await acme.activate('Filial', 8)]
+    await head.confirm()
+    const tables = ['authorizations', 'installations', 'audit', 'mails'] as const
+    const stored = () => Promise.all(tables.map((table) => db.selectFrom(table).selectAll().execute()))
+    const before = await stored()
+    t.equal(await head.hasMoreUnits(), false)
+    t.strictSame(await stored(), before)
+
+    await acme.distribute([head, 15], [branch, 5])
+    t.equal(await head.hasMoreUnits(), false, 'the branch still holds the units')
+    t.equal(await branch.hasMoreUnits(), false, 'fewer units can wait for the night')
+    await renewed(branch)
+    t.equal(await head.hasMoreUnits(), true)
+    t.equal((await head.confirm()).hasMoreUnits, undefined, 'an older cluster would refuse the field')
+    t.equal(await renewed(head), 15)
+    t.equal(await head.hasMoreUnits(), false)
+  },
+)
+
 await t.test('an original and its copy have different marks, and each its last attempt', async (t) => {
   const acme = await Customer.open('cloned', desk)
   const original = await acme.activate('Matriz', 20)

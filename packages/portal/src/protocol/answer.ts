@@ -23,6 +23,7 @@ import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import { activate } from './activate.ts'
 import { confirm } from './confirm.ts'
+import { hasMoreUnits } from './more-units.ts'
 import { blockedBy, endOf, type Found, isRefusedCopy, type Outcome, refused } from './outcome.ts'
 import { refresh } from './refresh.ts'
 
@@ -37,6 +38,8 @@ interface Arrival {
   readonly isOffline: boolean
   /** True if the cluster has asked for the contract's undistributed units. */
   readonly readsUndistributed?: boolean
+  /** True if the cluster has asked whether a refresh would bring more units. */
+  readonly readsMoreUnits?: boolean
 }
 
 /**
@@ -90,7 +93,7 @@ export function requestIn(text: string): SignedRequest {
 async function outcomeOf(
   service: Service,
   request: SignedRequest,
-  { isOffline, readsUndistributed = false }: Arrival,
+  { isOffline, readsUndistributed = false, readsMoreUnits = false }: Arrival,
 ): Promise<Outcome> {
   const { installationId: id, kind } = request.body
   if (kind === 'emergency') {
@@ -106,6 +109,8 @@ async function outcomeOf(
     const outcome = strangerIn(found, request) ?? (await work(service, tx, found, request.body, isOffline))
     if (outcome.refusal !== undefined)
       await keepRefusal(service, tx, found, request.body, outcome.refusal.cause)
+    if (readsMoreUnits && request.body.kind === 'confirm' && outcome.refusal === undefined)
+      return { hasMoreUnits: await hasMoreUnits(tx, found, request.body.serial, service.now()) }
     // Only a cluster that names its trusted keys is new enough to read what the terms say.
     const readsTerms = request.body.trustedKeys !== undefined && (kind === 'activate' || kind === 'refresh')
     if (!readsTerms || outcome.refusal !== undefined) return outcome

@@ -1,6 +1,6 @@
 import type { Attempts, Exchange } from '@tranca/http'
 import { ACTIVATION_SIZE_MAX, activationPaths } from '@tranca/license-key/activation'
-import { SUCCESSIONS_PATH, UNDISTRIBUTED_PARAMETER } from '@tranca/license-key/internal'
+import { MORE_UNITS_PARAMETER, SUCCESSIONS_PATH, UNDISTRIBUTED_PARAMETER } from '@tranca/license-key/internal'
 import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'
 import { signersOf } from '../installations/signers.ts'
 import { refusal } from '../refusals.ts'
@@ -31,7 +31,12 @@ export async function answerOverHttp(
     if (kind !== paths.get(exchange.path)) throw refusal('unknown', `this path is not for '${kind}'`)
     if (kind === 'activate') attempts.begin(installationId, exchange.remote)
     const readsUndistributed = exchange.query.has(UNDISTRIBUTED_PARAMETER)
-    const { status, answer } = await answerCluster(service, text, { isOffline: false, readsUndistributed })
+    const readsMoreUnits = exchange.query.has(MORE_UNITS_PARAMETER)
+    const { status, answer } = await answerCluster(service, text, {
+      isOffline: false,
+      readsUndistributed,
+      readsMoreUnits,
+    })
     const { refusal: refused } = answer.body
     if (kind === 'activate' && refused?.cause !== 'codeInvalid')
       attempts.succeed(installationId, exchange.remote)

@@ -13,6 +13,7 @@ export interface Outcome {
   readonly emergencyLeft?: number
   readonly needsUsage?: boolean
   readonly undistributed?: readonly Undistributed[]
+  readonly hasMoreUnits?: boolean
 }
 
 export interface Found {

@@ -112,7 +112,7 @@ export function openApi(): Json {
   }
   for (const [name, path] of Object.entries(activationPaths)) {
     const about =
-      'A request that a cluster has signed. The answer is signed by the vendor, also if it is a refusal. With `?undistributed`, the answer to an activation or refresh also names the units that no installation has.'
+      'A request that a cluster has signed. The answer is signed by the vendor, also if it is a refusal. With `?moreUnits`, the answer to a confirmation says whether a refresh would bring more units. With `?undistributed`, the answer to an activation or refresh also names the units that no installation has.'
     const { responses, ...rest } = operation(`cluster.${name}`, 'clusters', about, 'cluster')
     const refusals = Object.values(activationRefusals).map(({ status }) => [
       status,

@@ -22,6 +22,7 @@ import {
 import {
   followerNonce,
   keyIdOfLine,
+  MORE_UNITS_PARAMETER,
   newSuccessions,
   type Succession,
   trustedKeysOf,
@@ -116,6 +117,11 @@ export class TestCluster {
     return this.#ask(this.confirmRequest(this.license.serial))
   }
 
+  async hasMoreUnits(): Promise<boolean | undefined> {
+    const request = this.confirmRequest(this.license.serial)
+    return this.take(request, await this.send(request, `?${MORE_UNITS_PARAMETER}`)).hasMoreUnits
+  }
+
   emergency(reason: string): Promise<ActivationAnswer> {
     return this.#ask({ ...this.#common('emergency'), ...this.#place, reason })
   }
@@ -130,8 +136,10 @@ export class TestCluster {
   }
 
   /** Sends a request, and loses the answer. */
-  async send(request: ActivationRequest): Promise<string> {
-    const query = this.readsUndistributed ? `?${UNDISTRIBUTED_PARAMETER}` : ''
+  async send(
+    request: ActivationRequest,
+    query = this.readsUndistributed ? `?${UNDISTRIBUTED_PARAMETER}` : '',
+  ): Promise<string> {
     const response = await fetch(`${this.hands.server.url}/${activationPaths[request.kind]}${query}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },

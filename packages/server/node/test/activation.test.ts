@@ -2,13 +2,13 @@
 import { randomBytes } from 'node:crypto'
 import { Ledger, type Result, type RowEntry, restored, type Value } from '@tranca/ledger'
 import { formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
-import { markOfBranch, publicKeyOfPem } from '@tranca/license-key/activation'
+import { markOfBranch, publicKeyOfPem, signAnswer } from '@tranca/license-key/activation'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import { signSuccession, withSuccessions } from '@tranca/license-key/internal'
 import { StandInService } from '@tranca/license-key/stand-in'
 import type { AdminRequest, CommandRequest, DutyRequest, ReadRequest, ResultOf } from '@tranca/protocol'
 import { pino } from 'pino'
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { Activation } from '../src/activation/activation.ts'
 import { LicenseIntegrity } from '../src/duties/license-integrity.ts'
 import type { FetchAnswer } from '../src/environment/fetch.ts'
@@ -22,6 +22,9 @@ class Network {
   readonly urls: string[] = []
   /** The service is that of the release before confirmations. */
   isOld = false
+  /** What the service answers to the question for more units; undefined: it does not know the question. */
+  hasMoreUnits: boolean | undefined
+  unitQuestions = 0
   /** Changes an answer on its way; undefined: it is lost. */
   onTheWay: (answer: FetchAnswer) => FetchAnswer | undefined = (answer) => answer
 
@@ -31,6 +34,15 @@ class Network {
 
   async fetch(url: string, body: string): Promise<FetchAnswer> {
     if (url.endsWith('/successions')) return { status: 200, body: JSON.stringify(this.service.successions) }
+    if (url.endsWith('/confirm?moreUnits')) {
+      this.unitQuestions += 1
+      const { hasMoreUnits, service } = this
+      const answer = {
+        ...JSON.parse(service.answer(body).body).body,
+        ...(hasMoreUnits !== undefined && { hasMoreUnits }),
+      }
+      return { status: 200, body: JSON.stringify(signAnswer(answer, service.vendor.privateKeyPem)) }
+    }
     const isConfirmation = url.endsWith('/confirm')
     if (this.isOld && isConfirmation) return { status: 404, body: '{"type":"unknown"}' }
     if (this.isOld && body.includes('trustedKeys')) return { status: 400, body: '{"type":"invalid"}' }
@@ -510,6 +522,64 @@ await t.test('fewer units than are in use are told, and nobody loses one', async
     erp.lines.find(({ msg }) => msg === 'the new license has fewer units than are in use'),
     { reducedBelowUse: [{ product: 4_000, used: 2, total: 1 }] },
   )
+})
+
+/** Returns a cluster whose three units are in use, and which has refused a fourth user. */
+async function startShort(t: Test, sendUsage?: boolean) {
+  const started = start()
+  const { clock, erp } = started
+  erp.sendUsage = sendUsage
+  erp.lead()
+  await erp.activate()
+  const passSeconds = async (seconds: number) => {
+    for (let passed = 0; passed < seconds; passed += 10) {
+      clock.advance(10_000)
+      await erp.tick()
+    }
+  }
+  await passSeconds(20)
+  t.equal(started.network.unitQuestions, 0, 'nobody is refused yet')
+  t.throws(() => erp.checkOut('ana', 'bia', 'caio', 'davi'), /exhausted/)
+  return { ...started, passSeconds }
+}
+
+await t.test('while users are refused, units that were bought arrive within a minute', async (t) => {
+  const { network, service, erp, passSeconds } = await startShort(t)
+  network.hasMoreUnits = false
+  const { index } = erp.ledger
+  await passSeconds(180)
+  t.equal(network.unitQuestions, 3, 'once a minute')
+  t.equal(erp.ledger.index, index + 18, 'the log has only the dates of the 18 steps')
+  service.products = [fullProduct(5)]
+  network.hasMoreUnits = true
+  await passSeconds(60)
+  t.equal(erp.read({ op: 'license.list' }).products[0]!.total, 5)
+  await passSeconds(600)
+  t.same([network.unitQuestions, service.verdicts], [4, ['next']], 'one refresh, and no more questions')
+})
+
+await t.test('an older service is asked for units seldom, and that is no failure', async (t) => {
+  const { network, service, erp, passSeconds } = await startShort(t)
+  await passSeconds(600)
+  t.same([network.unitQuestions, service.verdicts, erp.validity.failure], [1, [], undefined])
+})
+
+await t.test('a refresh for more units that fails is repeated after the usual pause', async (t) => {
+  const { network, service, erp, passSeconds } = await startShort(t)
+  network.hasMoreUnits = true
+  network.onTheWay = () => undefined
+  await passSeconds(240)
+  t.same([network.unitQuestions, service.verdicts.length], [1, 1])
+  network.onTheWay = (answer) => answer
+  service.products = [fullProduct(5)]
+  await passSeconds(120)
+  t.same([erp.read({ op: 'license.list' }).products[0]!.total, erp.validity.failure], [5, undefined])
+})
+
+await t.test('a cluster that withholds its usage does not ask for units', async (t) => {
+  const { network, passSeconds } = await startShort(t, false)
+  await passSeconds(120)
+  t.equal(network.unitQuestions, 0)
 })
 
 await t.test('a contract that was revoked ends within its thirty days', async (t) => {

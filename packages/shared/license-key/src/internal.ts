@@ -1,5 +1,6 @@
 /** For the other packages of Tranca only: it may change with any release. */
 
+export { MORE_UNITS_PARAMETER } from './activation/answers.ts'
 export { UNDISTRIBUTED_MAX, UNDISTRIBUTED_PARAMETER } from './activation/undistributed.ts'
 export { type ExtraUnits, extraUnitsOf, extraUnitsOn, productOn, withExtraUnits } from './extra-units.ts'
 export { displacesEarly, type KeyPeriod, keyDuring, replacedMsOf, scheduleOf, startMsOf } from './schedule.ts'

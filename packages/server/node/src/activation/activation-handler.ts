@@ -26,7 +26,13 @@ import { nonceAt, vendorInForce } from '../licenses/vendor-key.ts'
 import type { VendorClient } from '../licenses/vendor-line.ts'
 import { type Refusal, refuse } from '../parts/refusal.ts'
 import { activateRequestOf, keyPairOf, refreshRequestOf, type Sender, uuidOf } from './identity.ts'
-import { askService, askSuccessions, type ServiceAnswer, type ServiceFailure } from './service.ts'
+import {
+  type AskOptions,
+  askService,
+  askSuccessions,
+  type ServiceAnswer,
+  type ServiceFailure,
+} from './service.ts'
 import {
   type Configured,
   knownVendor,
@@ -112,6 +118,18 @@ export class ActivationHandler {
   /** Requests a license key for the coming days from the vendor's service, and installs that key. */
   refresh(options: RefreshOptions): Promise<ActivationOutcome> {
     return this.#runSerially(() => this.#refresh(options))
+  }
+
+  /**
+   * Asks the vendor's service whether a refresh would bring more units. The request repeats the confirmation of the
+   * installed license key, so it writes nothing to the Raft log. Returns undefined if the service does not say.
+   */
+  async hasMoreUnits(): Promise<boolean | undefined> {
+    const choice = this.#vendor()
+    const request = this.#plainRequest({ kind: 'confirm', serial: this.#validity().serial })
+    if (!choice.ok || request === undefined) return undefined
+    const read = await this.#ask(request, choice, { asksMoreUnits: true })
+    return read?.ok ? read.answer.hasMoreUnits : undefined
   }
 
   /**
@@ -341,11 +359,15 @@ export class ActivationHandler {
    * Signs a request with the cluster's private key and sends it to the vendor's service. The caller must ensure that
    * the ledger already has the cluster's identity, which contains that key.
    */
-  #ask(request: ActivationRequest, choice: VendorChoice): Promise<ServiceAnswer | undefined> {
+  #ask(
+    request: ActivationRequest,
+    choice: VendorChoice,
+    options: Pick<AskOptions, 'asksMoreUnits'> = {},
+  ): Promise<ServiceAnswer | undefined> {
     const { ledger, line } = this.#options
     const vendor = { ...choice.vendor, successions: ledger().successions }
     const { privateKeyPem } = keyPairOf(ledger().identity!)
-    return askService(request, { line, urls: choice.urls, vendor, privateKeyPem })
+    return askService(request, { line, urls: choice.urls, vendor, privateKeyPem, ...options })
   }
 
   /**

@@ -44,7 +44,7 @@ export interface ActivationPorts {
 /**
  * Manages the activation of the cluster at the vendor's license service. The leader fetches a new license key once a
  * day. So a cluster whose contract has ended, or a copy of a cluster, cannot run for long, and nobody has to install
- * key files by hand.
+ * key files by hand. While users are refused for lack of units, the leader also asks whether the vendor has more.
  */
 export class Activation implements Part {
   readonly #context: NodeContext
@@ -89,6 +89,7 @@ export class Activation implements Part {
   async handle(request: ActivationAdminRequest, by: string): Promise<Result> {
     const outcome = await this.#withRefreshSuspended(() => this.#handler.handle(request, by))
     if (request.op !== 'activation.refresh') return outcome
+    if (outcome.ok && !request.dryRun) this.#schedule.succeeded()
     if (outcome.ok) return { ok: true, value: { ...outcome.value, nextMs: this.#nextMs() } }
     if (!request.dryRun) await this.#keepRefusal(outcome)
     return outcome
@@ -123,23 +124,48 @@ export class Activation implements Part {
   }
 
   tick(): void {
-    const { environment, ledger, logger, replica } = this.#context
+    const { environment, ledger, replica } = this.#context
     const now = environment.clock.nowMs()
     if (this.#isRefreshing || this.#openRequests > 0 || now - this.#lastDueCheckMs < DUE_CHECK_INTERVAL_MS)
       return
     this.#lastDueCheckMs = now
     const [first, ...others] = urlsInForce(this.#configured, ledger())
     if (first === undefined || replica()?.isServing !== true || !this.#ports.isCalendarReported()) return
-    if (!hasActiveInstallationId(ledger()) || !this.#schedule.isDue(this.#times(), now)) return
+    if (!hasActiveInstallationId(ledger())) return
+    if (this.#schedule.isDue(this.#times(), now)) {
+      const urls = [this.#schedule.urlOf([first, ...others])]
+      this.#runAlone(this.#handler.refresh({ by: '', urls }).then((outcome) => this.#refreshed(outcome)))
+    } else if (this.#schedule.beginUnitsCheck(now) && this.#wantsUnits()) {
+      this.#runAlone(this.#askForUnits())
+    }
+  }
+
+  /** Keeps `tick` from starting another request to the vendor until this one has ended. */
+  #runAlone(request: Promise<void>): void {
     this.#isRefreshing = true
-    const url = this.#schedule.urlOf([first, ...others])
-    this.#handler
-      .refresh({ by: '', urls: [url] })
-      .then((outcome) => this.#refreshed(outcome))
-      .catch((error: unknown) => logger.error({ err: error }, 'defect in a refresh'))
+    request
+      .catch((error: unknown) => this.#context.logger.error({ err: error }, 'defect in a refresh'))
       .finally(() => {
         this.#isRefreshing = false
       })
+  }
+
+  /** Returns true while users are refused for lack of units, and the last refresh has not failed. */
+  #wantsUnits(): boolean {
+    const { config, environment, ledger } = this.#context
+    // Asking for units tells the vendor that users are refused, which is a fact about usage.
+    if (config.license?.validation?.sendUsage === false) return false
+    if (this.#validity().failure !== undefined) return false
+    return ledger().shortNamespaces(environment.clock.wallMs()).size > 0
+  }
+
+  async #askForUnits(): Promise<void> {
+    let hasMore: boolean | undefined
+    try {
+      hasMore = await this.#handler.hasMoreUnits()
+    } finally {
+      this.#schedule.askedForUnits(hasMore, this.#context.environment.clock.nowMs())
+    }
   }
 
   warnings(): Sentence[] {
@@ -171,6 +197,7 @@ export class Activation implements Part {
           'the terms of use require usage, but license.validation.sendUsage is false: none was sent',
         )
       }
+      this.#schedule.succeeded()
       this.#ports.ended('validated')
       return
     }

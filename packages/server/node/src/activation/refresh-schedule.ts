@@ -12,6 +12,13 @@ const RETRY_MS = [5 * MINUTE_MS, 15 * MINUTE_MS, HOUR_MS]
  * day.
  */
 const FAILURES_OF_FIRST_URL = 3
+/**
+ * The pauses before the leader asks again whether the vendor has more units, by the last response. An older service
+ * gives no response to this question.
+ */
+const UNITS_PAUSE_MS = { none: MINUTE_MS, more: 5 * MINUTE_MS, unanswered: 15 * MINUTE_MS }
+/** The interval at which the leader looks for refused users. Each look reads the whole log of refusals. */
+const UNITS_CHECK_INTERVAL_MS = 10_000
 
 export interface RefreshTimes {
   /**
@@ -45,10 +52,12 @@ export class RefreshSchedule {
   #failures = 0
   #retryMs = Number.NEGATIVE_INFINITY
   #dueMs = 0
+  #hasMoreUnits = false
+  #askUnitsMs = Number.NEGATIVE_INFINITY
 
   /**
-   * Returns true if today's refresh of the license key has not succeeded yet, and the delay after the last failure has
-   * passed.
+   * Returns true if today's refresh of the license key has not succeeded yet or the vendor has more units, and the
+   * delay after the last failure has passed.
    *
    * @param nowMs the monotonic time of this process
    */
@@ -59,7 +68,28 @@ export class RefreshSchedule {
       this.#failures = 0
       this.#retryMs = Number.NEGATIVE_INFINITY
     }
-    return times.refreshedMs < due && nowMs >= this.#retryMs
+    return (times.refreshedMs < due || this.#hasMoreUnits) && nowMs >= this.#retryMs
+  }
+
+  /** Returns true if it is time to look for refused users, and to ask the vendor for units if there are any. */
+  beginUnitsCheck(nowMs: number): boolean {
+    if (nowMs < this.#askUnitsMs) return false
+    this.#askUnitsMs = nowMs + UNITS_CHECK_INTERVAL_MS
+    return true
+  }
+
+  /** Records whether the vendor has more units, which makes a refresh due. Undefined means that it did not say. */
+  askedForUnits(hasMore: boolean | undefined, nowMs: number): void {
+    this.#hasMoreUnits = hasMore === true
+    this.#askUnitsMs =
+      nowMs + UNITS_PAUSE_MS[hasMore === undefined ? 'unanswered' : hasMore ? 'more' : 'none']
+  }
+
+  /** Records a successful refresh of the license key. */
+  succeeded(): void {
+    this.#hasMoreUnits = false
+    this.#failures = 0
+    this.#retryMs = Number.NEGATIVE_INFINITY
   }
 
   /** Returns the vendor URL for the next attempt: the first URL, or the alternative one after repeated failures. */

@@ -9,6 +9,7 @@ import {
 } from '@tranca/license-key/activation'
 import {
   checkSuccessions,
+  MORE_UNITS_PARAMETER,
   SUCCESSIONS_PATH,
   type Succession,
   UNDISTRIBUTED_PARAMETER,
@@ -44,6 +45,8 @@ export interface AskOptions {
   readonly vendor: Vendor
   /** The cluster's private key, which signs the request to the vendor. */
   readonly privateKeyPem: string
+  /** True if a confirmation also asks whether a refresh would bring more units. */
+  readonly asksMoreUnits?: boolean
 }
 
 /**
@@ -52,10 +55,11 @@ export interface AskOptions {
  */
 export async function askService(
   request: ActivationRequest,
-  { line, urls, vendor, privateKeyPem }: AskOptions,
+  { line, urls, vendor, privateKeyPem, asksMoreUnits = false }: AskOptions,
 ): Promise<ServiceAnswer | undefined> {
   const trustedKeys = currentKeyIds(vendor).slice(0, TRUSTED_KEYS_MAX)
-  const query = request.kind === 'activate' || request.kind === 'refresh' ? `?${UNDISTRIBUTED_PARAMETER}` : ''
+  const asksKey = request.kind === 'activate' || request.kind === 'refresh'
+  const query = asksKey ? `?${UNDISTRIBUTED_PARAMETER}` : asksMoreUnits ? `?${MORE_UNITS_PARAMETER}` : ''
   const send = (url: string, body: ActivationRequest) =>
     line.ask(
       new URL(activationPaths[body.kind] + query, url).href,

@@ -30,7 +30,12 @@ export interface ActivationAnswer {
   readonly needsUsage?: boolean
   /** The contract's units that no installation has. Only for a cluster that asks for them: older clusters refuse the field. */
   readonly undistributed?: readonly UndistributedUnits[]
+  /** Whether a refresh would bring more units than the confirmed key has. Only for a confirmation that asks for it. */
+  readonly hasMoreUnits?: boolean
 }
+
+/** The query parameter with which a confirmation asks for `hasMoreUnits`. An older service ignores it. */
+export const MORE_UNITS_PARAMETER = 'moreUnits'
 
 const line = text({ bytesMax: TEXT_BYTES_MAX })
 
@@ -56,6 +61,7 @@ const checkAnswerShape = record<ActivationAnswer>({
   emergencyLeft: optional(integer({ min: 0, max: EMERGENCY_NUMBER_MAX })),
   needsUsage: optional(boolean),
   undistributed: optional(checkUndistributed),
+  hasMoreUnits: optional(boolean),
 })
 
 /** Shape of an answer; throws a `FieldError`. */
