@@ -131,6 +131,7 @@ t.test('the desk sees the link of an invitation only if no mail brings it', asyn
   Object.assign(service.settings, { lacksMail: true })
   t.teardown(() => void Object.assign(service.settings, { lacksMail: false }))
   t.equal((await clerk.ask('me', {})).lacksMail, true)
+  t.strictSame(await clerk.do('forgotPassword', { email: 'nobody@vendor.example' }), { lacksMail: true })
   await invite(email)
   const token = new URL((await clerk.do('passOnLink', { email })).link).searchParams.get('token')!
   const lists = [await clerk.fetch('list/mails'), await clerk.fetch('list/audit'), hands.log]

@@ -90,7 +90,11 @@ export interface PersonActions {
     readonly answer: { readonly token: string }
   }
   /** Always succeeds, whether the address is known or not: an e-mail with a link is queued. */
-  readonly forgotPassword: { readonly question: { readonly email: string }; readonly answer: undefined }
+  readonly forgotPassword: {
+    readonly question: { readonly email: string }
+    /** `lacksMail`: the service has no mail server, so the e-mail stays in the queue. */
+    readonly answer: { readonly lacksMail?: boolean }
+  }
   /** With the token of the link `/portal/password?token=...`, from an invitation or after `forgotPassword`. */
   readonly setPassword: {
     readonly question: { readonly token: string; readonly password: string }

@@ -5,7 +5,7 @@ import { act } from './context.ts'
 import { Lone, type LoneProps } from './lone.tsx'
 import { refusalText } from './refusal-text.ts'
 
-type Step = 'password' | 'code' | 'forgotten' | 'sent'
+type Step = 'password' | 'code' | 'forgotten' | 'sent' | 'unsent'
 
 /** Address and password, then the code of the second factor if the person has one. */
 export function SignIn({ texts, onLanguage, onEnter }: LoneProps & { onEnter: (me: Me) => void }) {
@@ -30,8 +30,8 @@ export function SignIn({ texts, onLanguage, onEnter }: LoneProps & { onEnter: (m
   const work = async () => {
     if (step === 'forgotten') {
       if (email.trim() === '') return setTrouble({ text: words.emailMissing })
-      await act('forgotPassword', { email: email.trim() })
-      return turn('sent')
+      const { lacksMail } = await act('forgotPassword', { email: email.trim() })
+      return turn(lacksMail ? 'unsent' : 'sent')
     }
     if (email.trim() === '' || password === '') return setTrouble({ text: words.missing })
     if (step === 'code' && code.trim() === '') return setTrouble({ at: 'code', text: words.codeMissing })
@@ -67,12 +67,13 @@ export function SignIn({ texts, onLanguage, onEnter }: LoneProps & { onEnter: (m
     code: words.codeTitle,
     forgotten: words.forgottenTitle,
     sent: words.sent,
+    unsent: words.unsent,
   }
-  const actionLabels = { password: words.enter, code: words.enter, forgotten: words.send, sent: '' }
+  const actionLabels = { password: words.enter, code: words.enter, forgotten: words.send }
   return (
     <Lone texts={texts} onLanguage={onLanguage} title={titles[step]}>
-      {step === 'sent' ? (
-        <p>{words.sentHint(email.trim())}</p>
+      {step === 'sent' || step === 'unsent' ? (
+        <p>{words[`${step}Hint`](email.trim())}</p>
       ) : (
         <form ref={form} class="panel panel-body stack" noValidate onSubmit={(event) => void submit(event)}>
           {trouble !== undefined && trouble.at === undefined && (

@@ -72,6 +72,7 @@ export const accountActions: Readonly<
         .executeTakeFirstOrThrow()
       if (Number(waiting) < linksMax) await sendLink(service, tx, email, 'password', {})
     })
+    return service.settings.lacksMail ? { lacksMail: true } : {}
   },
   setPassword: async ({ service }, _exchange, body) => {
     const { token, password } = body

@@ -211,6 +211,9 @@ export const en: Texts = {
     sent: 'Look at your e-mail',
     sentHint: (email) =>
       `If ${email} has access to the portal, an e-mail with a link to choose the password is queued. The link is good for three days. If nothing arrives, ask the vendor.`,
+    unsent: 'Ask the vendor for the link',
+    unsentHint: (email) =>
+      `This portal sends no e-mail. If ${email} has access to it, the vendor's desk can give you the link to choose the password. If you work at the desk, ask a supervisor. The link is good for three days.`,
     back: 'Back',
   },
   password: {

@@ -228,6 +228,9 @@ export const ptBr = {
     sent: 'Veja o seu e-mail',
     sentHint: (email: string) =>
       `Se ${email} tem acesso ao portal, um e-mail com o link para escolher a senha entrou na fila de envio. O link vale três dias. Se nada chegar, fale com o fornecedor.`,
+    unsent: 'Peça o link ao fornecedor',
+    unsentHint: (email: string) =>
+      `Este portal não envia e-mails. Se ${email} tem acesso a ele, a mesa do fornecedor pode lhe passar o link para escolher a senha. Se você trabalha na mesa, peça à supervisão. O link vale três dias.`,
     back: 'Voltar',
   },
   password: {

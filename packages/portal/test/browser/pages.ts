@@ -83,6 +83,21 @@ await t.test('sign-in: password, code, company', async (t) => {
   await page.locator('.notice').getByText('Contrato em: Alimentos Serra Azul S.A.').waitFor()
 })
 
+await t.test('without a mail server, a forgotten password says whom to ask, for any address', async (t) => {
+  const { settings } = scene.hands.service
+  Object.assign(settings, { lacksMail: true })
+  t.teardown(() => void Object.assign(settings, { lacksMail: false }))
+  const page = await open(t)
+  for (const email of [emails.reader, 'nobody@serra-azul.example']) {
+    await page.goto(`${scene.url}/portal/`)
+    await page.getByRole('button', { name: 'Esqueci a senha' }).click()
+    await page.fill('input[name=email]', email)
+    await page.press('input[name=email]', 'Enter')
+    await page.getByText(email).waitFor()
+    t.equal(await page.locator('h1').innerText(), 'Peça o link ao fornecedor')
+  }
+})
+
 await t.test('every page, on a telephone and on a small screen, in both languages', async (t) => {
   const ofCustomer = [...customerPages, `installations?id=${scene.ids.copied}`]
   const ofDesk = [...deskPages, `desk/installations?id=${scene.ids.main}`]
