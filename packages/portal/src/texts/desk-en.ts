@@ -11,6 +11,10 @@ export const deskEn: typeof deskPtBr = {
   ...recordsEn,
   onlySupervisor: 'Only supervisors do this.',
   setup: {
+    signing: {
+      title: 'The signing process does not answer: no cluster can activate or refresh',
+      hint: 'Start tranca-vendor sign-agent on the machine of this service. Its --socket must be the path of the setting signing in portal.yml. The service needs no restart.',
+    },
     mails: {
       title: 'No mail server is set up: no e-mail is sent',
       hint: 'Add the setting mail to portal.yml, and restart the service. Until then, pass on the links of invitations yourself, from the page E-mails.',

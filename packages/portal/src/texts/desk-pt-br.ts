@@ -14,6 +14,10 @@ export const deskPtBr = {
   ...recordsPtBr,
   onlySupervisor: 'Só a supervisão faz isto.',
   setup: {
+    signing: {
+      title: 'O processo de assinatura não responde: nenhum cluster consegue ativar nem atualizar a chave',
+      hint: 'Inicie o tranca-vendor sign-agent na máquina deste serviço. O --socket dele deve ser o caminho da opção signing do portal.yml. Não é preciso reiniciar o serviço.',
+    },
     mails: {
       title: 'Falta configurar o servidor de e-mail: nenhum e-mail é enviado',
       hint: 'Acrescente a opção mail ao portal.yml e reinicie o serviço. Até lá, repasse você os links dos convites, pela página E-mails.',

@@ -98,6 +98,20 @@ await t.test('without a mail server, a forgotten password says whom to ask, for 
   }
 })
 
+await t.test('Today says how to start a signing process that does not answer', async (t) => {
+  const page = await enter(t, 'desk')
+  const { signer } = scene.hands.service
+  const { ask } = signer
+  t.teardown(() => void Object.assign(signer, { ask }))
+  const notices = page.locator('main .notice', { hasText: 'tranca-vendor sign-agent' })
+  await go(page, 'desk/today')
+  t.equal(await notices.count(), 0)
+  signer.ask = () => Promise.reject(new Error('the signing process is down'))
+  await go(page, 'desk/today')
+  await notices.waitFor()
+  await checkAccess(t, page, 'Today without the signing process')
+})
+
 await t.test('every page, on a telephone and on a small screen, in both languages', async (t) => {
   const ofCustomer = [...customerPages, `installations?id=${scene.ids.copied}`]
   const ofDesk = [...deskPages, `desk/installations?id=${scene.ids.main}`]

@@ -6,12 +6,20 @@ import { useRead } from '../use-read.ts'
 export function SetupNotices() {
   const { texts, me } = usePortal()
   const { value: catalog } = useRead('catalog', {})
+  const { value: keys } = useRead('keys', {})
   const missing = [
     ...(me.lacksMail ? (['mails'] as const) : []),
     ...(catalog !== undefined && catalog.current === undefined ? (['catalog'] as const) : []),
   ]
   return (
     <>
+      {keys?.isUp === false && (
+        <div class="first">
+          <Notice tone="bad" title={texts.setup.signing.title}>
+            <p>{texts.setup.signing.hint}</p>
+          </Notice>
+        </div>
+      )}
       {missing.map((page) => (
         <div class="first" key={page}>
           <Notice
