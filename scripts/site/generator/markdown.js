@@ -28,6 +28,8 @@ export const markdown = {
       if (plainLanguages.includes(block.info)) block.info = 'text'
       return fence(tokens, at, ...rest)
     }
+    // Vue drops a line break between two elements, such as code and a link, and would join their words.
+    rules.softbreak = () => ' '
     // Vue would take two braces for an expression.
     for (const name of ['text', 'code_inline']) {
       const render = rules[name]

@@ -11,7 +11,7 @@ export const certificatesEn = {
   'help.cert.client': 'Create a certificate for a client, with its role',
   'help.cert.member': 'Create a certificate for a member that was added later or has a new address',
   'help.cert.renew':
-    'Renew the certificates; the private keys do not change. Alone: those of this member or, with an offline authority, all that tranca init has made',
+    'Renew the certificates; the private keys do not change. Without arguments, it renews those of this member. With an offline authority, it renews all that tranca init has made',
   'help.cert.show':
     'Show whose certificates these are and when they end; exit code 1 if one is not valid now',
   'say.certInit': '{members} members of {cluster} have certificates now. The authority is {ca}.',
@@ -87,7 +87,7 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
   'help.cert.client': 'Cria um certificado para um cliente, com o papel dele',
   'help.cert.member': 'Cria um certificado para um membro que entrou depois ou mudou de endereço',
   'help.cert.renew':
-    'Renova os certificados; as chaves privadas não mudam. Sozinho: os deste membro ou, com uma autoridade offline, todos os que o tranca init criou',
+    'Renova os certificados; as chaves privadas não mudam. Sem argumentos, renova os deste membro. Com uma autoridade offline, renova todos os que o tranca init criou',
   'help.cert.show':
     'Mostra de quem são os certificados e até quando valem; código de saída 1 se algum não vale agora',
   'say.certInit': '{members} membros de {cluster} agora têm certificado. A autoridade é {ca}.',
