@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { checkAccess, openBrowser, openPage } from '@tranca/web/testing'
 import type { Locator, Page } from 'playwright-core'
 import t from 'tap'
@@ -130,7 +131,7 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   await portal.locator('nav').getByRole('link', { name: texts.pages.installations }).click()
   await portal.locator('tr', { hasText: 'Matriz' }).getByText(texts.states.active, { exact: true }).waitFor()
 
-  // The vendor sells five more units, and user 21 gets in after a refresh.
+  // The vendor sells five more units, and user 21 gets in without a further step.
   const refresh = async () => {
     await monitor.getByRole('button', { name: 'Refresh licenses' }).filter({ visible: true }).click()
     await press(dialog, 'Close')
@@ -139,9 +140,10 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   t.equal((await checkOut('user21')).type, 'exhausted')
   await staff.reload()
   await changeContract(25)
-  await refresh()
-  await monitor.locator('tbody').getByText('Full user: 20 → 25').waitFor()
+  const deadlineMs = Date.now() + 150_000
+  while ((await checkOut('user21')).type === 'exhausted' && Date.now() < deadlineMs) await sleep(2_000)
   t.equal((await checkOut('user21')).product, 4000)
+  await monitor.locator('tbody').getByText('Full user: 20 → 25').waitFor()
 
   // The customer distributes only 21 units by hand. The monitor then names the rest, and does not advise buying more.
   await portal.locator('nav').getByRole('link', { name: texts.pages.licenses }).click()
