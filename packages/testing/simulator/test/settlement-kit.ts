@@ -233,7 +233,12 @@ export class Company {
         yield rows!
       },
     }
-    const documents = rows && (await readDocuments(this.clerk, list, options))
+    let documents = rows && (await readDocuments(this.clerk, list, options))
+    if (documents !== undefined && this.ledger.level >= 7) {
+      // `readDocuments` subtracts the real time that its first request took. A test must depend only on the ledger's time.
+      const { nowMs } = this.send({ op: 'sequence.evidence', namespace: 'erp' })
+      documents = { ...documents, readMs: nowMs - (options.ageMs ?? 0) }
+    }
     const facts = await gatherFacts(this.clerk, { documents })
     return { facts, answers, plan: planSettlement(facts, answers) }
   }
