@@ -20,7 +20,7 @@ export function commandLines(command: string, words: readonly string[]): string 
   return `${lines.join(' \\\n')}\n`
 }
 
-/** Returns a paragraph that ends with a call of `sequence reconcile`, which has the arguments `words`. */
+/** Returns the advice text `key`, followed by a `tranca sequence reconcile` command with the arguments `words` to paste. */
 export function reconcileAdvice({ io, texts }: Context, key: TextKey, words: readonly string[]): string {
   const paragraph = (one: TextKey) => paragraphFor(io.stdout, texts.get(one))
   const pipe = words.includes(STDIN) ? paragraph('settle.pipeAgain') : ''

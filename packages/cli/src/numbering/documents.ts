@@ -19,7 +19,7 @@ const FILE_GRACE_MS = 60_000
 const FILE_TIME_SLACK_MS = 100
 /** The limit is announced when the rows reach this share of it. */
 const ANNOUNCED_SHARE = 0.1
-/** How often a question with one choice is put if the person only presses Enter. */
+/** The most prompts for one yes-or-no question. If the person only presses Enter at each, the answer is no. */
 const PROMPTS_MAX = 3
 
 /** An application's documents: files, folders or pipes. */
@@ -117,7 +117,7 @@ export class DocumentFiles extends DocumentList {
   }
 }
 
-/** Asks whether the only choice is right. Enter is no answer, because that choice may be another company's invoices. */
+/** Asks for a yes to the only option of a question. Enter does not accept it, because the invoices may be another company's. */
 async function confirmOnly({ texts }: Context, ask: (prompt: string) => Promise<string>): Promise<boolean> {
   for (let count = 0; count < PROMPTS_MAX; count++) {
     const typed = (await ask(texts.get('reconcile.prompt.only'))).trim()

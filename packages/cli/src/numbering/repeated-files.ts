@@ -7,10 +7,10 @@ import { type Input, unreadable } from './query-files.ts'
 /** An input with its path, which is undefined for a pipe. */
 type NamedInput = Input & { readonly path: string | undefined }
 
-/** A larger file is not checked for being a copy, because the check reads it into memory. */
+/** The largest report, in bytes, that is checked for being a copy of another. The check reads the file into memory. */
 const COMPARED_SIZE_MAX = 16 * 1024 * 1024
 
-/** Leaves out a file that was named before, because each of its numbers would seem to be on two documents. */
+/** Drops a file that the command line names a second time. Otherwise each of its numbers would seem to be on two documents. */
 export function withoutRepeats<One extends NamedInput>({ out }: Context, inputs: readonly One[]): One[] {
   const seen = new Set<string>()
   return inputs.filter(({ path, label }) => {

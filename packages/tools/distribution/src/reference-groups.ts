@@ -19,7 +19,7 @@ const startHere: Record<Language, string> = {
     TrancaException RefusedException UnreachableException SessionLostException EmptyNamespace`,
 }
 
-/** Single sessions, the application's own fallback, other names for the same thing, and helpers of Tranca's own tools. */
+/** The exports that the API reference lists under "Compatibility". They stay for existing programs, and new code does not need them. */
 const compatibility: Record<Language, string> = {
   typescript: `
     connect openSession withSession

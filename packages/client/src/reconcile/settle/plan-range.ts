@@ -59,7 +59,7 @@ function absentOf(view: CounterView) {
   return [...view.faults('lost'), ...view.notInList([...rows, ...unknown, ...upToAnswered(view)])]
 }
 
-/** Returns the last number that a person has entered, with all numbers between the largest known one and it. */
+/** Returns the range from after the counter's largest known number up to the last number that the user has entered. */
 function upToAnswered({ answered, facts, values, digits }: CounterView): Range[] {
   if (answered === undefined || /^0+$/.test(answered)) return []
   const known = largest(facts.last, values.at(-1))

@@ -17,7 +17,7 @@ const FAILURES_OF_FIRST_URL = 3
  * gives no response to this question.
  */
 const UNITS_PAUSE_MS = { none: MINUTE_MS, more: 5 * MINUTE_MS, unanswered: 15 * MINUTE_MS }
-/** The interval at which the leader looks for refused users. Each look reads the whole log of refusals. */
+/** How often the leader checks for users who were refused a license. Each check reads the whole log of refusals. */
 const UNITS_CHECK_INTERVAL_MS = 10_000
 
 export interface RefreshTimes {
@@ -78,7 +78,7 @@ export class RefreshSchedule {
     return true
   }
 
-  /** Records whether the vendor has more units, which makes a refresh due. Undefined means that it did not say. */
+  /** Records the vendor's response. More units make a refresh of the license key due. `hasMore` is undefined without a response. */
   askedForUnits(hasMore: boolean | undefined, nowMs: number): void {
     this.#hasMoreUnits = hasMore === true
     this.#askUnitsMs =

@@ -1,4 +1,4 @@
-/** The keys are the reasons that the client and the ledger write into gap records. A stored reason is always English. */
+/** Portuguese translations of the English reasons that the client and the ledger write into gap records. */
 const portuguese: ReadonlyMap<string, string> = new Map([
   ['voided at the tax authority', 'inutilizado na Sefaz'],
   ['on no document in a reconciliation', 'em nenhum documento, segundo uma conferência'],

@@ -26,7 +26,7 @@ interface Answer {
   readonly answers?: Readonly<Record<string, string>>
 }
 
-/** What the person has said, by the id of the question. */
+/** The user's answers to the questions of a settlement plan, by the id of the question. */
 export type Answered = Readonly<Record<string, Answer>>
 
 /** What the person has chosen for a plan. */
