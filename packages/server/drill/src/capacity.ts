@@ -4,7 +4,10 @@ import type { Load } from './load.ts'
 import type { Step } from './report.ts'
 import { pause } from './waiting.ts'
 
-/** Doubles the rate of the load step by step, until the answers fall behind or the time has passed. */
+/**
+ * Searches for the cluster's capacity. Doubles the request rate step by step, until the cluster cannot keep up or
+ * `durationMs` has passed.
+ */
 export async function raiseRate(load: Load, durationMs: number, signal: AbortSignal): Promise<Step[]> {
   const steps: Step[] = []
   while (steps.length < limits.stepsMax) {
@@ -14,14 +17,18 @@ export async function raiseRate(load: Load, durationMs: number, signal: AbortSig
     if (signal.aborted) break
     const step = { atMs: Math.round(atMs), wanted, ...figuresOf(load.delays.step, load.now() - atMs) }
     steps.push(step)
-    // One slow step may be a short stall. The capacity is reached when a higher wanted rate falls behind too.
+    // One step in which the cluster falls behind may be due to a short stall. So the search for the capacity ends only
+    // after two such steps in a row.
     if (steps.length > 1 && steps.slice(-2).every(isBehind)) break
     load.rate *= 2
   }
   return steps
 }
 
-/** Returns the highest rate of answers, or null if the cluster kept up with the last step. */
+/**
+ * Returns the cluster's capacity: the highest rate of answers in any step. Returns null if the cluster kept up with the
+ * last step, because its limit was then not reached.
+ */
 export function capacityOf(steps: readonly Step[]): number | null {
   const last = steps.at(-1)
   return last !== undefined && isBehind(last) ? Math.max(...steps.map(({ rate }) => rate)) : null

@@ -4,7 +4,9 @@ import { NumberSet } from './number-set.ts'
 import type { Finding } from './report.ts'
 import { numberText, type TaskRequest } from './tasks.ts'
 
-/** A session of the load. The cluster must keep its locks and licenses while `remainingMs` is above 0. */
+/**
+ * A client session of the drill. The cluster must keep the session's locks and licenses while `remainingMs` is above 0.
+ */
 export interface Holder {
   readonly remainingMs: number
 }
@@ -23,8 +25,8 @@ interface Holding {
 const FORGOTTEN: ReadonlySet<string> = new Set(['notHeld', 'notHolder', 'notReserved', 'unknownGrant'])
 
 /**
- * Checks each answer when it arrives, in a memory that does not grow with the length of the run. A request without an
- * answer proves nothing, and is never counted.
+ * Checks each of the cluster's answers for numbers, locks and licenses that were lost or given out twice. Memory use
+ * does not grow with the length of the run. A request without an answer proves nothing, and is never counted.
  */
 export class Checks {
   lost = 0
@@ -71,7 +73,8 @@ export class Checks {
         const floor = given.highest
         return whenDone<'sequence.next'>(({ first }) => {
           const number = Number(first)
-          // A number that is not above an earlier answer shows that the counter has gone back.
+          // `floor` is the highest number that had been received when this request was sent. A new number that is not
+          // above it shows that the sequence's counter has gone back.
           if (number <= floor && !lost.has(number)) this.counterIsAt(request.name, number - 1, floor)
           if (!given.add(number)) this.#foundNumber('twice', request.name, number)
         })
@@ -93,7 +96,10 @@ export class Checks {
     }
   }
 
-  /** Counts the given numbers above the cluster's `last` number as lost, up to `highest`. */
+  /**
+   * Records that the counter of the sequence `name` stands at `last`. Numbers above `last` that the cluster has already
+   * issued count as lost, up to `highest`.
+   */
   counterIsAt(name: string, last: number, highest = Number.POSITIVE_INFINITY): void {
     for (const number of this.#numbersOf(name).given.above(last)) {
       if (number > highest) return
@@ -147,7 +153,9 @@ function whenDone<N extends TaskRequest['op']>(check: (result: ResultOf<N>) => v
   }
 }
 
-/** The numbers that one sequence has given, lost or given twice. Each set counts a number only once. */
+/**
+ * The numbers that one sequence has issued, lost or issued twice. They are kept in sets, so that none is counted twice.
+ */
 class Numbers {
   /** The numbers that a fast sequence has issued, or that a gapless one has confirmed. */
   readonly given = new NumberSet()
@@ -155,7 +163,7 @@ class Numbers {
   readonly twice = new NumberSet()
 }
 
-/** The latest fencing tokens or grant numbers. */
+/** A set of bounded size that remembers the most recent fencing tokens or license grant ids, to detect duplicates. */
 class RecentIds {
   highest = 0
   #newer = new Set<number>()

@@ -7,7 +7,10 @@ import type { Silence } from './report.ts'
 import { RollCall } from './roll-call.ts'
 import { pause } from './waiting.ts'
 
-/** Follows the leader's status during a drill. It needs only the leader, so it works through the virtual address. */
+/**
+ * Polls the leader's status during a drill. Polling needs only the leader, so it also works through the cluster's
+ * virtual IP address.
+ */
 export class ClusterWatch {
   /** The latest status of a leader. */
   status: NodeStatus
@@ -20,7 +23,10 @@ export class ClusterWatch {
     this.#rollCall = new RollCall(status)
   }
 
-  /** Asks for the status until the signal fires, and calls `onStatus` with the names of the voters that have left. */
+  /**
+   * Polls the leader's status until the signal aborts. After each answer, it calls `onStatus` with the names of the
+   * voting members that have stopped working since the previous answer.
+   */
   async follow(signal: AbortSignal, onStatus: (gone: readonly string[]) => void): Promise<void> {
     while (!signal.aborted) {
       const before = this.status
@@ -45,8 +51,8 @@ export class ClusterWatch {
   }
 
   /**
-   * Returns true if the cluster would survive the loss of its leader, and every voter has answered the leader recently
-   * and after the load's latest silence.
+   * Returns true if the cluster would survive the loss of its leader, and every voting member has answered the leader
+   * recently. Answers from before the end of the latest silence (a period without answers to the drill) do not count.
    */
   isReadyForFault({ sinceSilenceMs }: Pick<Load, 'sinceSilenceMs'>): boolean {
     const nowMs = performance.now()
@@ -57,7 +63,10 @@ export class ClusterWatch {
     return this.status.members.find((member) => member.id === id)?.name ?? null
   }
 
-  /** The reason why the cluster would not survive the loss of its leader, by the leader's own status. */
+  /**
+   * The reason why the cluster would not survive the loss of its leader, if there is one. Only the leader's status is
+   * used.
+   */
   get obstacle(): Finding | undefined {
     const { status } = this
     return firstBad(checkBeforeStop({ best: status, isLed: true }, { id: status.node, name: status.name }))

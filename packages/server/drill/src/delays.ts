@@ -8,7 +8,7 @@ interface Bucket {
   maxMs: number
 }
 
-/** The delays of all answers: their percentiles, and their course over time. */
+/** Records the response times of all requests, both as a histogram and as a timeline. */
 export class Delays {
   readonly all = new Histogram()
   /** The delays since the last call of `beginStep`. */

@@ -16,17 +16,17 @@ import { pause } from './waiting.ts'
 
 export interface DrillOptions extends Access {
   readonly mode: Mode
-  /** The length of the load. Trials that take longer extend it. */
+  /** How long the drill sends requests. The drill runs longer if its fault trials need more time. */
   readonly durationMs: number
-  /** Requests per second. The search for the capacity begins with this rate. */
+  /** The request rate, per second. In the mode `capacity`, this is the rate of the first step. */
   readonly rate: number
   readonly maxSilenceMs: number
   readonly product: number | undefined
-  /** The user's command and the number of its trials, in the mode `command`. */
+  /** The user's command that causes a fault, and how many times to run it. Only the mode `command` has this option. */
   readonly command?: { readonly run: FaultCommand; readonly trials: number } | undefined
   /** Returns true if a member with this client address runs on the drill's own machine. */
   readonly isOwnAddress: (address: string) => Promise<boolean>
-  /** This signal ends the load early. The drill still checks, cleans up and reports. */
+  /** Aborting this signal stops the drill's requests early. The drill still checks the results, cleans up and reports. */
   readonly signal: AbortSignal
   readonly onProgress: (progress: Progress) => void
 }
@@ -39,14 +39,16 @@ export interface Progress {
   readonly leader: string
   /** True if the leader runs on the drill's own machine, so that pulling its network cable also cuts off the drill. */
   readonly isLeaderHere: boolean
-  /** The length of the silence that lasts now, or 0. */
+  /** How long the cluster has currently left the drill's requests unanswered. It is 0 below `limits.silenceMinMs`. */
   readonly silentMs: number
   readonly silences: number
   readonly lost: number
   readonly twice: number
   /** The reason why the cluster would not survive the loss of its leader now. */
   readonly obstacle: Finding | undefined
-  /** True if the cluster would survive the loss of its leader, and every voter has proved lately that it is there. */
+  /**
+   * True if the cluster would survive the loss of its leader, and every voting member has answered the leader recently.
+   */
   readonly isReadyForFault: boolean
   readonly isWaitingForHealth: boolean
 }
@@ -54,7 +56,7 @@ export interface Progress {
 type Measured = Omit<DrillReport, 'leftBehind' | 'cleaned' | 'isInHistory'>
 
 /**
- * Runs a drill on a running cluster, and removes its traces.
+ * Runs a failover drill on a running cluster, and then removes the data that the drill has created.
  *
  * @throws DrillRefusedError, or an error of the client library, if the drill cannot begin
  */
@@ -67,7 +69,8 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   await checkPreconditions(admin, watch, { mode, namespace, product, role })
   const ownMembers = new Set<number>()
   for (const { id, client } of status.members) if (await options.isOwnAddress(client)) ownMembers.add(id)
-  // Production sessions that fall silent raise an alarm, so the drill uses them only if it must take a license.
+  // The cluster raises an alarm when a production session stops responding. So the drill opens production sessions only
+  // if it must take a license.
   const installation = product === undefined ? 'development' : 'production'
   const session = { ...options.connection, namespace, installation, ttlMs: limits.sessionTtlMs } as const
   const sessions = await openSessions(session)
@@ -216,7 +219,10 @@ function whyNoFault({ watch }: Run, wasReady: boolean): Reason[] {
   return [{ code: 'notReady' }, ...(away === '' ? [] : [{ code: 'away', detail: away } as const])]
 }
 
-/** Runs the part of the drill that depends on its mode. Returns the steps of a search for the capacity. */
+/**
+ * Runs the part of the drill that depends on its mode. Returns the measured rate steps in the mode `capacity`, and an
+ * empty list in the other modes.
+ */
 async function causeFaults(options: DrillOptions, { load, trials }: Run): Promise<Step[]> {
   const { command, durationMs, mode, signal } = options
   if (mode === 'capacity') return raiseRate(load, durationMs, signal)

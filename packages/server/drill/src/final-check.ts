@@ -4,9 +4,9 @@ import type { Load } from './load.ts'
 import { counterOf, sequencesOf } from './namespace.ts'
 
 /**
- * Compares the cluster's counters with the answers that the load has seen.
+ * Compares the cluster's sequence counters with the numbers that the drill has received, to find lost numbers.
  *
- * @returns the code of the cause if the comparison was not possible
+ * @returns an error code if the comparison was not possible
  */
 export async function checkCounters(
   admin: Admin,
@@ -19,7 +19,8 @@ export async function checkCounters(
       if (counter === undefined && (await wasRemoved(admin, namespace))) return 'sequenceRemoved'
       load.checks.counterIsAt(name, Number(counter?.last ?? 0))
       for (const { value } of counter?.reserved ?? []) load.checks.isReserved(name, Number(value))
-      // The cluster issues free numbers first. Drawing them shows whether a confirmed number is among them.
+      // A gapless sequence issues its free (returned) numbers before new ones. Drawing that many numbers shows whether
+      // a number that was already confirmed has wrongly become free.
       const free = Math.min(counter?.free ?? 0, limits.sessions * limits.tasksMax)
       for (let count = 0; count < free; count++) await load.drawGapless(deadlineMs)
     }
@@ -31,8 +32,8 @@ export async function checkCounters(
 }
 
 /**
- * Returns true if the history shows a removal in the namespace. If a drill is cut off until its sessions expire,
- * another drill cannot tell it from a killed one, and removes its namespace.
+ * Returns true if the cluster's history shows that sequences of the namespace were removed. This can happen if this
+ * drill is disconnected until its sessions expire: another drill then takes it for dead, and removes its namespace.
  */
 async function wasRemoved(admin: Admin, namespace: string): Promise<boolean> {
   const { lines } = await admin.request({ op: 'history.list' })

@@ -1,46 +1,57 @@
 /** All limits and periods of a drill. */
 export const limits = {
-  /** The number of sessions of the load. With two, one session can ask for a lock that the other holds. */
+  /** The number of client sessions that a drill opens. With two, one session can ask for a lock that the other holds. */
   sessions: 2,
-  /** The time to live of a session. The namespace of a killed drill cannot be removed before it has passed. */
+  /**
+   * The time to live of a drill's session. The namespace of a killed drill cannot be removed until its sessions expire.
+   */
   sessionTtlMs: 15_000,
   /** How long the removal of a namespace waits for its lost sessions to expire. */
   removalWaitMs: 22_000,
-  /** The most tasks that one session runs at once. The load skips further tasks while the cluster is behind. */
+  /** The most tasks that one session runs at once. The drill skips further tasks while all sessions are at this limit. */
   tasksMax: 256,
   /** The number of lock names for which the tasks compete. */
   locks: 16,
-  /** How long a session keeps its own lock, or the license, before it gives it back and takes it again. */
+  /** How long a session keeps its long-held lock or license before it releases it and acquires one again. */
   holdMs: 1_000,
   tickMs: 5,
-  /** The shortest silence that is reported if the leader stays the same. */
+  /** The shortest period without answers that is reported as a silence. A change of the leader is always reported. */
   silenceMinMs: 250,
-  /** Two sessions that notice the same change of the leader within this time have seen one silence. */
+  /** If two sessions notice the same change of the leader within this time, the drill reports one outage and not two. */
   sameChangeMs: 1_000,
-  /** The most silences that a report lists, and the most voter absences that the drill records. */
+  /**
+   * The most silences (periods without answers) that a report lists, and the most absences of voting members that the
+   * drill records.
+   */
   eventsMax: 1_000,
   findingsMax: 20,
-  /** The number of recent fencing tokens, and of grants, that are at least remembered to detect a duplicate. */
+  /** The drill remembers at least this many recent fencing tokens, and as many license grants, to detect duplicates. */
   tokensMax: 50_000,
-  /** The most points that the timeline holds. When the timeline is full, its step doubles. */
+  /** The most points in the report's timeline of response times. When it is full, the interval between points doubles. */
   pointsMax: 1_200,
   firstStepMs: 100,
   /** The pause between two polls of the cluster while the drill waits for a change. */
   pollMs: 200,
-  /** The time limit for the status of one member. */
+  /** The timeout of a request for one member's status. */
   statusMs: 1_000,
-  /** How long an answer of a voter to the leader counts as a proof that the voter is there. */
+  /** How long a voting member counts as reachable after it has answered the leader. */
   evidenceMs: 1_500,
-  /** How long the cluster must stay healthy before a trial begins, and how long the load goes on after the last. */
+  /**
+   * How long the cluster must stay healthy before the drill causes a fault, and how long the drill keeps sending
+   * requests after the last fault.
+   */
   calmMs: 1_000,
-  /** How long the drill waits for health between two trials. A machine may have to boot. */
+  /** How long the drill waits for the cluster to become healthy between two faults. A machine may have to boot. */
   healthWaitMs: 300_000,
   /** How long the drill waits for a fault after the user's command has ended. */
   faultWaitMs: 10_000,
-  /** The cluster ends a drain after this time by itself, so a killed drill leaves no member drained. */
+  /**
+   * The duration that the drill sets when it drains a member. The cluster then ends the drain by itself, so a killed
+   * drill leaves no member drained.
+   */
   drainMs: 30_000,
   /** The most steps that the search for the capacity takes. Each step doubles the rate. */
   stepsMax: 12,
-  /** The share of the wanted rate below which the cluster has fallen behind. */
+  /** The cluster counts as overloaded if its rate of answers is below this fraction of the target request rate. */
   keptUpShare: 0.9,
 } as const

@@ -23,20 +23,23 @@ export interface LoadOptions {
   readonly silenceMinMs: number
 }
 
-/** One client of the load. It opens a new session when it has lost one. */
+/** The state of one client that sends the drill's requests. The client opens a new session when it has lost one. */
 interface Lane {
   session: Session
   readonly meter: SilenceMeter
-  /** The owners that run no task now. */
+  /** The owner names (simulated users) that are not running a task, and so are free for the next one. */
   readonly idle: string[]
   /** The member that gave the latest answer. */
   leader: number | undefined
 }
 
-/** The tasks that the load starts in turn. */
+/** The kinds of tasks that the load generator starts, in round-robin order. */
 const ROUND = [tasks.lock, tasks.next, tasks.gapless] as const
 
-/** Sends requests at a steady rate, and gives each answer to the checks and the meters. */
+/**
+ * The drill's load generator. It sends requests at a steady rate, checks each answer, and measures response times and
+ * periods without answers.
+ */
 export class Load {
   readonly #startMs = performance.now()
   readonly now = (): number => performance.now() - this.#startMs
@@ -54,13 +57,13 @@ export class Load {
   readonly #running = new Set<Promise<void>>()
   readonly #stopping = new AbortController()
   readonly #closing = new AbortController()
-  /** The number of requests that are due by the rate. It is negative if more than these have been sent. */
+  /** The number of requests that may be sent now to keep the target rate. It is negative if the sender is ahead. */
   #credit = 0
   #turn = 0
   #silenceEndMs = Number.NEGATIVE_INFINITY
   #defect: unknown
 
-  /** @param sessions open sessions in the drill's namespace, which the load closes */
+  /** @param sessions open sessions in the drill's namespace. This object closes them in `close`. */
   constructor(sessions: readonly Session[], options: LoadOptions) {
     this.#options = options
     this.log = new SilenceLog(options.silenceMinMs)
@@ -86,7 +89,10 @@ export class Load {
     return Math.max(...this.#lanes.map(({ meter }) => meter.silentMs(this.now())))
   }
 
-  /** The time since the end of the latest silence. It is 0 during a silence, and infinite before the first. */
+  /**
+   * The time since the end of the latest silence, which is a period without answers. It is 0 during a silence, and
+   * infinite before the first.
+   */
   get sinceSilenceMs(): number {
     if (this.silentMs >= limits.silenceMinMs) return 0
     return this.now() - this.#silenceEndMs
@@ -102,7 +108,10 @@ export class Load {
     return isDone
   }
 
-  /** Draws one gapless number after the load has stopped. The checks see it, and the meters do not. */
+  /**
+   * Draws one number from the gapless sequence after the load has stopped. The answers are checked for lost and
+   * duplicate numbers, but their response times are not measured.
+   */
   async drawGapless(deadlineMs: number): Promise<void> {
     const { session } = this.#lanes[0]!
     await tasks.gapless({
@@ -130,13 +139,15 @@ export class Load {
   }
 
   #startDueTasks(): void {
-    // After a silence, many tasks send their second request at once. The credit has a floor, so that no pause follows.
+    // After an outage, many tasks send their second request at once, which makes `#credit` (the number of requests that
+    // may be sent now) very negative. This lower bound keeps that burst from delaying new tasks.
     this.#credit = Math.max(this.#credit, -1 - (this.rate * limits.tickMs) / 1_000)
     while (this.#credit >= 1 && !this.#stopping.signal.aborted) {
       const ready = this.#lanes.filter(({ idle, session }) => idle.length > 0 && session.status !== 'ended')
       const lane = ready[this.#turn % ready.length]
       if (lane === undefined) {
-        // Requests that the cluster had no room for are not made up for later, beyond one tick.
+        // No session can take another task. Keep at most one tick's worth of unsent requests, so that no burst follows
+        // later.
         this.#credit = Math.min(this.#credit, (this.rate * limits.tickMs) / 1_000)
         return
       }
@@ -157,7 +168,8 @@ export class Load {
     while (!signal.aborted) {
       const hold = () => pause(limits.holdMs, signal)
       const outcome = await this.#attempt(task({ ...this.#clientOf(lane, owner), hold }))
-      // Each further refusal of a license would count as a user whom the cluster could not serve.
+      // Stop asking for a license after a refusal, because the cluster would count each further one as a user whom it
+      // could not serve.
       if (outcome === 'refused' && task === tasks.license) return
       if (outcome !== 'done') await pause(limits.pollMs, signal)
     }
@@ -246,7 +258,7 @@ export class Load {
     })
   }
 
-  /** Opens the next session. The wait for it belongs to the silence. */
+  /** Opens a new session in place of a lost one. The time until it is open is measured as time without answers. */
   async #reopen(lane: Lane): Promise<void> {
     const { signal } = this.#closing
     lane.meter.called(this.now())

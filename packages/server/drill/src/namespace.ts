@@ -14,8 +14,7 @@ import type { Leftover } from './report.ts'
 import { SCOPE, sequenceSpecs } from './tasks.ts'
 import { waitFor } from './waiting.ts'
 
-// Each drill has a namespace with a random name. Its sequences repeat that name, which proves that a drill has made
-// them. A namespace with any other content is never changed, whatever its name is.
+// These request fields select a whole namespace instead of one sequence.
 
 const TENANT = { name: '*', isTenant: true } as const
 
@@ -57,10 +56,13 @@ export async function counterOf(
   }
 }
 
-/** Removes the namespace of this drill. It waits for a lost session of the drill to expire. */
+/**
+ * Removes the namespace of this drill, after waiting for any lost session in it to expire. Returns a description of the
+ * namespace if it could not be removed.
+ */
 export async function removeOwn(access: Access, namespace: string): Promise<Leftover | undefined> {
   const cause = await removeWhenIdle(access, namespace, async () => false)
-  // Another drill may have removed the namespace a moment ago.
+  // The cause `empty` is no failure, because another drill may have removed the namespace a moment ago.
   return cause === undefined || cause === 'empty' ? undefined : { kind: 'namespace', name: namespace, cause }
 }
 
@@ -74,7 +76,8 @@ export async function removeEarlier(access: Access, own: string): Promise<string
   try {
     for await (const namespace of drillNamespaces(access.admin)) {
       if (namespace === own) continue
-      // The counter of a running drill moves. A killed drill has sessions too, until they expire.
+      // A running drill is recognized by its advancing counter. Open sessions prove nothing, because a killed drill has
+      // sessions too, until they expire.
       const lastOf = async () => (await counterOf(access.admin, namespace, sequencesOf(namespace).fast))?.next
       let first: string | undefined
       const isInUse = async () => {
@@ -85,7 +88,7 @@ export async function removeEarlier(access: Access, own: string): Promise<string
       if ((await removeWhenIdle(access, namespace, isInUse)) === undefined) removed.push(namespace)
     }
   } catch (error) {
-    // The report of this drill must not depend on the leftovers of others. The next run tries again.
+    // A failure to remove the namespaces of other drills must not affect this drill's report. The next run tries again.
     if (!(error instanceof TrancaError)) throw error
   }
   return removed
@@ -104,9 +107,10 @@ async function* drillNamespaces(admin: Admin): AsyncGenerator<string> {
 }
 
 /**
- * Removes a namespace, and waits for its sessions to expire unless `isInUse` finds a drill at work in it.
+ * Removes a namespace. If sessions or reservations prevent that, it waits for them to expire, unless `isInUse` reports
+ * that a running drill uses the namespace.
  *
- * @returns the code of the cause if the namespace stays
+ * @returns a code that says why, if the namespace was not removed
  */
 async function removeWhenIdle(
   access: Access,
@@ -132,7 +136,9 @@ async function removeWhenIdle(
 }
 
 /**
- * Returns the reason against a removal: the namespace has data that no drill has made, or has nothing to remove.
+ * Returns the reason not to remove a namespace, if there is one: it has data that no drill has created, or it is empty.
+ * The name of the namespace alone never allows a removal. A drill's sequences are recognized by their names, which
+ * repeat the random name of the namespace.
  *
  * @throws RefusedError `removalRefused` while the namespace has a session
  */
@@ -155,13 +161,14 @@ async function remove({ connection }: Access, namespace: string): Promise<undefi
   const within = { deadlineMs: connection.deadlineMs }
   await withSession({ ...connection, namespace }, async (session) => {
     const closed = await session.request({ op: 'sequence.close', ...TENANT }, within)
-    // The numbers of a drill are on no document, so the records for an auditor are empty.
+    // A removal needs the digest of the audit records that were exported. The drill exports none, because its numbers
+    // are on no document, so it sends the digest of empty input.
     const request = { op: 'sequence.remove', ...TENANT, ...closed, digest: EMPTY_DIGEST } as const
     let after: string | undefined
     do {
       after = (await session.request({ ...request, ...(after !== undefined && { after }) }, within)).next
     } while (after !== undefined)
-    // The cluster would otherwise remember the removed name permanently.
+    // `reuse` frees the namespace's name. The cluster would otherwise remember the removed name permanently.
     await session.request({ op: 'sequence.close', ...TENANT, reuse: true }, within)
   })
   return undefined

@@ -1,4 +1,4 @@
-/** A set of whole numbers, stored as ranges. Its memory depends on the holes, and not on the count of the numbers. */
+/** A set of integers, stored as ranges. Its memory use grows with the number of gaps, not with the number of elements. */
 export class NumberSet {
   /** Ranges in ascending order, with at least one missing number between two of them. */
   readonly #ranges: { from: number; to: number }[] = []

@@ -32,7 +32,9 @@ interface Plan {
   readonly role: Role
 }
 
-/** Throws a `DrillRefusedError` if the role, the cluster's health or the product does not allow the drill. */
+/**
+ * Throws a `DrillRefusedError` if the user's role, the cluster's health or the chosen product does not allow the drill.
+ */
 export async function checkPreconditions(
   admin: Admin,
   watch: ClusterWatch,
@@ -56,8 +58,8 @@ function hasTwoLeaders(status: NodeStatus): boolean {
 }
 
 /**
- * Throws a `DrillRefusedError` unless the drill can take a license of the product. The product must be concurrent,
- * because a named unit would stay assigned to the drill after its check-in.
+ * Throws a `DrillRefusedError` unless the drill can take a license of the product. The product must have concurrent
+ * licenses, because a named license would stay assigned to the drill after its check-in.
  */
 async function checkProduct(admin: Admin, namespace: string, product: number): Promise<void> {
   const { products } = await admin.request({ op: 'license.list', installation: 'production' })
@@ -65,7 +67,8 @@ async function checkProduct(admin: Admin, namespace: string, product: number): P
   if (found === undefined) throw new DrillRefusedError({ code: 'productUnknown', product })
   if (found.nature !== 'concurrent') throw new DrillRefusedError({ code: 'productNotConcurrent', product })
   if (found.available === 0) throw new DrillRefusedError({ code: 'productFull', product })
-  // A refused check-out would raise the alarm about users who get no license. `license.explain` leaves no trace.
+  // The drill asks with `license.explain`, which changes nothing. A real check-out that is refused would raise the
+  // alarm about users who get no license.
   const asked = { ...licenseFields(LICENSE_USER, product), namespace, installation: 'production' } as const
   const { would, cause } = await admin.request({ op: 'license.explain', ...asked })
   if (would === 'refuse') throw new DrillRefusedError({ code: 'productRefused', product, cause })

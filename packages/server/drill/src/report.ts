@@ -1,13 +1,13 @@
 /**
- * The result of a drill, as `tranca drill -o json` prints it. Each `atMs` counts from the start of the load.
- * `null` means that the drill could not find the value out.
+ * The result of a drill, as `tranca drill -o json` prints it. Each `atMs` counts from the moment when the drill began
+ * to send requests. `null` means that the drill could not determine the value.
  */
 export interface DrillReport {
   readonly verdict: Verdict
   /** The reasons why the drill did not pass. */
   readonly reasons: readonly Reason[]
   readonly mode: Mode
-  /** The start of the load, in the form of ISO 8601. */
+  /** The time at which the drill began to send requests, in ISO 8601 format. */
   readonly startedAt: string
   readonly durationMs: number
   readonly cluster: string
@@ -18,28 +18,31 @@ export interface DrillReport {
   /** The product of which the drill took licenses, if the user named one. */
   readonly product: string | null
   readonly answers: number
-  /** Answers per second. */
+  /** The average number of answers per second over the whole drill. */
   readonly rate: number
   readonly medianMs: number | null
   readonly p99Ms: number | null
   readonly silences: readonly Silence[]
-  /** The longest acceptable silence. */
+  /** The longest period without answers that still lets the drill pass. */
   readonly maxSilenceMs: number
   readonly faults: readonly Fault[]
-  /** The number of answers that a client saw and that the cluster later did not have. */
+  /** How many numbers, locks, fencing tokens and licenses the cluster gave to a client and later no longer knew. */
   readonly lost: number
-  /** The number of numbers, exclusive locks, fencing tokens and grants that were given twice. */
+  /** How many sequence numbers, exclusive locks, fencing tokens and license grants the cluster gave out twice. */
   readonly twice: number
   /** The number of requests without an answer. They count neither as lost nor as given twice. */
   readonly unanswered: number
-  /** The first cases of `lost` and `twice`. */
+  /** The details of the first cases in which the cluster lost something, or gave it out twice. */
   readonly findings: readonly Finding[]
   readonly timeline: Timeline
-  /** The steps of the search for the capacity. The list is empty in the other modes. */
+  /** The results for each request rate that the mode `capacity` has tried. The list is empty in the other modes. */
   readonly steps: readonly Step[]
-  /** The highest rate of answers in the mode `capacity`. It is null if the cluster kept up with the last step. */
+  /** The highest rate of answers in the mode `capacity`. It is null if the cluster's limit was not reached. */
   readonly capacity: number | null
-  /** The things that the drill could not remove. The next run tries again. */
+  /**
+   * The changes that the drill could not undo: its namespace, or the drain of a member. The next drill tries again to
+   * remove the namespace, and a drain expires by itself.
+   */
   readonly leftBehind: readonly Leftover[]
   /** The namespaces of earlier drills that this run has removed. */
   readonly cleaned: readonly string[]
@@ -49,10 +52,13 @@ export interface DrillReport {
 
 export type Verdict = 'passed' | 'failed' | 'undecided'
 
-/** The source of the faults: a person, promote and drain, or the user's command. The last two modes have no faults. */
+/**
+ * The mode of a drill says who causes the faults: a person (`wait`), the drill by promoting and draining members
+ * (`planned`), or the user's command (`command`). The modes `load` and `capacity` cause no faults.
+ */
 export type Mode = 'wait' | 'planned' | 'command' | 'load' | 'capacity'
 
-/** The reasons that make a drill fail. All others leave it undecided. */
+/** The reason codes that give a drill the verdict `failed`. Any other reason gives the verdict `undecided`. */
 export const failures = ['lost', 'twice', 'silenceTooLong', 'noRecovery'] as const
 
 export interface Reason {
@@ -96,7 +102,7 @@ export interface Fault {
   readonly atMs: number
   readonly kind: 'promote' | 'drain' | 'command' | 'observed'
   readonly member: string | null
-  /** The cause, if the drill could not bring the fault about. */
+  /** The error, if the drill tried to cause this fault and failed. */
   readonly error?: string
 }
 
@@ -106,14 +112,17 @@ export interface Finding {
   readonly thing: 'number' | 'lock' | 'token' | 'license'
   /** The name of the sequence, lock or product. */
   readonly name: string
-  /** The number, fencing token or grant. */
+  /** The sequence number, fencing token or license grant id that was lost or given out twice. */
   readonly value: string
 }
 
-/** The delays over time. A longer run has a longer step, so the number of points is limited. */
+/**
+ * The response times over the course of the drill. A longer drill has a longer interval between its points, so the
+ * number of points is bounded.
+ */
 export interface Timeline {
   readonly stepMs: number
-  /** One point for each step in which answers arrived. */
+  /** The timeline has one point for each interval of `stepMs` in which answers arrived. */
   readonly points: readonly TimelinePoint[]
 }
 
@@ -135,7 +144,7 @@ export interface Step {
 
 export interface Leftover {
   readonly kind: 'namespace' | 'drained'
-  /** The name of the namespace or member. */
+  /** The name of the namespace that was not removed, or of the member that is still drained. */
   readonly name: string
   /** The code of the error that prevented the removal. */
   readonly cause: string

@@ -19,8 +19,8 @@ export class RollCall {
   #status: NodeStatus
   #marks: Mark[] = []
   /**
-   * The ids of the voters that were allowed to lead at the start. After a restart, they must prove their hardlocks
-   * again.
+   * The ids of the voting members that were allowed to lead when the drill began. After a restart, such a member counts
+   * as ready only once it has proved its hardlock (license hardware) again, and so may lead again.
    */
   readonly #candidates: ReadonlySet<number>
 
@@ -39,9 +39,10 @@ export class RollCall {
   }
 
   /**
-   * Returns the names of the voters that lack a fresh proof that they are ready for a fault.
+   * Returns the names of the voting members that are not ready for a fault: they have not answered the leader recently,
+   * do not work, or have lost their permission to lead.
    *
-   * @param silenceEndMs the end of the latest silence. An earlier proof does not count.
+   * @param silenceEndMs the end of the latest period without answers. A member's earlier answer does not count.
    */
   missing(nowMs: number, silenceEndMs: number): string[] {
     const { members, node } = this.#status

@@ -1,7 +1,7 @@
 import { limits } from './limits.ts'
 import type { Silence } from './report.ts'
 
-/** A silence, with the ids of the members that answered before and after it. */
+/** A period without answers, with the ids of the members that answered before and after it. */
 export interface LoggedSilence {
   fromMs: number
   toMs: number
@@ -10,14 +10,14 @@ export interface LoggedSilence {
   hardlock: Silence['hardlock']
 }
 
-/** The silences of all sessions. Periods of several sessions that overlap are one silence. */
+/** The list of silences (periods without answers) of all sessions. Overlapping periods are merged into one silence. */
 export class SilenceLog {
   readonly silences: LoggedSilence[] = []
-  /** The number of silences so far, including those for which the list had no room. */
+  /** The number of silences (periods without answers) so far, including those that were dropped from the full list. */
   count = 0
   readonly #minMs: number
 
-  /** @param minMs the shortest silence that is logged if the leader stays the same */
+  /** @param minMs the shortest period without answers that is logged. A change of the leader is always logged. */
   constructor(minMs: number) {
     this.#minMs = minMs
   }

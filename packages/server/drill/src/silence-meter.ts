@@ -7,8 +7,8 @@ export interface SilentPeriod {
 }
 
 /**
- * Measures the time without answers. A period begins with an answer, or with the first request after a time without
- * requests. So a client that asks rarely does not see a silence.
+ * Measures how long a client waits without getting any answer. A period begins with an answer, or with a request that
+ * is sent while no other is open. So time in which the client asks nothing is not counted.
  */
 export class SilenceMeter {
   #open = 0
@@ -18,14 +18,17 @@ export class SilenceMeter {
     if (this.#open++ === 0) this.#sinceMs = atMs
   }
 
-  /** Ends one request, and returns the period up to now. The period goes on if the request had no answer. */
+  /**
+   * Records the end of one request, and returns the current period without answers, up to `atMs`. An answer starts a
+   * new period. A request that ended without an answer does not.
+   */
   ended(atMs: number, isAnswered: boolean): SilentPeriod {
     const period = { fromMs: this.#sinceMs, lengthMs: atMs - this.#sinceMs, waiting: this.#open-- }
     if (isAnswered) this.#sinceMs = atMs
     return period
   }
 
-  /** The length of the current period, or 0 if no request is open. */
+  /** Returns how long the open requests have gone without any answer, or 0 if no request is open. */
   silentMs(nowMs: number): number {
     return this.#open === 0 ? 0 : nowMs - this.#sinceMs
   }

@@ -12,10 +12,10 @@ export type TaskOperation =
 
 export type TaskRequest = { [N in TaskOperation]: RequestOf<N> }[TaskOperation]
 
-/** The user who runs a task, and the things that the task works on. */
+/** The context of one task: the simulated user, and the sequences, locks and product that the task uses. */
 export interface TaskClient {
   readonly owner: string
-  /** The names of the two sequences. */
+  /** The name of the fast sequence, which may have gaps. `gapless` is the name of the gapless one. */
   readonly fast: string
   readonly gapless: string
   readonly product: number
@@ -63,7 +63,7 @@ export function licenseFields(owner: string, product: number) {
   return { owner, feature: '', product, user: owner, group: '01', company: '', host: '', units: 1 }
 }
 
-/** The units of work of a load. Each rejects with the error of the client library. */
+/** The tasks that a load generator can run. If a request fails, the task rejects with the client library's error. */
 export const tasks = {
   async lock({ owner, random, locks, lockWaitMs: waitMs, hold, perform }: TaskClient): Promise<void> {
     const name = lockName(random.integer(0, locks - 1))

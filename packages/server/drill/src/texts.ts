@@ -2,7 +2,7 @@ import type { Language } from '@tranca/tool/internal'
 import { catalog } from '@tranca/tool/sentences'
 import type { DrillReport, Reason } from './report.ts'
 
-/** The sentences about the verdict, which the terminal and the page share. */
+/** The sentences about the drill's verdict, which both the terminal output and the HTML report use. */
 const { say } = catalog(
   {
     passed: 'The drill passed.',

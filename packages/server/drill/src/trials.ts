@@ -6,7 +6,7 @@ import type { Load } from './load.ts'
 import type { Fault, Leftover, Reason } from './report.ts'
 import { waitFor } from './waiting.ts'
 
-/** Causes one fault at the leader. It returns the cause if it has failed. */
+/** A function that causes one fault at the leader. It returns an error code if it fails, and undefined otherwise. */
 export type FaultCommand = (
   trial: { readonly number: number; readonly leader: string; readonly address: string },
   signal: AbortSignal,
@@ -21,16 +21,16 @@ export interface TrialsContext {
   readonly timeoutMs: number
 }
 
-/** The faults that the drill causes itself. The first trial that goes wrong ends them. */
+/** Causes the drill's faults, one in each trial, and records them. No further trial runs after one has gone wrong. */
 export class Trials {
   readonly faults: Fault[] = []
   readonly leftBehind: Leftover[] = []
   /** The reason why the trials have ended early. */
   reason: Reason | undefined
-  /** True while the wait for health takes longer than it does after a planned change of the leader. */
+  /** True while the drill has been waiting unusually long (over three times `limits.calmMs`) for a healthy cluster. */
   isWaitingForHealth = false
   readonly #context: TrialsContext
-  /** The number of voters that worked at the start. */
+  /** The number of voting members that were working when the drill began. */
   readonly #workingCount: number
 
   constructor(context: TrialsContext) {
@@ -56,8 +56,9 @@ export class Trials {
   }
 
   /**
-   * Runs the user's command up to `count` times, each time once the cluster is healthy. After each run, it waits for a
-   * fault for `limits.faultWaitMs`, or until the load's clock reaches `untilMs` if that is later.
+   * Runs the user's command up to `count` times, and waits for a healthy cluster before each run. After each run, it
+   * waits for a fault to show. That wait ends after `limits.faultWaitMs`, or at `untilMs` since the drill's start if
+   * that is later.
    */
   async commanded(command: FaultCommand, count: number, untilMs: number): Promise<void> {
     const { load, signal, watch } = this.#context
@@ -74,7 +75,7 @@ export class Trials {
         const hasRestarted = watch.status.term !== status.term
         return hasLostVoter || hasRestarted || silences.some(({ before, after }) => before !== after)
       }
-      // A voter may leave and come back while the command runs.
+      // Poll while the user's command runs, because a voting member may leave and come back before the command ends.
       const timer = setInterval(hasFault, limits.pollMs)
       const error = await command({ number, leader, address }, signal).finally(() => clearInterval(timer))
       if (!this.#record({ atMs, kind: 'command', member: leader }, signal.aborted ? undefined : error)) return
@@ -131,7 +132,10 @@ export class Trials {
     return error === undefined
   }
 
-  /** Waits until the load is served, all voters are back, and the cluster would survive the loss of its leader. */
+  /**
+   * Waits until requests are answered, all voting members are back, and the cluster would survive the loss of its
+   * leader. Returns false after a timeout or an abort.
+   */
   async #whenHealthy(): Promise<boolean> {
     const { load, signal, watch } = this.#context
     const startMs = load.now()

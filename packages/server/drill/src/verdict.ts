@@ -1,6 +1,9 @@
 import { type DrillReport, failures, type Reason } from './report.ts'
 
-/** Decides a drill by its figures, and by the other reasons against it. A failure outweighs every doubt. */
+/**
+ * Returns the drill's verdict and its reasons, from the measurements and from `others`, the reasons that are already
+ * known. A single reason that is listed in `failures` gives `failed`. Any other reason gives `undecided`.
+ */
 export function judge(
   { lost, twice, silences, maxSilenceMs }: Pick<DrillReport, 'lost' | 'twice' | 'silences' | 'maxSilenceMs'>,
   others: readonly Reason[],

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { limits } from './limits.ts'
 
-/** Waits for the time to pass. An abort ends the wait early, without an error. */
+/** Waits for `ms` milliseconds. An abort ends the wait early, without an error. */
 export async function pause(ms: number, signal?: AbortSignal): Promise<void> {
   await delay(Math.max(0, ms), undefined, signal && { signal }).catch(() => undefined)
 }

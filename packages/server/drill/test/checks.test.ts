@@ -3,7 +3,10 @@ import { type Answer, Checks } from '../src/checks.ts'
 import { NumberSet } from '../src/number-set.ts'
 import { numberText, SCOPE } from '../src/tasks.ts'
 
-/** Sends requests of two sessions to the checks. Each function returns the function that delivers the answer. */
+/**
+ * Returns functions that report requests of two sessions to a `Checks` object. Each of them returns another function,
+ * with which the test delivers the answer.
+ */
 function scene() {
   const checks = new Checks(() => 0)
   const [ana, bia] = [{ remainingMs: 1 }, { remainingMs: 1 }]

@@ -6,7 +6,7 @@ import { samples } from './sample-reports.ts'
 
 const languages = ['en', 'pt-BR'] as const
 
-/** The words of the first element with this opening tag. */
+/** Returns the text of the first HTML element with this opening tag. */
 function textOf(page: string, opening: string): string {
   const tag = /^<(\w+)/.exec(opening)![1]
   const inner = page.slice(page.indexOf(opening)).split(`</${tag}>`)[0]!

@@ -5,7 +5,10 @@ import { RollCall } from '../src/roll-call.ts'
 
 const NO_SILENCE = Number.NEGATIVE_INFINITY
 
-/** The status of the leader n1, whose connections are all open. `matches` are the last entries of n1, n2 and n3. */
+/**
+ * Returns a status of the leader n1, whose connections are all open. `matches` has the index of the last log entry that
+ * each of n1, n2 and n3 has stored.
+ */
 function statusOf(matches: readonly number[], { term = 1, proved = [1, 2] } = {}): NodeStatus {
   const members = matches.map((match, at) => {
     return { id: at + 1, name: `n${at + 1}`, role: 'voter', alive: true, match, lag: matches[0]! - match }

@@ -3,7 +3,7 @@ import type { DrillReport, Silence, Timeline } from '../src/report.ts'
 const DURATION_MS = 60_000
 const STEP_MS = 100
 
-/** Delays of a few milliseconds, and one long delay at the end of each silence. */
+/** Returns a timeline with response times of a few milliseconds, and a long one at the end of each of the `silences`. */
 function timelineWith(silences: readonly Silence[]): Timeline {
   const points = Array.from({ length: DURATION_MS / STEP_MS }, (_, step) => {
     const atMs = step * STEP_MS

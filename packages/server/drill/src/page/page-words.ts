@@ -1,7 +1,7 @@
 import type { Language } from '@tranca/tool/internal'
 import { catalog, type Saying } from '@tranca/tool/sentences'
 
-/** These texts appear only on the report's page. The sentences that the terminal also prints are defined elsewhere. */
+/** The texts that appear only on the HTML report. Those that the terminal also prints are in ../texts.ts. */
 const labels = catalog(
   {
     title: 'Tranca: failover drill',
@@ -204,7 +204,7 @@ export interface PageWords {
   readonly language: Language
   readonly say: Saying<typeof labels.texts, string>
   number(value: number): string
-  /** Formats a delay or a silence in milliseconds. Returns a dash if the length is unknown. */
+  /** Formats a duration that is given in milliseconds. Returns a dash if the duration is unknown. */
   length(ms: number | null): string
   seconds(ms: number): string
   /** Formats an ISO 8601 time in this machine's time zone, with the name of the zone. */

@@ -1,6 +1,6 @@
 import { escaped } from './escaped.ts'
 
-/** A line of a plot has a name, and points in ascending order of `x`. */
+/** One line of a plot, with its name and its points in ascending order of `x`. */
 export interface Line {
   readonly name: string
   readonly points: readonly { readonly x: number; readonly y: number }[]

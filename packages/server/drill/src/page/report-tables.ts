@@ -4,7 +4,8 @@ import { table } from './document.ts'
 import { escaped } from './escaped.ts'
 import type { PageWords } from './page-words.ts'
 
-// These functions return the page's sections that have a table. `limits.ts` limits the length of each table's list.
+// Each of the following functions returns one section of the HTML report that has a table. `limits.ts` bounds the
+// number of rows.
 
 export function silenceSection({ silences, maxSilenceMs }: DrillReport, words: PageWords): string {
   const { say, length, seconds } = words

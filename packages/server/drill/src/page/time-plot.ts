@@ -31,7 +31,7 @@ const TOP = 62
 const BOTTOM = HEIGHT - 46
 /** A band is drawn at least this wide, so that a short period stays visible. */
 const BAND_WIDTH_MIN = 3
-/** The least distance between the middles of two names above the plot. */
+/** The minimum horizontal distance between the centers of two labels above the plot, in SVG units. */
 const NAME_DISTANCE = 16
 const TICK_DISTANCE = 50
 const LETTER_WIDTH = 6.2
@@ -86,7 +86,10 @@ function legend(lines: readonly Line[]): string[] {
   })
 }
 
-/** Returns the SVG elements of the bands. A name that would overlap the previous name is left out. */
+/**
+ * Returns the SVG elements of the bands, which are the plot's shaded periods. A band's label is left out if it would
+ * overlap the previous label.
+ */
 function bandShapes(bands: readonly Band[], across: (time: number) => number): string[] {
   let lastNameAt = Number.NEGATIVE_INFINITY
   return bands.flatMap(({ name, from, to, color }) => {
