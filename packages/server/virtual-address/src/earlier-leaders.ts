@@ -5,10 +5,16 @@ import type { Claim, LeaseAnswer } from './messages.ts'
 /** The member id that stands for an unknown leader, which a member may have followed before its process started. */
 const UNKNOWN = 0
 
-/** How long a short lease may last by the clock of another member. */
+/**
+ * The longest time that a leader's short lease on the virtual address can last on this member's clock, which may run
+ * faster than the leader's.
+ */
 const SHORT_WAIT_MS = limits.shortLeaseMs * limits.clockRateMax
 
-/** The ends of the lease and of the short lease. They are equal if a question named no short lease. */
+/**
+ * The times at which a leader's full lease and short lease on the virtual address end. They are equal if the leader
+ * asked for no short lease.
+ */
 export interface Ends {
   readonly leasedMs: number
   readonly shortMs: number
@@ -17,34 +23,43 @@ export interface Ends {
 export interface EarlierLeadersOptions {
   readonly self: number
   readonly lifetimeMs: number
-  /** The start of this process. It does not remember whom it followed before this moment. */
+  /** The time at which this process started. The member does not remember which leaders it followed before then. */
   readonly startedMs: number
-  /** False: this member ignores the leases of earlier leaders, and waits for the lifetime of the address. */
+  /** If false, this member ignores the leases of earlier leaders, and waits for the virtual address's whole lifetime. */
   readonly reliesOnLeases: boolean
-  /** True if a leader's helper can extend its short lease with a knock (an empty TCP connection) at this member. */
+  /**
+   * True if this member counts the empty TCP connections ("knocks") by which a leader's helper process extends its
+   * short lease on the virtual address.
+   */
   readonly acceptsKnocks: boolean
-  /** All other members. */
+  /** Returns the ids of all other members of the cluster. */
   readonly others: () => readonly number[]
-  /** Whether a member said in its last answer to this leader that it does not have the address. */
+  /** Returns true if `member` said in its latest answer to this leader that it does not have the virtual address. */
   readonly hasDropped: (member: number) => boolean
 }
 
 /**
- * The record of the leaders that may still have the address, and of their leases. It holds the leaders that this
- * member followed, and those that the other members report to it while it leads.
+ * The record of the leaders that may still have the virtual address, and of their leases. It holds the leaders that
+ * this member followed, and those that the other members report to it while it leads.
  */
 export class EarlierLeaders {
   readonly #options: EarlierLeadersOptions
-  /** The leaders that this member followed, when it last did, and when all that it granted them ends. */
+  /**
+   * For each leader that this member has followed, by its id: when this member last followed it, and when the leases
+   * that this member granted to it end.
+   */
   readonly #followed = new Map<number, Ends & { readonly atMs: number }>()
   /**
    * The arrival time of the latest connection that may be a knock: an empty TCP connection by which a leader's helper
    * extends its short lease.
    */
   #knockedMs = Number.NEGATIVE_INFINITY
-  /** A moment after which the process of a member was gone, by the latest report. */
+  /**
+   * For each member whose process was reported as ended, by its id: a time at or after which that process was not
+   * running. Leases that were granted to the member before that time no longer count.
+   */
   readonly #gone = new Map<number, number>()
-  /** The leaders that the other members followed before this one. */
+  /** The earlier leaders that the other members report having followed, and when they last followed each. */
   #before = new Followed()
   /** The times at which the leases of the earlier leaders end, as the other members reported them. */
   #leases = new Followed()
@@ -54,7 +69,7 @@ export class EarlierLeaders {
     this.#options = options
   }
 
-  /** This member follows the leader `from`, and grants the lease that the claim names. */
+  /** Records that this member follows the leader `from`, and grants it the lease that its `claim` message asks for. */
   follow(from: number, claim: Claim, nowMs: number): void {
     const leasedMs = nowMs + (claim.leaseMs ?? this.#options.lifetimeMs) * limits.clockRateMax
     const shortMs = claim.isShort ? nowMs + SHORT_WAIT_MS : leasedMs
@@ -66,7 +81,10 @@ export class EarlierLeaders {
     })
   }
 
-  /** What this member tells the leader `to` about other leaders. It first forgets those whose lifetime has passed. */
+  /**
+   * Returns this member's report to the leader `to`: which other leaders it has followed, and when their leases end. It
+   * first forgets the leaders that it followed so long ago that they can no longer have the virtual address.
+   */
   reportTo(to: number, nowMs: number): Pick<LeaseAnswer, 'followed' | 'leases' | 'shortLeases'> {
     for (const [member, { atMs }] of this.#followed) {
       if (atMs + this.#waitMs <= nowMs) this.#followed.delete(member)
@@ -79,20 +97,22 @@ export class EarlierLeaders {
     }
   }
 
-  /** How far back this member remembers whom it followed. */
+  /** Returns how far back this member knows which leaders it followed, which is the time since its process started. */
   remembersMs(nowMs: number): number {
     return nowMs - this.#options.startedMs
   }
 
   /** Records what the follower `from` reports about earlier leaders. */
   learn(from: number, answer: LeaseAnswer, nowMs: number): void {
-    // A member that has the address followed itself until now. Perhaps nobody else of this majority did.
+    // A member that still has the virtual address is recorded as a leader until now, with a lease that has no known
+    // end. This is needed because no other member that answers may have followed it.
     if (answer.holds) {
       this.#before.bound(from, from, nowMs)
       this.#leases.bound(from, from, Number.POSITIVE_INFINITY)
       this.#shortLeases.bound(from, from, Number.POSITIVE_INFINITY)
     }
-    // The message needed some time to arrive, so the event is at least this old.
+    // The answer gives times relative to when it was sent. Counting them from its arrival makes them later, which is
+    // safe.
     const leases = new Map(answer.leases)
     const shortLeases = new Map(answer.shortLeases ?? answer.leases)
     for (const [member, agoMs] of answer.followed) {
@@ -103,27 +123,33 @@ export class EarlierLeaders {
     if (answer.remembersMs < this.#waitMs) this.#before.bound(from, UNKNOWN, nowMs - answer.remembersMs)
   }
 
-  /** Forgets what the other members reported. A leader asks them again in each term. */
+  /** Forgets what the other members reported about earlier leaders. A leader asks them again in each term. */
   forgetReports(): void {
     this.#before = new Followed()
     this.#leases = new Followed()
     this.#shortLeases = new Followed()
   }
 
-  /** The process of a member ended after `sinceMs`, or had ended by then and not yet started again. */
+  /**
+   * Records that the process of `member` has ended. `sinceMs` is a time before that end, or between the end and the
+   * process's next start.
+   */
   gone(member: number, sinceMs: number): void {
     this.#gone.set(member, Math.max(sinceMs, this.#gone.get(member) ?? sinceMs))
   }
 
-  /** Records a connection that may be a knock, by which a leader's helper extends its short lease. */
+  /**
+   * Records the arrival of a connection that may be a knock: an empty TCP connection by which a leader's helper process
+   * extends its short lease on the virtual address.
+   */
   knocked(nowMs: number): void {
     this.#knockedMs = nowMs
   }
 
   /**
-   * Returns the times by which the helpers of all earlier leaders have dropped the address: first by their short
-   * leases, then by their full leases. `-Infinity` means that none of them can have the address. The only element is
-   * `Infinity` if one of them may have it and this member does not rely on leases.
+   * Returns two times by which all earlier leaders will have dropped the virtual address: the first follows from their
+   * short leases, and the second from their full leases. `-Infinity` means that none of them can have the address. The
+   * result is `[Infinity]` if one of them may have it and this member does not rely on leases.
    */
   droppedMs(nowMs: number): number[] {
     const isCleared = (member: number, atMs: number): boolean => {
@@ -149,7 +175,8 @@ export class EarlierLeaders {
     })
     if (owners.length > 0 && !this.#options.reliesOnLeases) return [Number.POSITIVE_INFINITY]
     const shortEnds = owners.map(({ member, leasedMs, shortMs }) => {
-      // The helper of a leader that this member never followed may not know this member, and so does not knock here.
+      // A leader extends its short lease by connecting to each member that it knows. If this member never followed that
+      // leader, it may not get those connections, and so must wait for the full lease.
       const isKnockedAt = this.#options.acceptsKnocks && this.#followed.has(member)
       return isKnockedAt ? Math.min(leasedMs, Math.max(shortMs, this.#knockedMs + SHORT_WAIT_MS)) : leasedMs
     })
@@ -158,7 +185,7 @@ export class EarlierLeaders {
     )
   }
 
-  /** How long another leader may still have the address after a member last followed it. */
+  /** How long another leader may still have the virtual address after a member last followed that leader. */
   get #waitMs(): number {
     return this.#options.lifetimeMs * limits.clockRateMax
   }

@@ -31,8 +31,8 @@ export type Outcome =
    */
   | { readonly kind: 'probe'; readonly hardware?: string | undefined; readonly own: string }
   /**
-   * `announceFailure`: why the other machines were not told that the address is here. `keepsShortLease`: the helper
-   * enforces the short lease of the order.
+   * The result of taking or keeping the virtual address. `announceFailure` says why the address could not be announced
+   * to the network. `keepsShortLease` is true if the helper process enforces the short lease that was asked for.
    */
   | { readonly kind: 'renew'; readonly announceFailure?: string | undefined; readonly keepsShortLease?: true }
   | { readonly kind: 'drop' }
@@ -113,11 +113,13 @@ export class AddressKeeper {
   /** The end of the lease that each of them has granted, and the latest one that a majority has. */
   readonly #granted = new Map<number, number>()
   #leasedMs = 0
-  /** The end of the short lease that each follower has granted. */
+  /**
+   * For each follower, by its id: the end of the short lease on the virtual address that it has granted to this leader.
+   */
   readonly #grantedShort = new Map<number, number>()
   /**
-   * The `host:port` of each other member, to which the helper must connect to extend the short lease. The list dates
-   * from the latest claim that asked for a short lease.
+   * The `host:port` of each other member, to which the helper process must connect to extend the short lease on the
+   * virtual address. The list is set whenever this leader asks its followers for a short lease.
    */
   #knockAtOthers: readonly string[] = []
   /** True if the helper said at the last renewal that it enforces short leases. An older helper does not say so. */
@@ -295,8 +297,9 @@ export class AddressKeeper {
   }
 
   /**
-   * This member has accepted a connection that may be a knock of a leader's helper, which then keeps the address for
-   * another short lease. If a connection was waiting when a probe began, call this before `did` reports that probe.
+   * Records that this member has accepted a connection that may be a knock: an empty TCP connection by which a leader's
+   * helper process extends its short lease on the virtual address. If a connection was waiting when a probe of the
+   * address began, call this method before passing the probe's result to `did`.
    */
   knocked(nowMs: number): void {
     this.#earlier.knocked(nowMs)

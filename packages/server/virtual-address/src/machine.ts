@@ -1,9 +1,14 @@
 import type { Outcome } from './keeper.ts'
 
-/** An end of the lease that comes earlier, unless the helper still reaches every other member. */
+/**
+ * A lease on the virtual address that ends before the full lease. The helper process extends it for as long as it can
+ * connect to every other member.
+ */
 export interface ShortLease {
   readonly untilMs: number
-  /** The `host:port` of each other member. The helper knocks there: it opens an empty TCP connection. */
+  /**
+   * The `host:port` of each other member. The helper process opens an empty TCP connection to each to extend the lease.
+   */
   readonly knockAt: readonly string[]
 }
 
@@ -12,15 +17,17 @@ export interface AddressMachine {
   /** How often the process that does this died alone, and was started again; absent: there is none. */
   readonly restarts?: number
   /**
-   * Who answers at the address? A machine that enforces short leases resolves only after this process has accepted a
-   * connection that waited at its port for members when the probe began.
+   * Finds out which machine answers at the virtual address. An implementation that enforces short leases must resolve
+   * only after this process has accepted any connection that was waiting at its member port when the probe began,
+   * because such a connection may have extended the old leader's lease.
    */
   probe(): Promise<Outcome>
   /**
-   * Takes or keeps the address until this time of `performance.now()`, and no longer.
+   * Takes or keeps the virtual address until `untilMs` on the clock of `performance.now()`, and no longer.
    *
-   * @param leasedMs it is dropped already then, unless the process that does this has failed; default: `untilMs`
-   * @param short a machine that enforces it says so in its outcome
+   * @param leasedMs an earlier time at which the address is dropped, unless the process that drops it has failed. The
+   *   default is `untilMs`.
+   * @param short a still shorter lease. An implementation that enforces it sets `keepsShortLease` in its outcome.
    */
   renew(untilMs: number, leasedMs?: number, short?: ShortLease): Promise<Outcome>
   drop(): Promise<Outcome>

@@ -9,8 +9,8 @@ export interface Claim {
   /** A yes to this question counts for this time: then the sender's helper drops the address. Absent: for a lifetime. */
   readonly leaseMs?: number | undefined
   /**
-   * True if the sender's helper drops the address as early as after `limits.shortLeaseMs`, unless it can still connect
-   * to every other member.
+   * True if the sender asks for a short lease: its helper process drops the virtual address after only
+   * `limits.shortLeaseMs`, unless it can still connect to every other member.
    */
   readonly isShort?: boolean | undefined
   /** The hardware address of the sender's interface, if it is known. */

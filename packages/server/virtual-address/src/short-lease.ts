@@ -4,16 +4,19 @@ import type { ShortLease } from './machine.ts'
 type Cancel = () => void
 
 export interface ShortLeasePorts {
-  /** Monotonic milliseconds. */
+  /** Returns the time of a monotonic clock, in milliseconds. */
   nowMs(): number
   after(ms: number, callback: () => void): Cancel
-  /** Connects to a member's port. `arrived` is called only after the member's machine has the connection. */
+  /**
+   * Opens an empty TCP connection to a member's port. Calls `arrived` only after the member's machine has the
+   * connection.
+   */
   knock(address: string, arrived: () => void): Cancel
-  /** The short lease has ended, so the address must be dropped. */
+  /** This callback runs when the short lease has ended. It must drop the virtual address. */
   ended(): void
 }
 
-/** One attempt to reach all other members. */
+/** One attempt to extend the short lease by connecting to all other members. */
 interface Round {
   readonly beganMs: number
   /** The addresses of the members that have been reached. */
@@ -23,9 +26,10 @@ interface Round {
 }
 
 /**
- * The helper's side of the short lease. If the node does not renew it in time, the helper knocks at every other member:
- * it opens an empty TCP connection. If all knocks arrive, the network works and only a process is late, so the short
- * lease begins again. Otherwise it ends. The README of this package says why this is safe.
+ * Enforces the short lease on the virtual address, in the helper process. If the server process does not renew the
+ * lease in time, the helper knocks at every other member: it opens an empty TCP connection. If all knocks arrive, the
+ * network works and only a process is late, so the short lease begins again. Otherwise the lease ends. The README of
+ * this package says why this is safe.
  */
 export class ShortLeaseGuard {
   readonly #ports: ShortLeasePorts
@@ -73,7 +77,10 @@ export class ShortLeaseGuard {
     }
   }
 
-  /** Gives back the time for knocks that this process lost in a pause, so that the pause does not cost the address. */
+  /**
+   * Extends the short lease if this process was paused and its timer fired late. The process then still has time to
+   * connect to the other members, so the pause alone does not make it drop the virtual address.
+   */
   #makeUpForPause(nowMs: number): void {
     const pausedMs = nowMs - (this.#timer?.dueMs ?? nowMs)
     if (pausedMs <= limits.leaseGraceMs) return

@@ -128,7 +128,10 @@ export class VirtualAddress {
     this.#do(this.#keeper.gone(member, sinceMs, this.#clock.nowMs()))
   }
 
-  /** This member has accepted a connection at its port for members; see `AddressKeeper.knocked`. */
+  /**
+   * Records that this member has accepted a connection at its member port. Such a connection may extend a leader's
+   * short lease on the virtual address; see `AddressKeeper.knocked`.
+   */
   knocked(): void {
     this.#keeper.knocked(this.#clock.nowMs())
   }

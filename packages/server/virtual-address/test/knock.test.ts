@@ -14,7 +14,10 @@ const skip = whyNoHosts()
 const member = `const { createServer } = require('node:net')
   createServer().listen(5655, () => createServer().listen(5656, () => console.log('ready')))`
 
-/** Knocks at its first argument, then at each other one in turn, and prints those at which a knock has arrived. */
+/**
+ * The source of a program that calls `knock` (which opens an empty TCP connection) for each address in its arguments,
+ * and prints the addresses that were reached. It waits for each address except the first.
+ */
 const knocker = `import { knock } from '${new URL('../src/linux/knock.js', import.meta.url)}'
   const [first, ...others] = process.argv.slice(1)
   const cancel = knock(first, () => console.log(first))
@@ -56,7 +59,8 @@ await t.test('a member accepts a waiting knock before it acts on a probe', { ski
 
   const probed = helper.probe().then(() => events.push('probe'))
   await once(connection, 'data')
-  // The next turn of the event loop finds both, as after a stall, and the probe's result comes first.
+  // The probe's result and a new connection become ready in the same iteration of the event loop, as they would after a
+  // stall. The probe's result comes first.
   connection.write(writeReply({ number: 1, outcome: { kind: 'probe', own: 'm1' } }))
   const knock = connect(port!)
   await probed

@@ -23,10 +23,10 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
     tells: (): Partial<LeaseAnswer> | undefined => ({}),
     isOccupied: (): boolean => false,
     helperBackMs: 0,
-    /** What member 3 adds to its answers; undefined: it is silent. */
+    /** The fields that member 3 adds to its answers. While this is undefined, member 3 does not answer. */
     third: undefined as Partial<LeaseAnswer> | undefined,
     isHelperOld: false,
-    /** Whether the last question named a short lease. */
+    /** True if the leader's latest claim message asked for a short lease. */
     isShort: false,
   }
   const orders: { readonly effect: Effect; readonly atMs: number }[] = []

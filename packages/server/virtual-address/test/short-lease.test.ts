@@ -1,7 +1,10 @@
 import t from 'tap'
 import { ShortLeaseGuard } from '../src/short-lease.ts'
 
-/** A helper on a virtual clock, whose short lease ends at 270. A knock that gets through arrives after 2 ms. */
+/**
+ * Returns a simulated helper process on a virtual clock, whose short lease ends at 270 ms. Each of its connections to a
+ * member arrives after 2 ms, if `getsThrough` allows it.
+ */
 function helper(getsThrough: (address: string, nowMs: number) => boolean) {
   const timers = new Set<{ readonly atMs: number; readonly callback: () => void }>()
   const seen = { nowMs: 0, knocks: 0, endedMs: undefined as number | undefined }

@@ -21,9 +21,15 @@ interface Machine {
   readonly id: number
   readonly rate: number
   readonly offsetMs: number
-  /** `lifetime`: it is configured without a lease. `earlier`: its version knows nothing of leases. `lease`: its version knows nothing of short leases. `oldHelper`: only its helper does not. */
+  /**
+   * The machine's support for leases, if it is not complete:
+   * - `lifetime`: the member is configured without a lease.
+   * - `earlier`: the member's version has no leases.
+   * - `lease`: the member's version has leases, but no short leases.
+   * - `oldHelper`: only the version of the helper process has no short leases.
+   */
   readonly kind: Kind
-  /** The helper's side of the short lease. */
+  /** The object that enforces the short lease in this machine's simulated helper process. */
   guard: ShortLeaseGuard | undefined
   keeper: AddressKeeper | undefined
   /** Counts processes: what was meant for an earlier one is void. */
@@ -34,7 +40,7 @@ interface Machine {
   leads: number
   frozenUntilMs: number
   helperFrozenUntilMs: number
-  /** True while a knock waits in the kernel for the node to accept it. */
+  /** True while a connection from a leader's helper process waits in the kernel for this member to accept it. */
   hasBacklog: boolean
   /** Until then, by its own clock, the address is there; 0: it is not. */
   hasUntilMs: number
@@ -58,7 +64,7 @@ export class World {
   #count = 0
   readonly trace: string[] = []
 
-  /** @param isFlawless true: all members have short leases, and the network neither loses nor delays anything */
+  /** @param isFlawless if true, all members have short leases, and the network neither loses nor delays anything */
   constructor(random: (n: number) => number, size: number, { isFlawless = false } = {}) {
     this.#isFlawless = isFlawless
     this.#random = random
@@ -131,7 +137,10 @@ export class World {
     return guard
   }
 
-  /** The kernel acknowledges a knock also for a frozen node. A node may accept it much later. */
+  /**
+   * Simulates a knock, the empty TCP connection that extends a short lease. The receiver's kernel acknowledges it even
+   * if the member's process is frozen, and that process may accept it much later.
+   */
   #knock(from: Machine, to: Machine, arrived: () => void): void {
     this.#after(1 + this.#random(3), () => {
       if (!to.keeper || !this.#isOpen(from, to) || this.#goesWrong(20)) return
@@ -345,7 +354,8 @@ export class World {
       }
       if (machine.run !== run) return
       this.#call(machine, (keeper, nowMs) => {
-        // `Helper.probe` lets the node accept a waiting connection before it reports the result.
+        // Like the real `Helper.probe`, the simulation lets the member accept a waiting connection before it gets the
+        // probe's result.
         if (effect.kind === 'probe') this.#accept(machine)
         return keeper.did(outcome, nowMs)
       })

@@ -3,13 +3,14 @@ import { limits } from '../limits.ts'
 import type { ShortLease } from '../machine.ts'
 
 /**
- * All that the helper understands: a line of JSON each, carried out in order. The answer is an `Outcome` with the
- * number of the request. The address and the interface are fixed at its start: whoever speaks to it cannot name others.
+ * A request to the helper, the process that adds and removes the virtual address. Each request is one line of JSON, and
+ * requests are carried out in order. The answer is an `Outcome` with the number of the request. The address and the
+ * interface are fixed when the helper starts, so a request cannot name others.
  *
  * - `renew`: take or keep the address until the given moment of the machine's monotonic clock. The kernel enforces
- *   `untilMs`, and the helper the earlier `leasedMs` and `short`. A helper of 0.5.0 ignores `short`.
+ *   `untilMs`. The helper enforces `leasedMs` and `short`, which end earlier. A helper of 0.5.0 ignores `short`.
  * - `drop`: remove the address.
- * - `probe`: which machine answers at the address, and could this machine take it?
+ * - `probe`: find out which machine answers at the address, and whether this machine could take it.
  */
 export type Request = { readonly number: number } & (
   | {

@@ -28,18 +28,24 @@ export function knock(address: string, arrived: () => void): () => void {
       else lookSoon()
     }, limits.knockLookMs)
   }
-  // A refusal or a reset proves nothing, and counts like silence.
+  // A refused or reset connection does not prove that the member has seen it, so errors are treated like no answer.
   socket.on('error', () => undefined)
   socket.once('connect', lookSoon).once('end', finish).resume().end()
   return () => void socket.destroy()
 }
 
-/** Whether this machine has a working `ss` (iproute2). Without it, a knock at a stalled member would fail. */
+/**
+ * Returns true if this machine has a working `ss` (iproute2). Without it, this process cannot tell whether the kernel
+ * of a stalled member has acknowledged a knock (an empty TCP connection).
+ */
 export async function canKnock(): Promise<boolean> {
   return (await execute('ss', ['-V'])).error === null
 }
 
-/** TCP enters the state FIN-WAIT-2 when the other side has acknowledged the close. Node.js does not report that state. */
+/**
+ * Asks `ss` whether the socket is in the TCP state FIN-WAIT-2, which means that the other side has acknowledged the
+ * close. Node.js does not report that state.
+ */
 async function isCloseAcknowledged({ localPort }: Socket, address: string): Promise<boolean> {
   const withoutZone = address.replace(/%[^\]]*/, '')
   const filter = ['state', 'fin-wait-2', 'sport', '=', `:${localPort}`, 'dst', withoutZone]

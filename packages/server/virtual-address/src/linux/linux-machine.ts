@@ -60,7 +60,7 @@ export class LinuxMachine implements AddressMachine {
     return this.#orders.inTurn(() => this.#probe())
   }
 
-  /** All times are of `monotonicMs`. */
+  /** Takes or keeps the virtual address. All times are on the clock of `monotonicMs`. */
   async renew(untilMs: number, leasedMs = untilMs, short?: ShortLease): Promise<Outcome> {
     const outcome = await this.#orders.inTurn(() => this.#renew(untilMs, Math.min(leasedMs, untilMs), short))
     return short === undefined || !this.#canKnock || 'obstacle' in outcome
@@ -107,8 +107,9 @@ export class LinuxMachine implements AddressMachine {
   }
 
   async #renew(untilMs: number, leasedMs: number, short: ShortLease | undefined): Promise<Outcome> {
-    // If this machine has the address, `ShortLeaseGuard` may have extended its short lease. If the address was dropped,
-    // taking it again requires a short lease that has not ended.
+    // While this machine has the virtual address, `short.untilMs` is ignored here, because `ShortLeaseGuard` may have
+    // extended the short lease. Once the address was dropped, taking it again requires a short lease that has not
+    // ended.
     const endMs = this.#isHere ? leasedMs : Math.min(leasedMs, short?.untilMs ?? leasedMs)
     // Whole seconds, rounded down, because the kernel may remove it up to a second late.
     const seconds = Math.floor((untilMs - monotonicMs()) / 1_000)
