@@ -27,9 +27,12 @@ export class MemberProcess {
   #end: ProcessEnd | undefined
 
   /**
-   * @param options.behind what the command line is put behind; it must become the member, not stay its parent
-   * @param options.bin the command line of another build
-   * @param options.canSetDate opens the channel that {@link shiftDate} needs
+   * Starts the process of one member.
+   *
+   * @param options.behind a wrapper command that is put before the member's command line. It must replace itself with
+   *   the member (exec), and not stay as its parent process.
+   * @param options.bin the path of another build's `tranca` program, to run instead of this build's
+   * @param options.canSetDate opens the IPC channel that {@link shiftDate} needs
    */
   constructor(
     configFile: string,

@@ -13,7 +13,7 @@ t.test('the log in memory keeps no data of a compacted entry alive', async (t) =
   tail.append(entriesOf(1, 100, 1, 1_000))
   const data = tail.slice(1, 101).map((entry) => new WeakRef(entry.data))
   tail.compact(60, { bytes: 0, entries: 0 })
-  // A weak reference keeps its target alive until the end of the task that made it.
+  // A WeakRef keeps its target alive until the current task ends, so wait for the next task before collecting garbage.
   await setImmediate()
   collectGarbage()
   const retained = data.reduce((sum, one) => sum + (one.deref()?.length ?? 0), 0)

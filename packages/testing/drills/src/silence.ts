@@ -37,7 +37,8 @@ function longestGap(answers: readonly number[], { fromMs, toMs }: Window): numbe
   const first = answers.findIndex((atMs) => atMs > fromMs)
   const since = first < 0 ? answers.length : first
   const meter = new SilenceMeter()
-  // The first period begins with the last answer before the window, and each answer is followed by a new request.
+  // Replay the answers into the meter, as if each answer were followed at once by a new request. The first gap begins
+  // at the last answer before the time window.
   meter.called(answers[since - 1] ?? fromMs)
   let longest = 0
   for (const atMs of answers.slice(since)) {

@@ -1,4 +1,4 @@
-// A connector with `failFast` against three simulated members.
+// Tests a connector with the option `failFast` against three simulated members.
 import { Connector } from '@tranca/client'
 import t from 'tap'
 import { Outage } from './scene/outage.ts'
@@ -62,7 +62,7 @@ await t.test('a lease fails fast, and the error hides no lease', async (t) => {
   await pass(5_000)
   t.strictSame(await scene.awaits('other holders', Promise.all([take('busy'), take('free')])), [true, true])
 
-  // The outage begins while the request that sets the duration is on its way.
+  // In this case, the outage begins while `lock.lease`, the request that sets the lock's duration, is on its way.
   const session = await scene.awaits('the session', tranca.session())
   const call = session.call.bind(session)
   let steps = 0

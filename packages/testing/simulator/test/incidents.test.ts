@@ -1,5 +1,8 @@
 // Needs: time
-/** A simulated cluster with hardlocks and health checks has a bad night, and the next morning tells its story. */
+/**
+ * Tests the report of incidents: a simulated cluster with hardlocks and health checks suffers faults during a night,
+ * and the report of the next morning must describe them.
+ */
 
 import { connect, openAdmin } from '@tranca/client'
 import { evaluate, findingTitle, incidentsOf, readHistory, storyOf } from '@tranca/health/internal'
@@ -41,13 +44,14 @@ const HEALTHY_MACHINE = {
   foreignFiles: [],
 }
 
-/** A world whose members run the health checks. */
+/** A simulated cluster whose members run the health checks. */
 class CheckedWorld extends World {
   override nodeEnvironment(host: Host) {
     const run = async (request: { address: string }) => {
       const admin = openAdmin([request.address], clientOptions(this, host))
       const ask = admin.ask.bind(admin)
-      // A member examines its machine with real I/O, which would race with the simulated time. So that answer is fixed.
+      // A real member examines its machine with real I/O, which would race with the simulated time. So the simulation
+      // uses a fixed, healthy result.
       const examination = { ...HEALTHY_MACHINE, wallMs: host.wallMs() }
       admin.ask = ((address, op, options) =>
         op === 'node.examine' ? Promise.resolve({ examination }) : ask(address, op, options)) as typeof ask

@@ -1,5 +1,6 @@
-// Seeded restores of a company with two invoice series, whose invoices are authorized, rejected, never sent or voided. A
-// clerk settles the numbers with real files. The judge is what the tax authority has.
+// Tests the settlement of invoice numbers after a restore from a backup, in seeded random scenarios. A company has two
+// invoice series, whose invoices are authorized, rejected, never sent or voided. A clerk settles the numbers with files
+// in the real formats. The result is compared with what the tax authority has.
 import { deepStrictEqual, equal, ok } from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { reconcile } from '@tranca/client'
@@ -20,7 +21,7 @@ const SERIES = [
   { name: 'nf1', series: 1, draw: { database: 7 } },
   { name: 'nf2', series: 2, draw: {} },
 ] as const
-/** The word for each fate of an invoice in the status column of a report. */
+/** The Portuguese word for each outcome of an invoice, as it appears in the status column of an ERP's report. */
 const WORDS = {
   authorized: 'Autorizada',
   canceled: 'Cancelada',
@@ -59,7 +60,10 @@ function xmlOf(invoice: Invoice): string {
   return `<nfeProc>${signed}${answer}</nfeProc>`
 }
 
-/** Returns the files of all series as one list. Without `series`, nobody has said which series is meant. */
+/**
+ * Returns the invoices of all series as one document list, in the given file format. `series` is the series that the
+ * user has chosen, or undefined if the user has named none.
+ */
 function listOf(invoices: readonly Invoice[], format: Format, series: string | undefined): DocumentList {
   const rows = invoices.map((one) => `${one.number};${one.series};${WORDS[one.fate]}\n`)
   const texts = format === 'xml' ? invoices.map(xmlOf) : [`Numero;Serie Docto.;Situação\n${rows.join('')}`]
@@ -94,7 +98,7 @@ class Office {
     return Math.max(...this.invoices.filter((one) => one.series === series).map(({ number }) => number))
   }
 
-  /** Runs `--settle` with truthful answers, and returns what stays open. */
+  /** Runs the steps of `--settle` for one series, answering its questions truthfully. Returns the unresolved items. */
   async settle({ name, series }: Series, isSeriesNamed = true) {
     const { clerk } = this.erp
     this.erp.pass(120_000)
@@ -115,7 +119,10 @@ class Office {
     return reconcile(this.erp.clerk, name, rows, { series: String(series), repair, graceMs: 0 })
   }
 
-  /** Checks that each number up to the counter's last one has either a document or the right kind of gap. */
+  /**
+   * Checks that the cluster's record of each number, up to the counter's last one, matches the invoices: a number with
+   * a document is used, a voided number is a gap filed with the tax authority, and any other number is an open gap.
+   */
   judge({ name, series }: Series): void {
     const about = { namespace: 'erp', name, scope: SCOPE }
     const { gaps } = this.erp.send({ op: 'sequence.gaps', ...about })
@@ -141,7 +148,7 @@ async function play(random: Random): Promise<void> {
   for (const one of SERIES) office.issue(one, 'authorized')
   const restores: (() => void)[] = []
   for (let moment = 0; moment < MOMENTS; moment += 1) {
-    // The backup may have a number that is free or in doubt, and that gets an invoice afterwards.
+    // Reserve a number that the backup will show as free or in doubt, and that gets an invoice after the backup.
     const open = erp.reserve(SERIES[1].name)
     if (random.chance(0.5)) open.end('sequence.rollback')
     else open.end('sequence.depart', { document: 'transactionLost' })
@@ -159,9 +166,9 @@ async function play(random: Random): Promise<void> {
   if (random.chance(0.3)) erp.reportCommitted()
   if (random.chance(0.7)) erp.checkTables()
 
-  // The clerk may release a counter with its last number, before the files are at hand.
+  // Sometimes the clerk settles a counter by typing in its last number, before the invoice files are available.
   if (random.chance(0.3)) await erp.settle(undefined, { 'last:erp/nf1/01': String(office.lastOf(1)) })
-  // A run that does not name the series must be refused, or do no harm.
+  // A settlement that does not name the invoice series must be refused, or do no harm.
   if (format === 'report')
     await office.settle(SERIES[0], false).catch((error: Error) => ok(error instanceof SentenceError, error))
   for (const one of SERIES) {
@@ -169,7 +176,7 @@ async function play(random: Random): Promise<void> {
     erp.changesLeft = random.integer(0, 12)
     await office.settle(one).catch((error: Error) => equal(error.message, 'interrupted'))
     erp.changesLeft = Number.POSITIVE_INFINITY
-    // The clerk follows the advice, and declares each invoice that will never be sent.
+    // The clerk follows the settlement's advice, and declares the numbers of rejected and unanswered invoices as lost.
     for (const { code, name, from, to } of await office.settle(one)) {
       const declaration = { owner: 'clerk', name, scope: SCOPE, from, to, reason: 'it was never authorized' }
       if (code === 'rejected' || code === 'unanswered')

@@ -1,4 +1,5 @@
-// The plan for a sequence that a restore has lost entirely, so that only the document list tells its numbers.
+// Tests the settlement plan for a sequence that a restore has lost entirely, so that its numbers are known only from
+// the ERP's list of documents.
 import type { NumberState } from '@tranca/client'
 import t from 'tap'
 import { Company, type Document, SURE } from './settlement-kit.ts'
@@ -6,7 +7,10 @@ import { Company, type Document, SURE } from './settlement-kit.ts'
 const CONTINUES = { done: ['expect neo 10', 'open'], left: [], asks: [] }
 const HAS_HOLES = { done: [], left: ['holes neo 10', 'undefined neo', 'closed'], asks: ['skips:neo'] }
 
-/** The backup has no sequence. The ERP has the documents 1 to 10 of `neo`, in series 1. */
+/**
+ * Returns a company after the restore of a backup that has no sequence, and the ERP's list of documents. The list has
+ * the numbers 1 to 10 of the sequence `neo`, in series 1.
+ */
 function afterRestore(): { erp: Company; list: Document[] } {
   const erp = new Company()
   const restore = erp.backUpCluster()

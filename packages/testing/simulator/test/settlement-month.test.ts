@@ -1,4 +1,5 @@
-// The daily proof and a settlement with the documents of one month, which cover only a part of the counter.
+// Tests the daily reconciliation and the settlement after a restore with the documents of only one month, which cover
+// only a part of the counter's numbers.
 import { type DocumentNumber, type ReconcileOptions, reconcile } from '@tranca/client'
 import t from 'tap'
 import { brief, Company } from './settlement-kit.ts'

@@ -1,4 +1,5 @@
-// What each state of a number means in the daily proof, in a repair and in a settlement.
+// Tests what each tax state of a number means in the daily reconciliation, in a repair, and in a settlement after a
+// restore.
 import { type DocumentNumber, type NumberState, RefusedError, reconcile } from '@tranca/client'
 import type { Requester } from '@tranca/client/internal'
 import t from 'tap'
@@ -10,7 +11,10 @@ const ABOUT = { owner: 'u', name: 'nf', scope: { company: '01', branch: '', peri
 const REASON = 'declared by the clerk'
 const valueOfNumber = (number: number) => String(number).padStart(6, '0')
 
-/** Returns rows for words such as `1-3`, `4:rejected` and `5-6:voided:P1`. */
+/**
+ * Returns the rows of a document list from a short notation, such as `1-3 4:rejected 5-6:voided:P1`. Each word is a
+ * number or a range, with an optional tax state and protocol number.
+ */
 function rows(words: string): Row[] {
   return words.split(' ').flatMap((word) => {
     const [range, taxState, taxProtocol] = word.split(':') as [string, NumberState?, string?]
@@ -153,7 +157,8 @@ t.test('a fast sequence only moves past its voided numbers', async (t) => {
 
 t.test('what a repair finds for the other states', async (t) => {
   const table: [(erp: Company) => unknown, ...string[]][] = [
-    // The columns are the states rejected, unanswered, offline and signed.
+    // Each row has a function that prepares number 3, and then the expected findings if the ERP reports that number as
+    // rejected, unanswered, offline and signed.
     [confirmed, 'rejected 3', 'unanswered 3', '', ''],
     [free, '', 'unanswered 3', 'free 3 repaired', 'free 3 repaired'],
     [inGap(), '', '', '', ''],

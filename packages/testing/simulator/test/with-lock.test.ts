@@ -209,7 +209,7 @@ await t.test('permits that cross the release of their owner do not give back lat
   const { scene, tranca, after } = await start(t)
   const ana = tranca.owner('ana')
   const admitted: number[] = []
-  // One of these delays sends the owner's release just before the first permits arrive.
+  // Try many delays, so that one of them sends `ana.release()` just before the answer to her first acquire arrives.
   for (let delayMs = 0; delayMs < 30; delayMs += 0.5) {
     const printer = (owner: string) => tranca.owner(owner).semaphore(`printer ${delayMs}`, { total: 1 })
     const earlier = codeOf(

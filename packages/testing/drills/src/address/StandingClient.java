@@ -3,7 +3,7 @@ import tranca.Owner;
 import tranca.Sequence;
 import tranca.Tranca;
 
-/** A Java program that knows one address and nothing else. Writes a line `java MS` for each answer that it gets. */
+/** A Java client that knows only one address of the cluster. It prints `java MS`, with the time, for each answer. */
 public final class StandingClient {
   private static final long EVERY_MS = 10;
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -14,7 +14,7 @@ public final class StandingClient {
       Sequence numbers = Sequence.named("java").fast(9);
       while (true) {
         user.next(numbers);
-        // On Linux, nanoTime reads the machine's monotonic clock, as the drill does.
+        // On Linux, nanoTime reads the same monotonic clock as the drill's process, so their times can be compared.
         System.out.println("java " + System.nanoTime() / 1_000_000);
         Thread.sleep(EVERY_MS);
       }

@@ -28,7 +28,10 @@ export interface Fault {
 
 /** Longer than any lifetime in question, so that a return finds another owner. */
 const AWAY_MS = 8_000
-/** A stall is longer than the short lease of the address, and shorter than an election time-out. */
+/**
+ * How long a stall fault stops a process. This is longer than the short lease on the floating address, and shorter than
+ * an election timeout.
+ */
 const STALL_MS = 300
 const FLAPS = 10
 const FLAP_MS = 300
@@ -46,7 +49,7 @@ function followersOf({ cluster, leader }: Struck): DevMember[] {
   return cluster.members.filter(({ id }) => id !== leader.id)
 }
 
-/** A fault that stops the processes of some members for a moment, which must not cost the address. */
+/** Returns a fault that stops the processes of some members for a moment. The leader must keep the floating address. */
 function stall(name: string, what: string, stalled: (struck: Struck) => readonly DevMember[]): Fault {
   return {
     name,
@@ -63,7 +66,8 @@ function stall(name: string, what: string, stalled: (struck: Struck) => readonly
     },
     lastsMs: STALL_MS,
     keepsAddress: true,
-    // After a stall, a leader names no lease for half a minute, which would change the next trial.
+    // After a stall, a leader asks for no lease on the floating address for half a minute, which would distort the next
+    // trial. So another member is promoted.
     mend: promote,
   }
 }
@@ -101,7 +105,8 @@ export const faults: readonly Fault[] = [
     lastsMs: AWAY_MS,
     mend: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGCONT'),
   },
-  // The stalls come after `freeze`, because followers that have seen a stall wait longer for a frozen leader.
+  // The stall faults are listed after the fault `freeze`, because followers that have seen a stall wait longer before
+  // they replace a frozen leader.
   stall('stall', 'the leader stands still', ({ leader }) => [leader]),
   stall('stall-two', 'the leader and a follower stand still', (struck) => [
     struck.leader,

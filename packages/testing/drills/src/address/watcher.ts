@@ -6,7 +6,7 @@ import type { Lab } from './lab.ts'
 
 /** Connections that are made anew; a session of the TypeScript client, and one of the Python client. */
 const usualClients = ['fresh', 'standing', 'python'] as const
-/** The usual clients, a session of the Python client for asyncio, and one of the Java client. */
+/** All kinds of clients that can be watched: `usualClients`, the Python client for asyncio, and the Java client. */
 const allClients = [...usualClients, 'asyncio', 'java'] as const
 
 export type Client = (typeof allClients)[number]
@@ -66,8 +66,8 @@ export class Watcher {
   readonly whenReady: Promise<void>
 
   /**
-   * @param preload options of Node for the TypeScript client
-   * @param java the command that starts the Java client; with it, all clients are watched
+   * @param preload the Node.js command-line options for the process of the TypeScript client
+   * @param java the command that starts the Java client. If it is given, the Java and asyncio clients are watched too.
    */
   constructor(
     lab: Lab,

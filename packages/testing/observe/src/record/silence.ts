@@ -44,7 +44,7 @@ function longestSilence(
   calls: readonly Call[],
   window: { readonly fromMs: number; readonly toMs: number },
 ): Omit<Silence, 'kind'> | undefined {
-  // The meter needs the calls and answers in the order of time.
+  // `SilenceMeter` needs its events in order of time, so the starts and ends of all calls are collected and sorted.
   const marks: { readonly atMs: number; readonly kind: 'call' | 'end' | 'answer' }[] = []
   for (const call of calls) {
     marks.push({ atMs: call.callMs, kind: 'call' })

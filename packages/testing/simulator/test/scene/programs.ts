@@ -97,7 +97,10 @@ export function searchOnSimulator(folder: string, options: Search): Promise<stri
   }, options)
 }
 
-/** Returns the report of the first program with a fixed lock order that fails, or undefined if none does. */
+/**
+ * Runs generated programs that take their locks in a fixed order on the simulator. Returns the report of the first
+ * program that fails, or undefined if none does.
+ */
 export function searchFixedOrderOnSimulator(folder: string, options: Search): Promise<string | undefined> {
   const playOnScene = scenePlayer(folder, options)
   return searchFixedOrder(

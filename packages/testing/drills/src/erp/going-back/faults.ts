@@ -20,7 +20,7 @@ import type { Loss } from './verdict.ts'
 const RESERVATION_MS = 10_000
 /** So much of the lost time really passes. The members' clocks skip the rest. */
 export const WAITED_MS_MAX = 10_000
-/** What a member remembers of the others' logs may be this old (docs/going-back.md). */
+/** A member's knowledge of the other members' logs may be this much out of date (see docs/going-back.md). */
 const MEMORY_LAG_MS = 10_000
 const WITHOUT_INVOICE = `SELECT serial_no AS number FROM tranca_numbers
   WHERE aborted = 0 AND counter NOT LIKE '#%' AND serial_no NOT IN (SELECT number FROM invoice)`

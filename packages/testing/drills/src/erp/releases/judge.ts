@@ -124,7 +124,8 @@ function isStored({ tries }: Document): boolean {
 
 function newErrors(release: Outcome, build: Outcome): Difference[] {
   const known = errorsOf(release)
-  // A typed-in number fails whichever document draws it, on every build. `moreTries` judges how often that happens.
+  // Duplicate errors at numbers that a user has typed in are left out here, because any document that draws such a number
+  // fails, on every build. `moreTries` checks how often that happens.
   return [...errorsOf(build, build.typedIn)]
     .filter(([kind]) => !known.has(kind))
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
