@@ -6,10 +6,13 @@ import { join } from 'node:path'
 import { home, say } from './prepare.mjs'
 
 /**
- * @param {string} name the beginning of the folder's name in .tranca/tools
- * @param {string} source the folder with their package.json and package-lock.json
- * @param {string} title what the message calls them
- * @returns {string | undefined} the folder that has `node_modules`; undefined, after a message, if they cannot be installed
+ * Installs the npm packages of a lock file into .tranca/tools, unless they are there already.
+ *
+ * @param {string} name the prefix of the folder's name in .tranca/tools
+ * @param {string} source the folder with the package.json and package-lock.json to install
+ * @param {string} title the name of the packages in the progress message
+ * @returns {string | undefined} the folder that has `node_modules`, or undefined if the installation failed, in which
+ *   case an error was printed
  */
 export function provideLockedPackages(name, source, title) {
   const hash = createHash('sha256').update(readFileSync(join(source, 'package-lock.json')))
@@ -24,7 +27,7 @@ export function provideLockedPackages(name, source, title) {
   const { status, error } = spawnSync('npm', args, {
     cwd: folder,
     stdio: ['ignore', 'ignore', 'inherit'],
-    // On Windows, npm is a script for the shell.
+    // On Windows, npm is a batch file, which only a shell can start.
     shell: process.platform === 'win32',
   })
   if (status !== 0) return void say(`npm ci in ${folder}: ${error?.message ?? `exit code ${status}`}`)

@@ -55,9 +55,11 @@ export async function buildPackage(folder) {
 }
 
 /**
- * Translates all sources and tests and the client's example, and renews the pages and bundles that these programs can use.
+ * Transpiles all sources, all tests and the client's example. Then rebuilds the outdated pages and bundles that
+ * `programs` can use.
  *
- * @param {readonly string[]} [programs] compiled files, from the root; default: any program
+ * @param {readonly string[]} [programs] paths of compiled files, relative to the repository's root. Without this
+ *   argument, all outdated pages and bundles are rebuilt.
  * @returns {Promise<void>}
  */
 export async function buildFor(programs) {

@@ -27,9 +27,10 @@ export function filesIn(folder) {
 }
 
 /**
- * Translates the files that are newer than their translation, and removes each translation whose source is gone.
+ * Transpiles the TypeScript files that are newer than their JavaScript output, and removes each output whose source is
+ * gone.
  *
- * @param {string} folder of a package
+ * @param {string} folder the folder of a package
  * @param {'src' | 'test' | 'example'} part
  * @returns {Promise<void>}
  */

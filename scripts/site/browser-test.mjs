@@ -21,7 +21,10 @@ t.teardown(async () => {
   server.kill()
 })
 
-/** The test fails if this window has an error, or sends a request to another server. */
+/**
+ * Opens a browser window of the given width. The test fails if a page in it has an error, or sends a request to another
+ * server.
+ */
 const open = (t, width) =>
   openPage(t, { browser, url: new URL(url).origin, timeoutMs: 30_000, viewport: { width, height: 800 } })
 const diagramsDrawn = (page) => page.waitForFunction(() => !document.querySelector('.diagram:not(:has(svg))'))

@@ -20,7 +20,7 @@ import { collectSite } from './pages.mjs'
 const generator = join(home, 'scripts/site/generator')
 const work = join(home, '.tranca/site-source')
 
-/** The packages whose code is in the built site. Their licenses go along. */
+/** The npm packages whose code is in the built site. Their license texts are shipped with the site. */
 const bundled = [
   'vitepress',
   'vue',
@@ -67,8 +67,10 @@ function refuse(broken) {
 }
 
 /**
+ * Writes the source folder from which VitePress builds the site.
+ *
  * @param {import('./pages.mjs').Site} site
- * @param {string} modules the generator's node_modules
+ * @param {string} modules the node_modules folder that has VitePress
  * @param {string} base
  */
 function writeSource({ pages, copies, sidebars }, modules, base) {

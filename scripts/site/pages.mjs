@@ -8,12 +8,12 @@ import { indexes, readContents } from './contents.mjs'
 /**
  * @typedef {import('./contents.mjs').Language} Language
  *
- * @typedef {object} Page
- * @property {string} file its path in the repository
- * @property {string} text its Markdown, with links to places in the site
- * @property {string} twin the place that the language switch leads to
- * @property {number} weight a factor for its rank in search results; 0 leaves it out
- * @property {string} purpose what the index says about it
+ * @typedef {object} Page a page of the site
+ * @property {string} file the path of the page in the repository
+ * @property {string} text the Markdown of the page, with its links rewritten to paths in the site
+ * @property {string} twin the path in the site to which the language switch leads
+ * @property {number} weight a factor for the page's rank in search results; 0 leaves the page out of the search
+ * @property {string} purpose the description of the page in the manual's index
  *
  * @typedef {object} SidebarItem
  * @property {string} text
@@ -22,28 +22,40 @@ import { indexes, readContents } from './contents.mjs'
  * @property {SidebarItem[]} [items]
  *
  * @typedef {object} Site
- * @property {Map<string, Page>} pages by their places, such as `pt-BR/conceitos.md`
- * @property {Map<string, string>} copies the paths of pictures and source files in the repository, by their places
+ * @property {Map<string, Page>} pages the pages, by their paths in the site, such as `pt-BR/conceitos.md`
+ * @property {Map<string, string>} copies the repository paths of pictures and source files, by their paths in the site
  * @property {Record<Language, SidebarItem[]>} sidebars
  * @property {string[]} broken a line for each link to a file that does not exist
  */
 
-/** Weights in search results, by the English name of the page's group. A guide answers most questions. */
+/**
+ * The weight of a page in search results, by the English name of its group in the manual's index. Reference pages weigh
+ * less, because a guide answers most questions.
+ */
 const groupWeights = new Map([
   ['Start', 1],
   ['Guides', 1],
   ['Concepts', 1],
   ['Reference', 0.7],
 ])
-/** The clients' pages repeat the same headings for each language, and would fill the list of results. */
+/**
+ * The search weight of the clients' pages. It is reduced because they repeat the same headings for each programming
+ * language, and would fill the list of results.
+ */
 const CLIENT_WEIGHT = 0.7
-/** The weight of pages for contributors, and of pages that are in no index. */
+/** The search weight of pages for contributors, of pages that are in no index, and of `broadPages`. */
 const LOW_WEIGHT = 0.2
-/** These pages name nearly every word of the product, and seldom answer a user's question. */
+/**
+ * These pages get a low search weight, because they contain nearly every term of the product, and seldom answer a
+ * user's question.
+ */
 const broadPages = ['docs/protocol-reference.md', 'docs/protocol.md', 'CHANGELOG.md']
 
 const PICTURE = /\.(png|jpe?g|gif|svg)$/
-/** Code comes first in this pattern, so that a comment or a link inside code stays as it is. */
+/**
+ * Matches code, an HTML comment or a relative link in Markdown. Code comes first in the pattern, so that a comment or a
+ * link inside code is not matched on its own.
+ */
 const CODE_COMMENT_OR_LINK =
   /^[ >]*(`{3,}).*?^[ >]*\1|(`+)(?:(?!\n\n).)+?\2|(<!--.*?-->)|\]\((?![a-z]+:|#)([^)\s]+)\)/gms
 
@@ -54,7 +66,8 @@ const CODE_COMMENT_OR_LINK =
 export function collectSite(home) {
   const contents = readContents(home)
   const rows = contents.en.map((english, at) => ({ english, portuguese: contents['pt-BR'][at] ?? english }))
-  // A user's page without a translation is in the site twice, so that it is also in the Portuguese sidebar and search.
+  // A page for users that has no translation is put into the site twice, so that it is also in the Portuguese sidebar
+  // and search.
   const untranslated = rows
     .filter(({ english, portuguese }) => english.file === portuguese.file && groupWeights.has(english.group))
     .map(({ english }) => english.file)
@@ -125,8 +138,10 @@ export function collectSite(home) {
 }
 
 /**
+ * Returns the factor for a page's rank in search results.
+ *
  * @param {string} file
- * @param {string} group the English name of its group in the index, if it has one
+ * @param {string} group the English name of the page's group in the manual's index, if it has one
  */
 function weightOf(file, group = '') {
   const weight = groupWeights.get(group)
@@ -135,20 +150,23 @@ function weightOf(file, group = '') {
 }
 
 /**
- * Returns the place of a page or folder in the site. All Portuguese pages are below `pt-BR/`, and the two top READMEs are the home pages.
+ * Returns the path in the site for a page or folder of the repository. All Portuguese pages are below `pt-BR/`, and the
+ * two top READMEs are the home pages.
  *
  * @param {string} file
  */
 function placeOf(file) {
   if (!file.endsWith('.md')) return `${sourcePlaceOf(file)}.md`
-  // SECURITY.md and docs/security.md cannot share a folder: VitePress and Windows ignore the case of names.
+  // Pages from the repository's root go into `project/`. Otherwise SECURITY.md and docs/security.md would collide,
+  // because VitePress and Windows ignore the case of names.
   if (/^(?!README)[^/]+$/.test(file)) return `project/${file}`
   const place = file.replace(/^README(?=(\.pt-BR)?\.md$)/, 'index').replace(/^docs\//, '')
   return place.replace(/^(.*)\.pt-BR\.md$/, 'pt-BR/$1.md')
 }
 
 /**
- * Returns the place of a source file or folder. Web servers hide names that begin with a dot, so these get a prefix.
+ * Returns the path in the site for a source file or folder. Web servers hide names that begin with a dot, so that dot
+ * becomes `dot-`.
  *
  * @param {string} file
  */
@@ -157,7 +175,8 @@ function sourcePlaceOf(file) {
 }
 
 /**
- * Returns the name that the translation of a README would have, or the file itself.
+ * Returns the path that a page's version in the other language would have: `X.md` and `X.pt-BR.md` are a pair, and so
+ * are the two indexes. Any path that is not a Markdown file is returned unchanged.
  *
  * @param {string} file
  */
@@ -168,7 +187,7 @@ function twinByName(file) {
 }
 
 /**
- * Returns a page as it is, and a folder as a list of its files.
+ * Returns the Markdown for a path: the content of a page, or a generated list of links to the files of a folder.
  *
  * @param {string} home
  * @param {string} file
@@ -198,7 +217,7 @@ function sidebarOf(entries, linkTo) {
     return items.at(-1)?.items ?? []
   }
   for (const { file, title, group, subgroup } of entries) {
-    // Only the first two groups begin open, so that all groups fit on a screen.
+    // Only the first two groups of the sidebar are expanded at first, so that all groups fit on a screen.
     const items = section(sidebar, group, sidebar.length >= 2)
     const list = subgroup === undefined ? items : section(items, subgroup, true)
     list.push({ text: title, link: linkTo(file) })

@@ -11,14 +11,15 @@ export default defineConfig({
   base,
   srcDir: 'pages',
   title: 'Tranca',
-  // One file has the sidebars and settings, and the pages do not repeat them.
+  // This option puts the sidebars and settings into one shared file, so that the built pages do not repeat them.
   metaChunk: true,
-  // links.mjs checks the built pages, with their anchors.
+  // VitePress's own link check is off, because links.mjs checks the links of the built pages, including their anchors.
   ignoreDeadLinks: true,
   markdown,
   vite: { build: { chunkSizeWarningLimit: 4000 } },
   head: [['link', { rel: 'icon', href: `${base}icon.svg` }]],
-  // These scripts have relative addresses, because they also run in a page that is opened from a folder.
+  // Adds two scripts to each page. Their URLs are relative, so that they also load in a page that is opened via
+  // file://.
   transformHead({ page }) {
     const root = page === '404.md' ? base : '../'.repeat(page.split('/').length - 1) || './'
     return ['diagrams.js', 'from-folder.js'].map((name) => [
@@ -29,7 +30,8 @@ export default defineConfig({
   transformPageData({ relativePath, frontmatter }) {
     frontmatter.twin = pages[relativePath]?.twin.replace(/\.md$/, '.html')
   },
-  // The locales have no labels, which hides the theme's own language menu. That menu expects the same file name in each language.
+  // The locales have no labels, which hides the theme's own language menu. That menu would not work, because it expects
+  // a page to have the same file name in each language.
   locales: {
     root: {
       lang: 'en',

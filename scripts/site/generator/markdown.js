@@ -3,11 +3,14 @@
 /** The highlighter does not know these languages, so their code is shown as plain text. */
 const plainLanguages = ['advpl', 'crontab', 'haproxy']
 
-/** A line that has only the link to the page's translation. The site has a language switch instead. */
+/**
+ * Matches a line that has only the link to the page's translation. The site removes it, and has a language switch
+ * instead.
+ */
 const LANGUAGE_LINE = /^\*?\[(English|In English|Português do Brasil|Em português)\]\([^)]+\)[.*]*$/m
 
 export const markdown = {
-  // GitHub gives braces after a paragraph no meaning.
+  // Turn off the `{...}` syntax for HTML attributes, because GitHub shows such braces as ordinary text.
   attrs: { disable: true },
   anchor: {
     slugify: (heading) =>
@@ -28,9 +31,10 @@ export const markdown = {
       if (plainLanguages.includes(block.info)) block.info = 'text'
       return fence(tokens, at, ...rest)
     }
-    // Vue drops a line break between two elements, such as code and a link, and would join their words.
+    // A line break is rendered as a space, because Vue drops a line break between two elements, such as code and a
+    // link, and would join their words.
     rules.softbreak = () => ' '
-    // Vue would take two braces for an expression.
+    // Escape `{{` in text and inline code, because Vue would read it as the start of a template expression.
     for (const name of ['text', 'code_inline']) {
       const render = rules[name]
       rules[name] = (...args) => render(...args).replaceAll('{{', '&#123;&#123;')

@@ -1,8 +1,9 @@
-// The local search. VitePress sends these functions to the browser as text, so those that run there use nothing outside themselves.
+// The settings of the site's search, which runs in the browser. VitePress sends the functions to the browser as source
+// text, so a function that runs there must not refer to anything outside itself.
 
 /**
- * Returns the form under which a word is indexed and searched: in lower case, without accents, and without a common ending.
- * So "licencas" finds "licença", and "restoring" finds "restore". The small words of a question are left out.
+ * Returns the form under which a word is indexed and searched: in lower case, without accents, and without a common
+ * ending. So "licencas" finds "licença", and "restoring" finds "restore". Returns null for a stop word, such as "how".
  */
 function processTerm(word) {
   const english =
@@ -16,8 +17,10 @@ function processTerm(word) {
 }
 
 /**
+ * Returns the options of VitePress's local search.
+ *
  * @param {string} base
- * @param {Record<string, { weight: number, purpose: string }>} pages by their places
+ * @param {Record<string, { weight: number, purpose: string }>} pages the pages, by their paths in the site
  */
 export function searchOptions(base, pages) {
   const pageOf = (id) =>
@@ -36,7 +39,8 @@ export function searchOptions(base, pages) {
         storeFields: ['title', 'titles', 'weight'],
         tokenize: (text) => text.replace(/&#?\w+;/g, ' ').split(/[^\p{L}\p{N}]+/u),
         processTerm,
-        // It runs only in the build. The words of the index page about a page lead to that page's first section.
+        // This function runs only in the build, so it may use `pageOf`. It adds a page's description from the manual's
+        // index to the searchable text of that page's first section.
         extractField: (section, field) => {
           if (field === 'weight') return pageOf(section.id).weight
           if (field === 'text' && section.titles.length === 0)
@@ -45,7 +49,7 @@ export function searchOptions(base, pages) {
         },
       },
       searchOptions: {
-        // Only the last word may be unfinished.
+        // Only the last word of a query is matched as a prefix, because the user may still be typing it.
         prefix: (term, at, terms) => term.length >= 3 && at === terms.length - 1,
         weights: { prefix: 0.25, fuzzy: 0.15 },
         fuzzy: (term) => (term.length >= 6 ? 1 : false),

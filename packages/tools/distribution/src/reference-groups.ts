@@ -1,8 +1,11 @@
-/** The groups of the API references: which names a reader needs first, and which only existing programs need. */
+/**
+ * Sorts the names in the clients' API references into groups, such as those that a new reader needs first and those
+ * that only existing programs need.
+ */
 
 export type Language = 'typescript' | 'java'
 
-/** A heading of a reference's first page, with the names below it. */
+/** A heading on the first page of an API reference, with the names that are listed below it. */
 export interface Group {
   readonly title: string
   readonly description: string
@@ -32,10 +35,10 @@ const compatibility: Record<Language, string> = {
 }
 
 /**
- * Sorts the public names of a client into its groups. A name that is in neither list above is "Advanced". A group
- * without names is left out.
+ * Sorts the public names of a client into the groups of its API reference. A name that is in neither `startHere` nor
+ * `compatibility` is "Advanced". A group without names is left out.
  *
- * @throws Error if a list has a name that the client does not have
+ * @throws Error if one of those lists has a name that the client does not have
  */
 export function groupsOf(language: Language, publicNames: readonly string[]): Group[] {
   const first = namesIn(startHere[language])

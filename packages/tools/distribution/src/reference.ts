@@ -40,7 +40,8 @@ function writeTypeDoc(project: string, out: string): void {
       project,
     )
 
-  // TypeDoc groups names by their kind. So it first writes its model, and makes the pages after the groups are replaced.
+  // TypeDoc groups names by their kind, such as class or function. To use other groups, this code has TypeDoc write its
+  // JSON model, replaces the groups in that model, and then has TypeDoc render the pages from it.
   const model = join(out, '../../typedoc.json')
   run(
     '--tsconfig',
@@ -53,7 +54,8 @@ function writeTypeDoc(project: string, out: string): void {
     entry,
   )
   put(model, JSON.stringify(withGroups(JSON.parse(readFileSync(model, 'utf8')))))
-  // In a narrow window, the list "On This Page" shares the sidebar with the groups, and opens at its last names.
+  // This style sheet hides TypeDoc's list "On This Page" in a narrow window. There the list would share the sidebar
+  // with the groups, and the sidebar would open scrolled to the last names.
   const css = join(out, '../../custom.css')
   put(css, '@media (max-width: 1199px) { .tsd-page-navigation { display: none } }')
   run('--entryPointStrategy', 'merge', '--navigation.includeGroups', '--customCss', css, '--out', out, model)

@@ -1,4 +1,7 @@
-/** The manual as a static site, in one archive. scripts/site builds it, and installs its generator from the npm registry. */
+/**
+ * Packs the manual, as a static site, into one archive. scripts/site builds the site, and installs the site generator
+ * from the npm registry.
+ */
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { npm } from './command.ts'

@@ -19,7 +19,8 @@ interface VersionLocation {
 const declarations: readonly VersionLocation[] = [
   { files: ['package.json'], after: /^ {2}"version": "/ },
   { files: ['pyproject.toml'], after: /^version = "|"tranca[=>]=/ },
-  // The version of an Odoo module begins with Odoo's series, such as 19.0. Other series then do not load the module.
+  // The version of an Odoo module begins with the Odoo release series, such as 19.0, so that other series of Odoo do
+  // not load the module. Tranca's version follows that prefix.
   { files: ['__manifest__.py'], after: /^ {4}"version": "\d+\.0\./ },
   { files: ['pom.xml'], after: /^ {2}<version>/ },
   { files: ['*.csproj'], after: /<Version>/ },

@@ -1,4 +1,5 @@
-// The parts of `npm run site` that need no generator: which pages the site has, and which links fail its build.
+// Tests the parts of `npm run site` that work without VitePress: which pages the site has, and which links fail its
+// build.
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 
@@ -34,7 +35,8 @@ t.test('the sidebars of the manual have five groups, and each page leads to its 
   t.equal(pages.get('packages/client-java/README.md').twin, 'pt-BR/packages/client-java/README.md')
   for (const [place, { twin, text }] of pages) {
     if (place.startsWith('pt-BR/')) t.equal(pages.get(twin).twin, place)
-    // A page's own link to its translation shows whether the two indexes have the same order.
+    // The site pairs a page with its translation by their positions in the English and Portuguese indexes. The page's
+    // own link to its translation must name the same page.
     const named = /\[(?:Em português|Português do Brasil)\]\(\/([^)#]+)\)/.exec(text)?.[1]
     if (named !== undefined && !place.startsWith('pt-BR/')) t.equal(twin, named, place)
   }

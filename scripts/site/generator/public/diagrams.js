@@ -1,9 +1,12 @@
 // Draws the Mermaid diagrams of a page. Mermaid is large, so only a page with a diagram loads it.
 {
   const library = new URL('mermaid.js', document.currentScript.src)
-  /** A diagram shrinks to this part of its size at most. A wider one scrolls, so that its text stays readable. */
+  /**
+   * The smallest scale to which a diagram shrinks. If it is still too wide, it scrolls, so that its text stays
+   * readable.
+   */
   const SCALE_MIN = 0.6
-  /** Less space than Mermaid's default, so that more diagrams fit a phone. */
+  /** These spacings are smaller than Mermaid's defaults, so that more diagrams fit on a phone's screen. */
   const spacing = {
     flowchart: { nodeSpacing: 20 },
     sequence: { width: 110, actorMargin: 30, diagramMarginX: 20 },
@@ -34,7 +37,7 @@
       const picture = block.querySelector('svg')
       picture.style.minWidth = `${picture.viewBox.baseVal.width * SCALE_MIN}px`
     }
-    // The diagrams have moved the headings below them.
+    // Drawing the diagrams has moved the headings below them, so scroll again to the heading that the URL names.
     document.getElementById(decodeURIComponent(location.hash.slice(1)))?.scrollIntoView()
   }
 }

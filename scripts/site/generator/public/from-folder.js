@@ -1,5 +1,6 @@
-// Makes a page readable when it is opened from a folder (file://). Browsers run no modules there, so the theme's scripts
-// and the search do not start. This script leads the site's absolute addresses into the folder, and draws the diagrams.
+// Makes a page readable when it is opened from a folder (file://). Browsers run no modules there, so the theme's
+// scripts and the search do not start. This script rewrites the site's absolute URLs to point into the folder, and
+// draws the diagrams.
 if (location.protocol === 'file:') {
   const { src, dataset } = document.currentScript
   const notices = {
@@ -15,7 +16,8 @@ if (location.protocol === 'file:') {
     }
   }
   document.documentElement.classList.add('from-folder')
-  // The style sheet comes before this script, and should load before the text is shown.
+  // Rewrite the style sheet's URL now, so that it loads before the text is shown. Its link element precedes this
+  // script.
   relocate()
   addEventListener('DOMContentLoaded', () => {
     relocate()

@@ -1,4 +1,4 @@
-// The default theme with the reader's own fonts, a language switch and diagrams.
+// The site's theme: VitePress's default theme with the system's fonts, a language switch and diagrams.
 import { onContentUpdated, useData, withBase } from 'vitepress'
 import DefaultTheme from 'vitepress/theme-without-fonts'
 import { h } from 'vue'

@@ -5,10 +5,10 @@ listen: 127.0.0.1:8443
 url: https://licenses.vendor.example
 vendor: Example ERP
 phone: (11) 4003-0000
-# Without `mail`, no e-mail is sent, and the desk must pass on the links of invitations.
+# Without `mail`, no e-mail is sent, and the vendor's staff must pass on the invitation links by hand.
 # mail: { server: 'smtps://mail.vendor.example', from: licenses@vendor.example, user: licenses, passwordFile: mail-password }
 
-# The units expect these paths.
+# The portal's systemd units expect these paths.
 store: /var/lib/tranca-portal/store
 signing: /run/tranca-sign/sign.sock
 backup: { folder: /var/backups/tranca-portal, keep: 72 }

@@ -172,7 +172,7 @@ export class Machines {
     for (const group of this.#groupsOf(name)) removeGroups(group)
   }
 
-  /** The name of the bridge's port at the other end of the machine's cable. */
+  /** Returns the name of the network bridge's port to which the machine's virtual cable is connected. */
   async portOf(name: string): Promise<string> {
     const index = Number(await this.succeed(name, 'cat /sys/class/net/host0/iflink'))
     const listed = output('ip', ['-json', 'link', 'show', 'master', this.#bridge])
@@ -182,7 +182,7 @@ export class Machines {
     return port.ifname
   }
 
-  /** The machine keeps running, but has no link. Returns the function that plugs the cable in again. */
+  /** Disconnects the machine's virtual network cable while it keeps running. Returns a function that reconnects it. */
   async pullCable(name: string): Promise<() => void> {
     const port = await this.portOf(name)
     output('ip', ['link', 'set', port, 'down'])

@@ -41,7 +41,8 @@ const restored = [
 const STOPS_A_MEMBER = /-stopped$|^(leader|all)-off$/
 
 export const acts: Readonly<Record<string, Act>> = {
-  // This act is the first, because `tranca doctor` warns when the leader is lost for the third time in an hour.
+  // This test step, which pulls the leader's cable, comes first, because `tranca doctor` warns when the leader is lost
+  // for the third time in an hour.
   cable: {
     about: "tranca drill runs on the ERPs' machine, and the leader's cable is pulled",
     explains: ['drill.began by', 'leader.changed', 'drill.ended by'],

@@ -1,4 +1,7 @@
-/** The act in which a customer runs `tranca drill` on the ERPs' machine, and pulls the leader's cable. */
+/**
+ * The step of the production test in which a customer runs `tranca drill` on the ERPs' machine, and pulls the leader's
+ * network cable.
+ */
 import { cpSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -10,10 +13,13 @@ import type { Site } from './site.ts'
 const home = join(import.meta.dirname, '../../../../../..')
 const MACHINE = 'erp'
 const HEADING = "From an ERP's server"
-/** The report's page stays here after the machines are gone. */
+/** The drill's HTML report is copied to this path, so that it can be read after the test's machines are removed. */
 const KEPT_PAGE = '.tranca/drill.html'
 
-/** Returns the length of the silence for the report. It is no verdict, because it depends on the load of this computer. */
+/**
+ * Runs `tranca drill`, checks its result, and returns a line with the length of the outage for the test's report. That
+ * length is not compared with an expected value here, because it depends on the load of this computer.
+ */
 export async function runFailoverDrill(site: Site, administrator: Administrator): Promise<string> {
   const { machines } = site
   await administrator.follow('drill.md', HEADING)
@@ -47,7 +53,7 @@ export async function runFailoverDrill(site: Site, administrator: Administrator)
   return `silence at the address: ${silences[0]!.lengthMs} ms; the page is ${KEPT_PAGE}`
 }
 
-/** Runs the manual's command, and takes the leader's cable out until the ERPs are served again. */
+/** Runs the manual's `tranca drill` command, and disconnects the leader's cable until the ERPs are served again. */
 async function drillWithoutCable(site: Site, leader: string): Promise<DrillReport> {
   const { command } = commandsOf(join(home, 'docs/drill.md'), HEADING)[0]!
   const drillCount = async () => (await site.tranca('history --format json')).split('"drill.began"').length

@@ -59,7 +59,10 @@ export async function repeatPlaybook({ machines }: Site): Promise<void> {
   await useInventoryFolder(machines, secret)
 }
 
-/** The inventory and the cluster's files move into an inventory folder. The administrator then follows the README. */
+/**
+ * Tests an Ansible inventory that is a folder. Moves the inventory and the cluster's files into such a folder, expects
+ * a warning about the exposed secret, and then runs the README's commands that replace the secret.
+ */
 async function useInventoryFolder(machines: Site['machines'], secret: string): Promise<void> {
   const controller = new Controller(machines)
   const run = (line: string) => machines.succeed(CONTROLLER, `cd ${PLAYBOOK_FOLDER} && ${line}`)
@@ -173,7 +176,7 @@ async function createEmpty({ machines }: Site, name: string): Promise<void> {
   await new Controller(machines).authorize(name)
 }
 
-/** Replaces the key that the inventory names. */
+/** Renews the license, and overwrites the license key file that the Ansible inventory names. */
 async function renewLicense({ machines, vendor }: Site): Promise<void> {
   await vendor.run('renew', '--installation', INSTALLATION, '--out', 'renewed.json', '--force')
   cpSync(vendor.path('renewed.json'), new Controller(machines).path('../erp.key.json'))
