@@ -60,7 +60,8 @@
       run_once: true
     - ansible.builtin.import_tasks: tasks/doctor.yml
       run_once: true
-    # This comes last, so that a refused option does not hold back a new license key.
+    # This task comes last, so that an option that a member has refused does not prevent the installation of a new
+    # license key.
     - name: Stop if an option was not applied
       ansible.builtin.fail: { msg: "{{ tranca_refusal }}" }
       when: tranca_refusal | default('') != ''

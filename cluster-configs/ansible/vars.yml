@@ -1,14 +1,17 @@
 # Values that follow from the inventory. There is nothing to edit here.
 
-# The filter to_json decrypts !vault values. From ansible-core 2.19 on, to_nice_yaml does not.
+# The options go through the filter to_json, because it decrypts !vault values. From ansible-core 2.19 on, the filter
+# to_nice_yaml does not decrypt them.
 tranca_given: >-
   {{ tranca_options | combine(tranca_host_options | default({})) | to_json | from_json
      | dict2items | rejectattr('value', 'none') | items2dict }}
 
-# These options name files on the controller. tasks/paths.yml sets the paths of the files that the playbook writes there.
+# The values of these options are paths of files on the controller. For the files that the playbook generates itself,
+# tasks/paths.yml sets the paths.
 tranca_file_options: [secret-file, password-file, smtp-password-file, vendor-key, license, alarm-ca]
 tranca_given_files: "{{ tranca_given | dict2items | selectattr('key', 'in', tranca_file_options) | items2dict }}"
-# A first password is generated only for a new cluster. The user of an existing cluster has a password already.
+# This is true if the user's password file is missing and must not be generated. A password is generated only for a new
+# cluster, because the user of an existing cluster has a password already.
 tranca_lacks_password: >-
   {{ 'password-file' in tranca_generated_files and tranca_generated_files['password-file'] is not exists
      and not (tranca_may_create and tranca_empty_hosts == ansible_play_hosts) }}
@@ -23,7 +26,8 @@ tranca_export: /etc/tranca/export
 tranca_members: >-
   {% for name in groups.tranca %}{{ name }}={{ hostvars[name].ansible_host | default(name) }}{{ '' if loop.last else ',' }}{% endfor %}
 tranca_environment: "{{ {'TRANCA_LANG': tranca_options.language | string} if tranca_options.language | default('') else {} }}"
-# The license has its own step, which also installs renewed keys. The option `user` needs a password file.
+# The options for `tranca init`. They leave out `license`, because a separate step installs and renews the key. They
+# leave out `user` if there is no password file, because that option needs one.
 tranca_config: >-
   {{ {'members': tranca_members} | combine(tranca_given, dict(tranca_files | zip(tranca_files)))
      | dict2items | rejectattr('key', 'in', ['license', 'user'] if tranca_lacks_password else ['license']) | items2dict }}

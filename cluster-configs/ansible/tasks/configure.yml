@@ -18,7 +18,8 @@
   loop: "{{ tranca_generated_files | dict2items }}"
   when:
     - item.value is not exists and item.key in tranca_found.stdout_lines and not ansible_check_mode
-    # The machine's password file belongs to the user that the last run has named.
+    # A machine's password file is fetched only if the previous run wrote it for the same user as the inventory names
+    # now.
     - "item.key != 'password-file' or 'user: ' ~ tranca_given.user in tranca_found.stdout_lines"
   throttle: 1
   no_log: true

@@ -23,12 +23,13 @@
     - name: Show the result
       ansible.builtin.debug:
         msg:
-          # Ansible folds the items of a list, and with them the commands that they advise. It leaves lines of text whole.
+          # The findings are one text and not a list, because Ansible would wrap long list items and so break the
+          # commands that the findings recommend.
           doctor: |
             {% for problem in problems %}- {{ problem.text }}
             {% else %}No problem was found.
             {% endfor %}
           files: "{{ tranca_folders | join(', ') }}"
           new: "{{ fetched }}"
-      # After a refused option, the next task fails and names it.
+      # If a member has refused an option, this task does not fail, so that a later task can fail and name that option.
       failed_when: failures | length > 0 and refusals | length == 0

@@ -4,7 +4,7 @@
   changed_when: true
   run_once: true
 
-# The recovery file contains the settings of alarms.
+# The recovery file contains settings, such as those of the alarms, so it is written again after options have changed.
 - name: Write a new recovery file
   ansible.builtin.command: tranca backup --recovery-file {{ tranca_export }}/{{ tranca_given.cluster }}.recovery
   when: ansible_play_hosts | map('extract', hostvars) | map(attribute='tranca_applied') | flatten | difference(['client']) | length > 0
@@ -19,7 +19,7 @@
   ansible.builtin.fetch: { src: "{{ item }}", dest: "{{ folder }}/{{ path }}", flat: true }
   vars:
     path: "{{ item | relpath(tranca_export) }}"
-    # The recovery file and the folders of clients contain private keys.
+    # The recovery file and the clients' folders contain private keys, so they go into the folder for secrets.
     folder: "{{ tranca_secrets_folder if '/' in path or path.endswith('.recovery') else tranca_folder }}"
   loop: "{{ tranca_exported.files | selectattr('isreg') | map(attribute='path') | list }}"
   throttle: 1

@@ -1,7 +1,8 @@
 - when: not ansible_check_mode
   vars:
     deadline: "{{ '%Y-%m-%dT%H:%M:%SZ' | strftime(now().timestamp() + 3600, utc=true) }}"
-    # A member only checks that the user exists, and does not read the password file.
+    # On an existing member, `tranca init` only checks that the user exists, and does not read the password file. So
+    # /dev/null can stand in for a missing password file.
     user: "{{ '--password-file /dev/null --user ' ~ tranca_given.user | quote if tranca_is_member and tranca_lacks_password else '' }}"
     init: "tranca init --config {{ tranca_setup }}/cluster.yml {{ user }} {{ '--create-until ' ~ deadline if tranca_may_create else '' }}"
     error_line: '^\{"error":'
@@ -29,7 +30,9 @@
         tranca_is_waiting: "{{ answer.state | default('') == 'waiting' }}"
         tranca_applied: "{{ tranca_applied | default([]) + answer.applied | default([]) }}"
 
-    # The other empty machines would wait in vain for a refused machine. If an existing member refuses an option, the run fails only at its end.
+    # A machine that is not a member yet is called empty. If the set-up of one was refused, the other empty machines
+    # would wait for it in vain, so they stop now. If an existing member refuses an option, the run fails only at its
+    # end.
     - name: Stop if the set-up of an empty machine was refused
       vars:
         refused: "{{ tranca_empty_hosts | map('extract', hostvars) | selectattr('tranca_refusal') | map(attribute='inventory_hostname') | list }}"

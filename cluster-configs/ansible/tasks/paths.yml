@@ -1,4 +1,5 @@
-# Ansible reads each file below an inventory folder as a list of hosts, except in hidden folders.
+# Ansible reads each file below an inventory folder as a list of hosts, except in hidden folders. So the cluster's files
+# need a hidden folder if the inventory is a folder.
 - name: Look whether the inventory is a folder
   ansible.builtin.set_fact:
     tranca_has_inventory_folder: >-
@@ -7,13 +8,15 @@
     tranca_visible: "{{ inventory_dir }}/{{ tranca_given.cluster }}"
     tranca_hidden: "{{ inventory_dir }}/.{{ tranca_given.cluster }}"
 
-# A folder that exists stays in use, because the user's scripts may read it.
+# If the cluster already has a folder on the controller, that folder stays in use, because the user's scripts may read
+# it.
 - name: Choose the cluster's folder on the controller
   ansible.builtin.set_fact:
     tranca_folder: >-
       {{ tranca_hidden if tranca_visible is not exists and (tranca_hidden is exists or tranca_has_inventory_folder) else tranca_visible }}
 
-# A secret that exists in either folder is never generated again.
+# Secrets are looked for in the cluster's folder and in its hidden variant (.NAME). A secret that exists in either
+# folder is never generated again.
 - name: Find the secrets on the controller
   vars:
     is_exposed: "{{ tranca_has_inventory_folder and tranca_folder == tranca_visible }}"
