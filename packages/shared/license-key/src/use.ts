@@ -7,7 +7,10 @@ interface ProductInUse {
   readonly query: number
 }
 
-/** Returns true if products of this nature limit a number of units. An enabling product is only on or off, and an on-demand one limits a metric. */
+/**
+ * Returns true if the license of a product of this nature limits a number of units. That is not so for the nature
+ * `enabling`, which is only on or off, nor for `onDemand`, which limits a metric.
+ */
 export function isCounted(nature: string | undefined): boolean {
   return nature !== undefined && nature !== 'enabling' && nature !== 'onDemand'
 }

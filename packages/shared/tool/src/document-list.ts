@@ -52,7 +52,7 @@ export class DocumentList {
   readonly unused = new Set<string>()
   /** Which invoices were read, and what was left out. */
   readonly notes: Sentence[] = []
-  /** Doubts about columns, unknown statuses, and options without an effect. They are known after `read`. */
+  /** Warnings about unclear columns, unknown status words, and options that had no effect. `read` fills this list. */
   readonly warnings: Sentence[] = []
   readonly files: number
   readonly #inputs: readonly DocumentInput[]
@@ -74,7 +74,10 @@ export class DocumentList {
     return this.#tables.all.map(({ columns }) => columns)
   }
 
-  /** True for invoice files and reports, which often hold only one month. The output of a query is taken as whole. */
+  /**
+   * True if the files may hold only part of the documents, such as one month. That applies to invoice files and
+   * reports, while the output of a database query is assumed to be complete.
+   */
   get mayBePart(): boolean {
     if (!this.isText) return true
     const isQuery = this.isComplete || this.#inputs.some(({ isPipe }) => isPipe)
@@ -173,7 +176,8 @@ export class DocumentList {
     this.groups = groups
     this.notes.push(...notes)
     for (const { files, numbers, invoices, counter } of chosen) {
-      // The user's count of rows is a count of invoices. A voided range must not make up for missing invoices.
+      // `rows` is compared with the count of invoices that the user expects. Voided numbers are not counted, because
+      // they could hide that invoices are missing.
       this.rows += invoices
       for (let at = 0; at < numbers.length; at += ROWS_EACH)
         yield numbers.slice(at, at + ROWS_EACH).map((one) => ({

@@ -1,12 +1,12 @@
-// Measures text in the columns of a terminal, and folds sentences at its width.
+// Measures text in the columns of a terminal, and wraps (folds) long lines to the terminal's width.
 
-/** What a stream says about its terminal. */
+/** The properties of an output stream that tell whether it is a terminal, and how wide that terminal is. */
 export interface Screen {
   readonly isTTY?: boolean | undefined
   readonly columns?: number | undefined
 }
 
-/** A serial console or a new container may report 0 columns. */
+/** The width to assume if a terminal reports 0 columns, as a serial console or a new container may do. */
 const USUAL_WIDTH = 80
 const WIDTH_MIN = 20
 
@@ -35,7 +35,7 @@ export function displayWidth(text: string): number {
   return width
 }
 
-/** Folds the text if the stream is a terminal. A pipe or a file gets the text unchanged. */
+/** Wraps long lines to the width of the stream if it is a terminal. A pipe or a file gets the text unchanged. */
 export function foldFor(screen: Screen, text: string): string {
   const width = terminalWidth(screen)
   return width === undefined ? text : fold(text, width)
@@ -54,7 +54,10 @@ export function fold(text: string, width: number): string {
 
 /** Matches the start of a list item: a dash, or a label that two spaces set apart, such as a severity or a time. */
 const LABEL = /^ *(?:- |\S+(?: \S+){0,2} {2,}(?=[^ #])(?:- )?)/
-/** By the convention of our texts, a slightly indented line is a command unless it is a list item or begins with "name:". */
+/**
+ * Matches a line that is indented by one to four spaces and does not begin with "name:". In our messages, such a line
+ * is a command unless it is a list item.
+ */
 const INDENTED_COMMAND = /^ {1,4}(?!\S+: )\S/
 
 function foldLine(line: string, width: number): string {
@@ -74,10 +77,10 @@ function foldLine(line: string, width: number): string {
 
 /** Matches a word and the spaces after it. A quotation counts as one word, also with the shell's `'\''` inside. */
 const WORD = /(?:(?:\(|[\w-]+=)?(?:'(?:'\\''|[^']|'(?=\p{L}))*'|"[^"]*"))?[^ ]* */gu
-/** Matches the name of a program that our texts suggest. */
+/** Matches the start of a command that our messages tell the user to run, by the name of its program. */
 const PROGRAM =
   /^\(?(?:tranca(?:-vendor)?|sudo|npx|systemctl|journalctl|chown|chmod|install(?= -)|scp|openssl|docker|kubectl|sc\.exe|schtasks|powershell|more(?= [A-Z]:)) /
-/** Matches a word whose punctuation ends the command in a sentence. */
+/** Matches a word that ends with punctuation. Inside a sentence, such a word marks the end of a command. */
 const END_OF_COMMAND = /(?:[^ .][.,)?]|;) +$/
 
 /** Splits a sentence into the pieces between which a line may end. */

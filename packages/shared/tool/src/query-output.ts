@@ -75,7 +75,10 @@ export interface QueryColumns<Column extends string> {
   readonly wholeTitles?: readonly string[]
   /** Whether the first line of such an output is a value, and no title. */
   isValue(text: string): boolean
-  /** The table may be a report for people, with any titles, headings and totals. Its rows have `cells` instead of columns. */
+  /**
+   * If set, the input may also be a report for people, with arbitrary column titles, group headings and totals. Each
+   * row is then returned with all its `cells`, instead of with named columns.
+   */
   readonly report?: {
     /** They name the main column only if no line has one of its other titles. */
     readonly mainTitles: RegExp
@@ -142,7 +145,10 @@ export class QueryOutput<Column extends string> {
   totalsLine: number | undefined
   /** Titles of the columns that are not read. */
   unused: readonly string[] = []
-  /** The line of the titles, the titles as written and in plain form, and the position of the main column. */
+  /**
+   * The table's header: its line number, its titles as written and in lower case without accents, and the position of
+   * the main column.
+   */
   header = { line: 0, titles: [''], plain: [''], mainAt: 0 }
   readonly headings = new Headings()
   readonly #columns: QueryColumns<Column>

@@ -7,7 +7,7 @@ export interface Column {
 }
 
 export interface FittedColumn extends Column {
-  /** A column with a rank is left out if there is no room for it. The lowest rank gets room first. */
+  /** If set, the column is left out when the terminal has no room for it. Columns with a lower rank get room first. */
   readonly minorRank?: number | undefined
   /** True if the cells are sentences or lists, which may take several lines. */
   readonly canFold?: boolean
@@ -16,7 +16,7 @@ export interface FittedColumn extends Column {
 type Rows = readonly (readonly string[])[]
 
 const GAP = '  '
-/** Sentences in a narrower column are hard to read. */
+/** The minimum width of a column whose sentences are wrapped. A narrower column is hard to read. */
 const FOLDED_WIDTH_MIN = 20
 
 /** Columns of plain text, two spaces apart, each line ended; no line longer than its content. */
@@ -25,8 +25,8 @@ export function formatTable(columns: readonly Column[], rows: Rows): string {
 }
 
 /**
- * Formats a table for a terminal, and returns the titles of the minor columns that it has left out. No cell is cut. If
- * the major columns alone are too wide, each row becomes a block with one line for every column.
+ * Formats a table for a terminal without cutting any cell, and also returns the titles of the optional (minor) columns
+ * that did not fit. If the other columns alone are too wide, each row becomes a block with one line for every column.
  */
 export function fitTable(
   columns: readonly FittedColumn[],

@@ -182,7 +182,7 @@ const zipOf = (...numbers: number[]) =>
   zip(Object.fromEntries(numbers.map((number) => [`${number}.xml`, invoice(number)])))
 
 await t.test('a zip is read whole or refused', async (t) => {
-  // A count that was cut to 16 bits is simply too low, so a small archive shows the same fault.
+  // Some zip tools truncate the count of entries to 16 bits. A small archive with too low a count simulates that fault.
   for (const count of [0, 2]) {
     const miscounted = zipOf(1, 2, 3)
     for (const fromEnd of [12, 14]) miscounted.writeUInt16LE(count, miscounted.length - fromEnd)

@@ -46,7 +46,7 @@ ${carrier && `<transp><transporta><CNPJ>${carrier}</CNPJ></transporta></transp>`
 `
 }
 
-/** With the option `event`, it is another event than a cancellation. */
+/** Returns the XML of the event that cancels an invoice. The option `event` selects another type of event. */
 export function cancellation(number: number, sample: Sample = {}): string {
   const all = { ...usual, status: 135, ...sample }
   const about = `<tpAmb>${all.environment}</tpAmb><chNFe>${keyOf(number, all)}</chNFe><dhEvento>${all.issuedAt}</dhEvento><tpEvento>${all.event}</tpEvento>`
@@ -54,7 +54,10 @@ export function cancellation(number: number, sample: Sample = {}): string {
 <retEvento><infEvento>${about}<cStat>${all.status}</cStat></infEvento></retEvento></procEventoNFe>`
 }
 
-/** As at the authority, only an accepted answer repeats the range of the request. */
+/**
+ * Returns the XML of a request to void a range of numbers, with the tax authority's answer. Like a real answer, it
+ * repeats the range only if the request was accepted.
+ */
 export function voiding(first: number, last: number, sample: Sample = {}): string {
   const { issuer, model, series, environment, status, protocol } = { ...usual, status: 102, ...sample }
   const [kind, field] = model === 57 ? ['CTe', 'nCT'] : ['NFe', 'nNF']

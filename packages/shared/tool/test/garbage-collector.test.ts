@@ -29,7 +29,7 @@ import { setImmediate } from 'node:timers/promises'
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8'
 import { tuneGarbageCollector } from ${MODULE}
 tuneGarbageCollector()
-// V8 does not show a flag's value, but this tag is a hash of all flags.
+// V8 does not show the value of a flag. The test records cachedDataVersionTag instead, which is a hash of all flags.
 const tags = []
 async function collectAndNote() {
   let isObserved = false

@@ -24,7 +24,7 @@ async function read(files: readonly string[], options?: DocumentListOptions) {
 const rowsOf = async (files: readonly string[], options?: DocumentListOptions) =>
   (await read(files, options)).rows.join(', ')
 
-/** Returns the rows of the files, which are read beside the authorized invoice 1. */
+/** Reads the files together with an authorized invoice number 1, and returns the resulting rows except the first one. */
 const beside = async (files: readonly string[], nowMs?: number) =>
   (await read([invoice(1), ...files], { cnpj: OWN, ...(nowMs && { nowMs }) })).rows.slice(1).join(', ')
 

@@ -28,13 +28,22 @@ export interface ActivationAnswer {
   readonly emergencyLeft?: number
   /** Whether the terms that the customer has accepted require usage. Only for a request with `trustedKeys`: older clusters refuse it. */
   readonly needsUsage?: boolean
-  /** The contract's units that no installation has. Only for a cluster that asks for them: older clusters refuse the field. */
+  /**
+   * The units of the customer's contract that are not distributed to any installation. The service sends this field
+   * only to a cluster that asks for it, because older clusters refuse it.
+   */
   readonly undistributed?: readonly UndistributedUnits[]
-  /** Whether a refresh would bring more units than the confirmed key has. Only for a confirmation that asks for it. */
+  /**
+   * True if a refresh of the license would bring more units than the confirmed key has. The service sends this field
+   * only if the cluster asks for it when it confirms a key.
+   */
   readonly hasMoreUnits?: boolean
 }
 
-/** The query parameter with which a confirmation asks for `hasMoreUnits`. An older service ignores it. */
+/**
+ * The query parameter with which a cluster asks for `hasMoreUnits` when it confirms a key. An older activation service
+ * ignores the parameter.
+ */
 export const MORE_UNITS_PARAMETER = 'moreUnits'
 
 const line = text({ bytesMax: TEXT_BYTES_MAX })

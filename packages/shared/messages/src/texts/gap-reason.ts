@@ -17,7 +17,7 @@ const portuguese: ReadonlyMap<string, string> = new Map([
   ['numbers that the center gave to this site', 'números que a central cedeu a este site'],
 ])
 
-/** After a restore, the ledger puts these words before the reason. */
+/** Matches the prefix that the ledger puts before the reason of a gap after a restore, and the reason itself. */
 const AFTER_RESTORE = /^restored from index (\d+): (.*)$/s
 
 /** Returns the reason of a gap in the reader's language. A reason that a person has typed stays as it is. */

@@ -47,8 +47,8 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
   if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
   // Where a kind has a text that ends with a dot, it is for lines without a value.
   const variants = [...(reason === '' ? [] : [`.${reason}`]), ...(value === '' ? ['.'] : []), '']
-  // A drill's namespace is removed like a tenant's, but its lines speak of a namespace. They do not say that a drill
-  // has removed it, because anybody can give a namespace such a name.
+  // `tranca drill` removes its namespace with the command that removes a tenant, but the history text for it says
+  // "namespace". The text does not name the drill, because anybody can give a namespace a name like a drill's.
   const isAboutAll = name === '*' && (kind === 'sequence.removed' ? reason === 'tenant' : value === '')
   if (isAboutAll && isDrillNamespace(namespace)) variants.unshift('.drill')
   const keys = variants.map((variant) => `history.${kind}${variant}`)

@@ -281,7 +281,10 @@ export const sessionFields = {
   serial: optional(word, 'Serial number of that certificate; absent for a token.'),
 }
 
-/** A later field of a session. It is not in `sessionFields`, because `lost` of `session.get` must keep its position. */
+/**
+ * A field of a session that was added in a later release. It is not part of `sessionFields`, because it would then
+ * shift the position of the field `lost` in the result of `session.get`.
+ */
 export const holdsSeats = optional(
   boolean,
   'True: the cluster has opened this session to hold seats. It has no client.',

@@ -8,28 +8,39 @@ const TITLES_SHOWN_MAX = 50
 
 /** The titles and the first rows of a table. */
 export interface Sample {
-  /** The line of the titles. */
+  /** The number of the file's line that has the column titles. */
   readonly line: number
   readonly titles: readonly string[]
   /** The titles in lower case and without accents. */
   readonly plain: readonly string[]
-  /** The position of the column in which the reader has found the numbers. */
+  /** The position of the column that has the document numbers. */
   readonly numberAt: number
   /** The cells of each column, from top to bottom. */
   readonly cells: readonly (readonly string[])[]
 }
 
 interface Wishes {
-  /** True if a column `sequence` is sure to name sequences. Otherwise two such columns are both left unused. */
+  /**
+   * True if a column titled `sequence` is known to hold the names of sequences. A table with two such columns is then
+   * refused. Otherwise both columns are ignored.
+   */
   readonly hasSequences?: boolean
   readonly series?: string | undefined
   readonly model?: string | undefined
 }
 
-/** Lets a person choose among the positions of several columns that fit a role. Undefined means no answer. */
+/**
+ * Asks a person which of several columns has a role, such as the series. Returns its position, or undefined without an
+ * answer.
+ */
 type PickColumn = (role: Role, candidates: readonly number[]) => Promise<number | undefined>
 
-/** Gives each role its column: the one that a person has chosen, or the one that title and values prove. @throws SentenceError */
+/**
+ * Finds the column for each role, such as the series or the status. A person's choice comes first. Otherwise the column
+ * is recognized by its title and its values.
+ *
+ * @throws SentenceError
+ */
 export async function placesIn(
   sample: Sample,
   chosen: ColumnChoices,
@@ -45,7 +56,8 @@ export async function placesIn(
   for (const role of ['company', 'branch', 'period', 'series', 'sequence'] as const) {
     if (!isOpen(role)) continue
     const found = free((title) => TITLES[role].test(title))
-    // A real column has priority over a heading of groups.
+    // A group heading such as `Filial: 0101` is listed as a column whose title ends with a colon. Real columns come
+    // first.
     const real = found.filter((at) => !titles[at]!.endsWith(':'))
     const candidates = real.length > 0 ? real : found
     const [first, second] = candidates
@@ -54,7 +66,7 @@ export async function placesIn(
     } else if (role !== 'sequence' || wishes.hasSequences) {
       const values = { line, first: excerpt(titles[first!]!), second: excerpt(titles[second]!) }
       if (role === 'period' || role === 'sequence') throw refusal('twice', values)
-      // A choice is kept as a title, so it cannot tell two columns with the same title apart.
+      // A person's choice of a column is stored as its title, so the question is asked only if the titles differ.
       const areDistinct = new Set(candidates.map((at) => plain[at])).size === candidates.length
       const picked = areDistinct ? await pick(role, candidates) : undefined
       if (picked === undefined)
@@ -98,8 +110,8 @@ function chosenPlaces({ titles, plain, numberAt }: Sample, chosen: ColumnChoices
 }
 
 /**
- * True if a column counts the items of each document from 1. A column `Item` may also count the report's rows, or name
- * a product, and must then not hide a number that is on two documents.
+ * Returns true if a column numbers the items of each document from 1. A column titled `Item` may instead count the
+ * report's rows or name a product. Joining rows by such a column would hide a number that is on two documents.
  */
 function arePositions(items: readonly string[], numbers: readonly string[]): boolean {
   const documents = new Set(numbers.filter(Boolean))

@@ -2,7 +2,7 @@ import { FAILURE, unquoted } from '../query-lines.ts'
 import { plainTitle } from '../read-table.ts'
 import { REPORT_NUMBER, TITLES } from './roles.ts'
 
-/** The value of each heading that a row is under, by the heading's label. A label includes its colon. */
+/** The group headings that apply to a row of a report, as a map from label to value, such as `Filial:` to `0101`. */
 export type HeadingValues = ReadonlyMap<string, string>
 
 const LABEL = /^(\p{Lu}[\p{L} .º°/-]{0,40}?) ?:\s*(.*)$/u
@@ -15,9 +15,12 @@ const LABELS_MAX = 20
 
 /** Finds a report's headings of groups, such as `Filial: 0101`, and its footers, such as `Quantidade de notas: 10`. */
 export class Headings {
-  /** The headings that the next row is under. Each change makes a new map, so earlier rows keep their values. */
+  /** The group headings that apply to the next row. Each change makes a new map, so earlier rows keep their values. */
   current: HeadingValues = new Map()
-  /** The headings above the titles. They may describe the first group, or the whole report. */
+  /**
+   * The headings that stand above the line of column titles. They may describe the first group of rows, or the whole
+   * report.
+   */
   readonly above = new Map<string, string>()
 
   readAbove(cells: readonly string[]): void {
@@ -31,7 +34,7 @@ export class Headings {
     const first = plainTitle(labels[0]![0].slice(0, -1))
     if (COUNT.test(first)) return 'footer'
     if (TITLES.number.test(first) || REPORT_NUMBER.test(first)) return undefined
-    // A row such as `Obs:;7` may be a document, unless its label is a known title.
+    // A line such as `Obs:;7` looks like a heading, but may be the row of document 7. A known label makes it a heading.
     const isKnown = Object.values(TITLES).some((title) => title.test(first))
     if (!isKnown && /^[^:]*\d[^:]*$/.test(cells[numberAt] ?? '')) return undefined
     const next = new Map([...this.current, ...labels])
@@ -41,7 +44,10 @@ export class Headings {
   }
 }
 
-/** Returns the labels of a line with their values, if the line has nothing else. A value may be in the next cell. */
+/**
+ * Splits a line such as `Filial: 0101` into pairs of label and value. A value may be in the cell after its label.
+ * Returns undefined if the line contains anything else.
+ */
 function labelsIn(cells: readonly string[]): [string, string][] | undefined {
   const first = cells.find((cell) => cell.trim() !== '')
   if (!first?.includes(':') || FAILURE.test(first.trim())) return undefined

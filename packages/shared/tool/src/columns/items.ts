@@ -1,4 +1,7 @@
-/** At least this many recent documents are remembered. A document whose items lie further apart counts twice. */
+/**
+ * The minimum number of recent documents that are remembered while the item rows of a report are joined. If more
+ * documents lie between two items of one document, that document may be counted twice.
+ */
 const REMEMBERED = 250_000
 
 /** Joins the rows of a report that has one row for each item, in bounded memory. */
@@ -7,7 +10,10 @@ export class Items {
   #recent = new Map<string, string>()
   #older = new Map<string, string>()
 
-  /** True if the row begins a document. A number whose first item comes again is on a second document. */
+  /**
+   * Returns true if a row with this document number and item begins a document. If the first item of a number appears
+   * again, the row begins a second document with the same number.
+   */
   isFirst(document: string, item: string): boolean {
     const first = this.#recent.get(document) ?? this.#older.get(document)
     if (first !== undefined) return first === item

@@ -4,19 +4,31 @@ import { type ColumnChoices, ROLES, type TableColumns, type WordState } from './
 import { flagOf, say } from './texts.ts'
 
 export interface TableOptions extends ReaderOptions {
-  /** True if a column `sequence` names the sequence of each row, and has no other meaning. */
+  /** True if a column titled `sequence` is known to hold the name of each row's sequence. */
   readonly hasSequences?: boolean
-  /** The columns that a person has named beforehand. `columns.number` means the same as `column`. */
+  /**
+   * The column titles that a person has given in advance for each role. `columns.number` means the same as the option
+   * `column`.
+   */
   readonly columns?: ColumnChoices | undefined
   /** The meanings that a person has given to words of the status column. */
   readonly statuses?: Readonly<Record<string, WordState>> | undefined
-  /** True if the rows will change the cluster. A doubt is then a question, or a refusal without an answer. */
+  /**
+   * True if the rows will be used to change the cluster's data. The reader then asks about an unclear column or status
+   * word instead of only warning, and refuses the file if nobody answers.
+   */
   readonly isChanging?: boolean | undefined
-  /** Shows a table's columns before its rows are read. It returns changes and is then called again, or undefined to go on. */
+  /**
+   * Shows a person the columns of a table before its rows are read. If the callback returns changed columns, it is
+   * called again with the new choice. It returns undefined to accept the columns.
+   */
   readonly review?: ((table: TableColumns) => Promise<ColumnChoices | undefined>) | undefined
-  /** Returns the company and branch codes of the cluster. A cell such as `01 - SP` stays whole if it is one of them. */
+  /**
+   * Returns the company and branch codes that the cluster knows. The reader usually shortens a cell such as `01 - SP`
+   * to `01`, but not if the whole cell is a known code.
+   */
   readonly knownCodes?: (() => Promise<ReadonlySet<string>>) | undefined
-  /** The sequence, company and branch that are compared. The rows of others cause no doubt. */
+  /** The name of the sequence to compare. Rows of another sequence, company or branch raise no questions or warnings. */
   readonly name?: string | undefined
   readonly company?: string | undefined
   readonly branch?: string | undefined

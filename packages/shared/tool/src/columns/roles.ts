@@ -5,7 +5,10 @@ import type { Sentence } from '../sentences.ts'
 export const ROLES = ['number', 'series', 'model', 'company', 'branch', 'status', 'item'] as const
 export type Role = (typeof ROLES)[number]
 
-/** The position of the column for each meaning. A person cannot choose those of period, sequence and protocol. */
+/**
+ * The position of the column for each role. The columns of period, sequence and protocol are only detected, never
+ * chosen by a person.
+ */
 export type Places = Partial<Record<Role | 'period' | 'sequence' | 'protocol', number>> & { number: number }
 
 /** The title of a column for each role. An empty title says that the table has no such column. */
@@ -15,16 +18,22 @@ export type ColumnChoices = { readonly [Name in Role]?: string | undefined }
 export const WORD_STATES = ['document', 'voided', 'rejected', 'unanswered'] as const satisfies RowState[]
 export type WordState = (typeof WORD_STATES)[number]
 
-/** An unused column that may have a role, and would then change the result. */
+/**
+ * A suspicion that an unused column holds, for example, the series or the status. Reading the column would then change
+ * the result.
+ */
 export interface ColumnDoubt {
   readonly role: Role
   readonly title: string
-  /** True if nothing may be changed until a person has decided. Otherwise the doubt is only a warning. */
+  /**
+   * True if a person must decide about the column before the cluster's data is changed. Otherwise the doubt is only a
+   * warning.
+   */
   readonly needsAnswer: boolean
   readonly text: Sentence
 }
 
-/** How a table is read. Files with the same titles share one of these. */
+/** Describes which columns of a table are read, and for what. Files with the same column titles share one description. */
 export interface TableColumns {
   /** The name of the first file with these titles. */
   readonly label: string
@@ -35,13 +44,19 @@ export interface TableColumns {
   /** The title of the column that is read for each role. A role without a column is absent. */
   readonly taken: ColumnChoices
   readonly doubts: readonly ColumnDoubt[]
-  /** True if every column is read and has a title that the manual gives for queries, so there is nothing to show. */
+  /**
+   * True if the table has only one column, or if all its columns are read and have the standard titles from the manual.
+   * A person then need not review the columns.
+   */
   readonly isPlain: boolean
   /** A sentence that says which column is read for each role. */
   readonly summary: Sentence
 }
 
-/** Titles that give a column its meaning, whatever its values are. They are in lower case and without accents. */
+/**
+ * Patterns of the column titles that decide a column's role, whatever its values are. They match titles in lower case
+ * and without accents.
+ */
 export const TITLES = {
   number:
     /^(?:number|numero|num|nro?\.?|n[º°]|serial_no|(?:invoice|document|doc)[ _](?:number|no)|numero[ _](?:d[ao][ _])?(?:nota|nf|documento)|[a-z][a-z0-9]{1,2}_(?:num|doc))$/,
@@ -53,7 +68,10 @@ export const TITLES = {
   sequence: /^(?:sequence|sequencia)$/,
 } as const
 
-/** Titles that suggest a meaning. The column's values must support it. */
+/**
+ * Patterns of the column titles that only suggest a role. A column gets that role only with further evidence, such as
+ * its values.
+ */
 export const HINTS = {
   series: /(?<![a-z])ser(?:ies?)?(?![a-z])|^serie/,
   model: /(?<![a-z])mod(?:el|elo)?(?![a-z])/,

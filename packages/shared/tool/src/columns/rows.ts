@@ -10,11 +10,14 @@ import { ColumnWatch } from './watch.ts'
 
 const FIELDS = ['company', 'branch', 'period', 'series', 'sequence'] as const
 
-/** A number that a file knows of. A field that the file does not have is absent. */
+/**
+ * A document number that was read from a file, with its company, branch and so on. A field that the file lacks is
+ * absent.
+ */
 export type DocumentRow = Readonly<Partial<Record<(typeof FIELDS)[number], string>>> & {
   readonly line: number
   readonly number: string
-  /** The state of the number. A row without one is a document. */
+  /** The state of the number at the tax authority. If it is absent, the number counts as used by a document. */
   readonly taxState?: RowState
   /** The authority's protocol number for a `voided` number. */
   readonly taxProtocol?: string
@@ -27,7 +30,10 @@ export interface Cells {
   cellAt(at: number): string
 }
 
-/** A code with its name, such as `0101 - MATRIZ`. A short text such as `01-SP` may be a code as a whole. */
+/**
+ * Matches a code that is followed by a name, such as `0101 - MATRIZ`. A short text such as `01-SP` does not match,
+ * because all of it may be the code.
+ */
 const NAMED_CODE = /^(?=[a-z]*\d)([a-z\d]{1,12})(?:\s+[-–]\s+\p{L}|[-–]\p{L}{4})/iu
 const PROTOCOL = /^\d{15,17}$/
 const COUNTERS_MAX = 100_000
@@ -35,7 +41,10 @@ const COUNTERS_MAX = 100_000
 /** Turns the rows of a table into documents, once its columns are chosen. */
 export class DocumentRows {
   readonly watch: ColumnWatch
-  /** The count of rows of the model that the options ask for, and of rows of other models. */
+  /**
+   * How many rows have the fiscal model (such as 55 for NF-e) that the option `model` selects, and how many have
+   * another one.
+   */
   readonly counts = { ofModel: 0, ofOtherModels: 0 }
   /** The warning about the first counter that has documents of two models. */
   mixedModels: Sentence | undefined
@@ -45,12 +54,15 @@ export class DocumentRows {
   readonly #options: TableOptions
   readonly #words: StatusWords | undefined
   readonly #items = new Items()
-  /** The model of each counter's first document. */
+  /** The fiscal model (such as 55 for NF-e) of the first document that was read for each counter. */
   readonly #models = new Map<string, string>()
   #last: { readonly row: Row; readonly counter: string } | undefined
   #knownCodes: ReadonlySet<string> | undefined
 
-  /** @param words undefined for a trial that only feeds `watch`, and neither asks nor refuses */
+  /**
+   * @param words interprets the status column. It is undefined for a trial read of the first rows, which only collects
+   *   statistics about the columns, and neither asks questions nor refuses the file.
+   */
   constructor(
     { titles, plain }: { readonly titles: readonly string[]; readonly plain: readonly string[] },
     places: Places,
@@ -65,7 +77,7 @@ export class DocumentRows {
     this.#words = words
   }
 
-  /** @throws SentenceError */
+  /** Converts rows of the table into documents. @throws SentenceError */
   async from(rows: readonly Cells[]): Promise<DocumentRow[]> {
     const { number, status, protocol } = this.#places
     const documents: DocumentRow[] = []
@@ -95,7 +107,10 @@ export class DocumentRows {
     return documents
   }
 
-  /** False for a row of another model than the options ask for, and for a further item of a document. */
+  /**
+   * Returns false for a row to drop: one with another fiscal model than the selected one, or a further item of a
+   * document that was already read.
+   */
   #keeps(row: Row, cells: Cells, isCompared: boolean): boolean {
     const { model: modelAt, item } = this.#places
     const { model: asked } = this.#options
@@ -115,7 +130,10 @@ export class DocumentRows {
     return true
   }
 
-  /** Returns a key for the row's counter. Most rows reuse the last key, because a map is slow to look up a new string. */
+  /**
+   * Returns the map key of the row's counter (sequence, company and branch). Consecutive rows of one counter share one
+   * string, because a map looks up a newly built string more slowly.
+   */
   #counterOf(row: Row): string {
     const last = this.#last?.row
     if (
@@ -136,7 +154,10 @@ export class DocumentRows {
     if (this.#options.isChanging) throw new SentenceError(this.mixedModels)
   }
 
-  /** False if the options leave the row out. The comparison does that itself, and such a row must cause no question. */
+  /**
+   * Returns true if the row belongs to the sequence, company, branch and series that the options select. The comparison
+   * ignores all other rows later, so they must not raise questions here.
+   */
   #isSelected(row: Row): boolean {
     const { name, company, branch, series } = this.#options
     const fits = (asked: string | undefined, cell: string | undefined) =>
@@ -150,7 +171,10 @@ export class DocumentRows {
   }
 }
 
-/** A code without what a spreadsheet may change: its leading zeros, a fraction of zeros, and its case. */
+/**
+ * Normalizes a code by removing the differences that a spreadsheet may introduce: leading zeros, a trailing `.0`, and
+ * case.
+ */
 const loose = (code: string): string =>
   code
     .trim()
@@ -160,6 +184,9 @@ const loose = (code: string): string =>
 
 const modelIn = (cell: string): string => modelOf(cell) ?? loose(cell)
 
-/** A column `sequence` with only digits is the ERP's own, such as the position of an item. */
+/**
+ * Returns the name of the row's sequence. A value with only digits is ignored, because the ERP then uses the column
+ * `sequence` for something else, such as the position of an item.
+ */
 const sequenceOf = ({ sequence }: Row): string | undefined =>
   /\D/.test(sequence ?? '') ? sequence : undefined

@@ -10,9 +10,11 @@ const UNKNOWN_MAX = 100
 const WARNINGS_MAX = 5
 const CACHED_MAX = 10_000
 
-/** Gives each cell of the status columns its state, and asks about a word that it does not know. */
+/**
+ * Translates the words in a table's status column into states such as `voided`, and asks a person about unknown words.
+ */
 export class StatusWords {
-  /** The meanings that a person has given during this run. */
+  /** The state that a person has chosen for each unknown status word during this run. */
   readonly answers = new Map<string, WordState>()
   readonly #options: TableOptions
   readonly #given: Map<string, WordState>
@@ -36,12 +38,18 @@ export class StatusWords {
     return state
   }
 
-  /** Decides on an unknown word. A run that only compares takes it for a document, and warns. @throws SentenceError */
+  /**
+   * Returns the state for an unknown status word. A run that changes data asks a person. A run that only compares
+   * counts the row as a document, and warns.
+   *
+   * @throws SentenceError
+   */
   async learn(cell: string, line: number, title: string): Promise<WordState> {
     const { ask, isChanging } = this.#options
     const word = excerpt(cell)
     const text = say('word', { word, line, title })
-    // People paste the example. The state `unanswered` neither hides a gap nor lets a number be issued again.
+    // Users copy the example from the advice, so it names the safest state: `unanswered` neither hides a gap nor lets a
+    // number be issued again.
     const advice = { text, example: `${word}=unanswered` }
     if (!isChanging) {
       if (this.#unknown.length >= UNKNOWN_MAX) return 'document'

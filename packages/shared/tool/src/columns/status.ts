@@ -2,7 +2,10 @@ import { proofOf } from '../documents/invoice-status.ts'
 import { plainTitle } from '../read-table.ts'
 import { HINTS, type WordState } from './roles.ts'
 
-/** Each pattern matches a whole cell, because `Inutilização rejeitada` or `Cancelamento pendente` means something else. */
+/**
+ * The known status words for each state. Each pattern must match the whole cell, because a phrase such as `Inutilização
+ * rejeitada` (voiding rejected) does not mean what its first word means.
+ */
 const WORDS: readonly (readonly [WordState, RegExp])[] = [
   [
     'document',
@@ -12,7 +15,8 @@ const WORDS: readonly (readonly [WordState, RegExp])[] = [
     'voided',
     /^(?:(?:numero |numeracao )?inutilizad[ao]|inutilizacao(?: de numero)? (?:homologad|autorizad)[ao]|voided)$/,
   ],
-  // Some rejections say that the authority already has the number, so their state is not known from the word.
+  // A rejection that mentions a duplicate, voiding, cancellation or denial does not match, because the tax authority
+  // may already have that number.
   ['rejected', /^(?:rejeitad[ao]|rejected|rejeicao(?:[: ](?!.*(?:duplic|inutiliz|cancel|deneg)).*)?)$/],
   // `Não autorizada` may stand for a rejected, a denied or an unsent invoice, so a person must look the invoice up.
   [
@@ -22,7 +26,10 @@ const WORDS: readonly (readonly [WordState, RegExp])[] = [
 ]
 /** Words that show a column to be about the tax authority. */
 const FISCAL = /autoriz|authori[sz]ed|deneg|inutiliz/
-/** Words that show a column to be about payments or orders, where `pending` or `rejected` is a document too. */
+/**
+ * Matches statuses of payments or orders. In a column with such words, `pending` or `rejected` is not about the tax
+ * authority.
+ */
 const COMMERCIAL =
   /^(?:(?:un)?paid|open|closed|overdue|approved|posted|draft|shipped|refunded|(?:pag|(?:em )?abert|fechad|vencid|aprovad|quitad|faturad)[ao])$/
 const DOCUMENT_NAME = /^(?:nf-?e|nfc-?e|ct-?e|nf|nota(?: fiscal)?) /
@@ -37,7 +44,10 @@ export function stateOf(cell: string): WordState | undefined {
   return stateOfCode(code) ?? WORDS.find(([, pattern]) => pattern.test(word))?.[0]
 }
 
-/** Returns undefined for a code whose meaning depends on facts that a report does not have, such as a protocol. */
+/**
+ * Returns the state that a status code (`cStat`) of the tax authority stands for. Returns undefined if the meaning
+ * depends on facts that a report lacks, such as the protocol number.
+ */
 function stateOfCode(code: string | undefined): WordState | undefined {
   if (code === undefined) return undefined
   const [proof, other] = [true, false].map((fact) =>
@@ -48,17 +58,18 @@ function stateOfCode(code: string | undefined): WordState | undefined {
 }
 
 /**
- * Judges whether a column has the tax authority's status. `sure` means that it is read without a question, and `maybe`
- * that it is in doubt and would change the state of a row.
+ * Judges whether a column holds the status of each invoice at the tax authority. `sure` means that it does. `maybe`
+ * means that it might, and that reading it would change the state of a row.
  */
 export function judgeStatus(title: string, values: readonly string[]): 'sure' | 'maybe' | undefined {
   const isTitled = HINTS.status.test(title)
   const all = values.map(plainTitle).filter(Boolean)
-  // A number may be an amount, or a code of the ERP.
+  // Bare numbers do not count as status words, because they may be amounts or the ERP's own codes.
   const words = all.filter(
     (value) => !/^\d+$/.test(value) && (isTitled || !/^\d/.test(value) || FISCAL.test(value)),
   )
-  // An ERP may count its own statuses in round steps, such as 100, 200 and 300.
+  // If all values end in 0, such as 100, 200 and 300, they may be the ERP's own status codes instead of the tax
+  // authority's.
   const isRound = all.every((value) => value.endsWith('0'))
   const areCodes =
     isTitled && !isRound && all.includes('100') && all.every((value) => stateOf(value) !== undefined)
@@ -68,6 +79,7 @@ export function judgeStatus(title: string, values: readonly string[]): 'sure' | 
     return 'sure'
   const others = (areCodes ? all : words).filter((word) => (stateOf(word) ?? 'document') !== 'document')
   if (isFiscal || areCodes) return others.length > 0 ? 'maybe' : undefined
-  // An ERP has its own meanings for `pending`, `not sent` and `voided`.
+  // Only words about a rejection or a transmission point to the tax authority here. An ERP may use `pending`, `not
+  // sent` and `voided` with its own meanings.
   return !isCommercial && others.some((word) => /reje|transmit/.test(word)) ? 'maybe' : undefined
 }

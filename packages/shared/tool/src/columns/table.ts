@@ -18,7 +18,10 @@ import { flagOf, refusal, say } from './texts.ts'
 
 const EXAMPLES_MAX = 3
 
-/** Chooses the columns of the tables that have the same titles, and settles the doubts about them with a person. */
+/**
+ * Chooses which columns to read from all files that have the same column titles, and asks a person about unclear
+ * columns.
+ */
 export class Table {
   /** The columns that a person has chosen during this run. */
   answers: ColumnChoices = {}
@@ -67,7 +70,7 @@ export class Table {
     }
   }
 
-  /** Chooses the columns from the first rows. @throws SentenceError */
+  /** Chooses which columns to read, by examining the first rows of the table. @throws SentenceError */
   async open(first: readonly Cells[], words: StatusWords): Promise<void> {
     const cells = this.#sample.titles.map((_, at) => first.map((row) => row.cellAt(at)))
     this.#examples = cells.map((all) => [...new Set(all)].filter(Boolean).slice(0, EXAMPLES_MAX).map(excerpt))
@@ -82,7 +85,7 @@ export class Table {
       await this.rows.from(first)
       const changes = (await this.#options.review?.(this.columns)) ?? (await this.#askNext())
       if (changes === undefined) break
-      // A column that gets a new role loses the role that it was chosen for before.
+      // If the person gives a column a new role, such as branch instead of company, the column loses its previous role.
       const moved = ROLES.filter((role) => {
         const title = this.#chosen()[role]
         return role !== 'number' && title && Object.values(changes).includes(title)
@@ -92,7 +95,10 @@ export class Table {
     this.rows = new DocumentRows(this.#sample, this.#places, this.#options, words)
   }
 
-  /** Settles the doubts that only later rows have raised, and returns the warnings. @throws SentenceError */
+  /**
+   * Asks about columns that became suspect only after the first rows, and returns the table's warnings. @throws
+   * SentenceError
+   */
   async close(): Promise<Sentence[]> {
     const { model, statuses = {} } = this.#options
     const { counts, watch, mixedModels } = this.rows
@@ -118,7 +124,10 @@ export class Table {
     return warnings
   }
 
-  /** Returns the columns that options and answers name. `QueryOutput` has already applied the option for the number. */
+  /**
+   * Returns the column titles that the options and the person's answers give for each role. The option for the number
+   * column is left out, because `QueryOutput` has already applied it.
+   */
   #chosen(): ColumnChoices {
     return { ...this.#options.columns, number: undefined, ...this.answers }
   }
@@ -156,7 +165,10 @@ export class Table {
     return at
   }
 
-  /** Asks the next question that the first rows raise, and returns the answer. Undefined means that there is none. */
+  /**
+   * Asks a person the next open question about the columns, and returns the chosen columns. Returns undefined if no
+   * question is left.
+   */
   async #askNext(): Promise<ColumnChoices | undefined> {
     const { ask, series } = this.#options
     if (series === undefined || !this.#isOpen('series') || this.unused.length === 0) return this.#askDoubt()

@@ -11,7 +11,10 @@ import { StatusWords } from './status-words.ts'
 import { Table } from './table.ts'
 import { refusal } from './texts.ts'
 
-/** The columns are chosen from this many cells at the start of a table. Those rows wait in memory for the choice. */
+/**
+ * How many cells at the start of a table are examined to choose its columns. Their rows stay in memory until the choice
+ * is made.
+ */
 const SAMPLE_CELLS = 200_000
 
 type Output = QueryOutput<'number'>
@@ -31,7 +34,12 @@ export class Tables {
     return [...this.#byTitles.values()]
   }
 
-  /** Returns the reader, which has the counts of rows, and the table unless the file has no row. @throws SentenceError, FileError */
+  /**
+   * Yields the documents of one file in batches. At the end it returns `output`, which has the counts of rows, and
+   * `table`, which is undefined if the file has no rows.
+   *
+   * @throws SentenceError, FileError
+   */
   async *read(
     chunks: AsyncIterable<Uint8Array>,
     label: string,
@@ -112,11 +120,17 @@ export class Tables {
 
 const titleOf = (label: string): string => plainTitle(label.slice(0, -1))
 
-/** Makes the headings of groups that the first rows are under into further columns, to the right of the real ones. */
+/**
+ * Presents the group headings of a report, such as `Filial: 0101`, as extra columns to the right of the real ones. Only
+ * labels that occur among the first rows get a column.
+ */
 class CellLayout {
   readonly labels: readonly string[]
   readonly width: number
-  /** A heading above the titles is the first group's only if its label comes again below them. */
+  /**
+   * The group headings that stand above the column titles. Such a heading applies to the first group of rows only if
+   * its label appears again below the titles.
+   */
   readonly above: HeadingValues
   #checked: HeadingValues | undefined
 
@@ -127,7 +141,12 @@ class CellLayout {
     this.above = headings.above
   }
 
-  /** @throws SentenceError if a heading that may change the result begins only after the first rows */
+  /**
+   * Wraps rows so that their group headings can be read as columns.
+   *
+   * @throws SentenceError if a heading that may change the result, such as a branch, first appears after the rows from
+   *   which the columns were chosen
+   */
   cellsOf(rows: readonly QueryRow<'number'>[]): Cells[] {
     return rows.map((row) => {
       if (row.headings !== this.#checked) this.#check(row)

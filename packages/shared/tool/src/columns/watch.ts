@@ -1,18 +1,27 @@
 import { HINTS, modelOf, type Places, REPORT_NUMBER, type Role, TITLES } from './roles.ts'
 import { judgeStatus } from './status.ts'
 
-/** Limit on the different values of a watched column. A column with more is no series, model or status. */
+/**
+ * Limit on the distinct values that are tracked for an unused column. A column with more values is not taken for a
+ * series, model or status.
+ */
 const VALUES_MAX = 100
-/** Limit on the ranges of numbers that are kept for one column. Rows of further counters add only their values. */
+/**
+ * Limit on the ranges of document numbers that are tracked for one unused column. Beyond it, only the column's values
+ * are collected.
+ */
 const RANGES_MAX = 20_000
 const SERIES_FORM = /^[\p{L}\d]{0,3}$/u
-/** The least distance between two ranges of numbers that suggests two numberings. */
+/** Two ranges of document numbers that are further apart than this distance probably belong to different series. */
 const JUMP_MIN = 10
-/** The least count of repeated numbers that suggests two numberings. One may be a real double number. */
+/** The minimum count of repeated document numbers that suggests two series. A single repeat may be a real duplicate. */
 const REPEATS_MIN = 2
 const EXAMPLES_MAX = 5
 
-/** The numbers of one counter's rows that have the same value in a column. */
+/**
+ * The lowest and highest document number, and the row count, of the rows that share a counter and a value in an unused
+ * column.
+ */
 interface Range {
   min: number
   max: number
@@ -22,7 +31,7 @@ interface Range {
 interface Watched {
   readonly at: number
   readonly values: Set<string>
-  /** The ranges by counter, and then by value. */
+  /** The ranges of document numbers, indexed by counter and then by the value in this column. */
   readonly counters: Map<string, Map<string, Range>>
   ranges: number
 }
@@ -39,7 +48,10 @@ export class ColumnWatch {
   readonly #plain: readonly string[]
   readonly #places: Places
   #watched: Watched[]
-  /** The other columns with a title for the number, each with its first values that differ from the number. */
+  /**
+   * The unused columns whose titles suggest a document number too, each with its first values that differ from the
+   * number that was read.
+   */
   readonly #rivals: { readonly at: number; readonly values: string[] }[]
   #rows = 0
   #repeats = 0
@@ -79,9 +91,13 @@ export class ColumnWatch {
     }
   }
 
-  /** Returns what the unused columns may be, among the roles that are still open. */
+  /**
+   * Returns the unused columns that may have a role, such as the series. Only roles for which `isOpen` returns true are
+   * considered.
+   */
   suspicions(isOpen: (role: Role) => boolean): Suspicion[] {
-    // The manual tells a query to name its column `number`, and a column `document` may hold a customer's tax id.
+    // A column titled `numero` or the like may hold any kind of number. The title `number` is trusted, because the manual
+    // recommends it for queries, and a second column titled `document` may just hold a customer's tax id.
     const isNumberVague = /^(?:numero|num|nro?\.?|n[º°])$/.test(this.#plain[this.#places.number] ?? '')
     const found: Suspicion[] = this.#rivals
       .filter(({ values }) => values.length > 0 && isOpen('number'))
@@ -132,11 +148,14 @@ function addToRange(column: Watched, counter: string, cell: string, value: numbe
   }
 }
 
-/** True if the values of a column split a counter's numbers into numberings that lie far apart, or that repeat each other. */
+/**
+ * Returns true if a column seems to tell separate series apart: the ranges of document numbers for its values lie far
+ * apart, or contain the same numbers.
+ */
 function areNumberings(ranges: readonly Range[]): boolean {
   const surplusOf = ({ min, max, count }: Range) => count - (max - min + 1)
   const rows = ranges.reduce((sum, { count }) => sum + count, 0)
-  // A column with a new value in most rows, such as an amount, splits any list.
+  // A column with a new value in most rows, such as an amount, would divide any list into ranges, so it proves nothing.
   if (ranges.length * 2 > rows) return false
   const [first, ...others] = ranges.toSorted((a, b) => a.min - b.min)
   const joined = { ...first! }

@@ -17,7 +17,7 @@ export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) 
 /** The choices that are known beforehand, and the way to get the others from a person. */
 export interface Choosing extends DocumentChoices {
   readonly ask?: Ask | undefined
-  /** Receives each answer, as the choices that make its question unnecessary in another run. */
+  /** Is called with each answer of the person, in the form of options with which another run can skip that question. */
   readonly onChoice?: (choices: DocumentChoices) => void
 }
 

@@ -19,7 +19,10 @@ import { zipEntries } from './zip.ts'
 const PROGRESS_FILES = 5_000
 /** macOS keeps the attributes of `a.xml` in `._a.xml`. */
 const XML_NAME = /(?:^|[/\\])(?!\._)[^/\\]*\.xml$/i
-/** Loose files of these formats are left out if there are invoices too, as when a script names all files of a folder. */
+/**
+ * A file of these formats is skipped instead of refused if invoices are given too. That happens when a script passes
+ * all files of a folder.
+ */
 const MAY_ACCOMPANY_INVOICES: ReadonlySet<ForeignFormat> = new Set(['pdf', 'ods', 'xlsb'])
 
 type UnreadFormat = 'xlsx' | 'workbook2003' | ForeignFormat
@@ -39,7 +42,10 @@ export class FileReader {
   #unpackedSize = 0
   #hasInvoices = false
   #otherArchiveCount = 0
-  /** The foreign file that a message names: the first archive in a folder or zip, or else the first loose file. */
+  /**
+   * The unsupported file to name in a message: the first unreadable archive inside a folder or zip, or else the first
+   * skipped file that was given directly.
+   */
   #unread: { readonly label: string; readonly format: ForeignFormat } | undefined
 
   /** @param onFile names the file that the next error is about */
@@ -81,7 +87,10 @@ export class FileReader {
     }
   }
 
-  /** If no invoice was found, an unread file is the likely cause, and this returns the refusal of that file. */
+  /**
+   * Returns an error that names a skipped file of an unsupported format, if no invoice was found. That file is then the
+   * likely cause.
+   */
   unreadRefusal(): SentenceError | undefined {
     if (this.#hasInvoices || this.#unread === undefined) return undefined
     this.#onFile(this.#unread.label)
@@ -114,7 +123,10 @@ export class FileReader {
     if (kind === 'otherArchive' && ++this.#otherArchiveCount === 1) this.#unread = { label, format: kind }
   }
 
-  /** Reads an invoice or a zip of invoices. Returns the format of a workbook or a foreign file, which it leaves unread. */
+  /**
+   * Reads an invoice or a zip of invoices, and returns undefined. For a workbook or an unsupported file, it only
+   * returns the format.
+   */
   async #readAny(label: string, source: Source, depth: number): Promise<UnreadFormat | undefined> {
     // The caller's session needs its heartbeats.
     await setImmediate()
@@ -152,7 +164,10 @@ export class FileReader {
   }
 }
 
-/** Excel keeps an .xlsx file with a password in the container of the old .xls format, in a stream of this name. */
+/**
+ * Returns true if a file that looks like an old .xls file is really an .xlsx file with a password. Excel stores such a
+ * file in the old container format, in a stream named `EncryptedPackage`.
+ */
 async function isEncrypted(source: Source): Promise<boolean> {
   return (await source.read(0, limits.workbookSizeMax)).includes(Buffer.from('EncryptedPackage', 'utf16le'))
 }

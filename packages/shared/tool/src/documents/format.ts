@@ -3,9 +3,12 @@ import { KIB, orderOfUtf16 } from '../saved/text.ts'
 /** Enough to tell the format. */
 export const HEAD_SIZE = 4 * KIB
 
-/** Formats that are recognized only to tell the user what to do. Each is also the code of its refusal. */
+/**
+ * File formats that cannot be read. They are recognized only to tell the user what to do, and each name is also the
+ * code of that message.
+ */
 export type ForeignFormat = 'pdf' | 'html' | 'ods' | 'xlsb' | 'binaryOffice' | 'otherArchive'
-/** `other` is read as a table of text. */
+/** The format of an input file. A file of the format `other` is read as a text table, such as CSV. */
 export type Format = 'zip' | 'xml' | 'workbook2003' | 'other' | ForeignFormat
 
 /** The first bytes of each binary format, in hexadecimal. */
@@ -20,11 +23,19 @@ const SIGNATURES: readonly (readonly [RegExp, Format])[] = [
 const ZIP_HEADER_SIZE = 30
 /** An OpenDocument file is a zip whose first entry names its type, uncompressed. */
 const ODS_MARK = 'mimetypeapplication/vnd.oasis.opendocument.spreadsheet'
-/** macOS keeps the attributes of `a.zip` in `._a.zip`. */
+/**
+ * Matches the file name of an archive. Names such as `._a.zip` are excluded, because macOS stores file attributes in
+ * them.
+ */
 const ARCHIVE_NAME =
   /(?:^|[/\\])(?!\._)[^/\\]*\.(?:(?:zip|7z)(?:\.\d+)?|[rz]\d\d|zipx|rar|tar|t?gz|cab|arj)$/i
 
-/** @param name counts only for an archive without a signature at its start, such as a later part of a split one */
+/**
+ * Detects the format of a file from its first bytes.
+ *
+ * @param name the file's name. It identifies an archive that has no signature at its start, such as a later part of a
+ *   split archive.
+ */
 export function formatOf(bytes: Uint8Array, name: string): Format {
   const head = Buffer.from(bytes.subarray(0, HEAD_SIZE))
   const start = head.toString('hex', 0, 6)

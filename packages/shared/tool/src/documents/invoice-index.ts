@@ -15,7 +15,7 @@ import { checkCount, limits } from './limits.ts'
 import type { RowState } from './row-state.ts'
 import { refusal, say } from './texts.ts'
 
-/** A series after all files are read. */
+/** The numbers of one invoice series with their states, after all files have been read. */
 interface Tally {
   readonly files: InvoiceSeries
   readonly numbers: readonly StatedNumber[]
@@ -44,7 +44,10 @@ type Selecting = Choosing & {
 export class InvoiceIndex {
   readonly #series = new Map<string, InvoiceSeries>()
   readonly #owners = new InvoiceOwners()
-  /** The documents and voidings of homologation, which are only counted. */
+  /**
+   * The documents and voided ranges from the tax authority's test environment (homologation). They are counted, but not
+   * compared.
+   */
   readonly #homologation = new Set<string>()
   #documents = 0
   #voided = 0
@@ -67,13 +70,18 @@ export class InvoiceIndex {
     checkCount('voidedCount', this.#voided, limits.voidedMax)
   }
 
-  /** Counts a file that says nothing about a number. */
+  /** Counts a skipped file, which has no information about any invoice number. */
   skip(label: string): void {
     this.#skipped ??= { count: 0, example: label }
     this.#skipped.count += 1
   }
 
-  /** The numbers of the chosen series, and what a person should know of the rest. @throws SentenceError */
+  /**
+   * Chooses the invoice series to compare, and returns their numbers, with notes on what was read and what was left
+   * out.
+   *
+   * @throws SentenceError
+   */
   async select(
     choices: Selecting,
   ): Promise<{ chosen: readonly Tally[]; groups: InvoiceGroup[]; notes: Sentence[] }> {
@@ -86,7 +94,8 @@ export class InvoiceIndex {
     const companies = new Set(
       chosen.flatMap(({ files, counter }) => (counter ? companyOf(files.issuer) : [])),
     )
-    // A series that has only rejections is not missed, because the authority has none of its numbers.
+    // Find the company's series that were not chosen. A series with only rejected invoices is left out, because the tax
+    // authority has none of its numbers.
     const forgotten = unread.filter(
       ({ files, numbers }) =>
         companies.has(companyOf(files.issuer)) && numbers.some(({ state }) => state !== 'rejected'),
@@ -103,11 +112,11 @@ export class InvoiceIndex {
     return { chosen, groups, notes }
   }
 
-  /** Returns the series with the most invoices first. */
+  /** Returns the numbers and states of every series, sorted so that the series with the most invoices comes first. */
   #tallies(nowMs: number): Tally[] {
     const all = [...this.#series.values()]
-    // One invoice without an answer may just be unsent. Several, in series that have no answer at all, show that the
-    // company's ERP keeps only the signed files.
+    // Count each company's invoices in series that have no answer from the tax authority at all. One such invoice may
+    // simply be unsent. Several show that the company's ERP keeps only the signed files, without the answers.
     const unanswered = new Map<string, number>()
     for (const files of all.filter(({ hasAnswers }) => !hasAnswers)) {
       const company = companyOf(files.issuer)
@@ -133,7 +142,8 @@ export class InvoiceIndex {
     const owners = this.#owners.candidates(all)
     const isOwn = ({ files }: Tally) =>
       named === undefined ? owners.includes(companyOf(files.issuer)) : files.issuer === named
-    // Events do not name the parties of their invoice. An acknowledgment shows that the invoice is a supplier's.
+    // A series that is known only from events may be the company's own, because events do not name an invoice's
+    // parties. But if a recipient has acknowledged one of its invoices, the series is taken for a supplier's.
     const mayBeOwn = ({ files }: Tally) =>
       named === undefined &&
       (owners.length === 0 || (files.issuerName === undefined && !files.isAcknowledged))
@@ -146,7 +156,8 @@ export class InvoiceIndex {
     const offered = fitting.length > 0 ? fitting : all
     const counters = await assignment?.counters()
     if (assignment && counters) return assign(offered.map(asGroup), counters, assignment)
-    // A series with only voidings or rejections is no reason to ask if exactly one series has invoices.
+    // If exactly one series has invoices, nobody is asked to choose, even if other series have voided or rejected
+    // numbers.
     const withInvoices = fitting.filter(({ invoices }) => invoices > 0)
     const likely = withInvoices.length > 0 ? withInvoices : fitting
     if (likely.length === 1 && isOwn(likely[0]!)) return likely

@@ -14,9 +14,12 @@ export const companyOf = (cnpj: string): string => cnpj.slice(0, 8)
 
 /** Finds out which company the invoice files belong to. Its folder may also hold the invoices of others. */
 export class InvoiceOwners {
-  /** The companies that every invoice names. */
+  /** The companies that appear on every invoice read so far, as a party or as the carrier. */
   #named: readonly string[] | undefined
-  /** The companies that every invoice names in another role than as its carrier. */
+  /**
+   * The companies that appear on every invoice read so far as a party, such as the issuer or the recipient. Carriers do
+   * not count.
+   */
   #trading: readonly string[] | undefined
 
   add({ parties = [], carrier }: InvoiceRecord): void {
@@ -27,7 +30,8 @@ export class InvoiceOwners {
   /** Returns the companies that the files may belong to, or none if the files do not tell. */
   candidates(all: readonly Numbered[]): string[] {
     const issuers = (some: readonly Numbered[]) => new Set(some.map(({ files }) => companyOf(files.issuer)))
-    // Without any invoice, the voidings tell the owner, because only an issuer has such files.
+    // If the files contain no invoice, the owner is the company that has voided numbers, because only an issuer has
+    // such files.
     const named = this.#named ?? [...issuers(all.filter(({ files }) => files.hasVoidings))]
     const issuing = issuers(all)
     // A carrier that is named on all invoices can own the files only if it has issued some of them.
@@ -38,8 +42,9 @@ export class InvoiceOwners {
 }
 
 /**
- * Returns the companies whose CT-e look like those in a carrier's own folder. There, their numbers are mostly consecutive,
- * and the other invoices are their cargo. A customer gets scattered numbers from its carrier, or CT-e for few of its invoices.
+ * Returns the carriers that may own the files, judged by their freight documents (CT-e). In a carrier's own folder, the
+ * CT-e numbers are mostly consecutive, and the other invoices are the cargo. A carrier's customer has scattered CT-e
+ * numbers, or a CT-e for only a few of its invoices.
  */
 function likelyCarriers(all: readonly Numbered[]): string[] {
   const total = all.reduce((sum, { invoices }) => sum + invoices, 0)

@@ -10,7 +10,10 @@ export interface StatedNumber {
   readonly protocol?: string
 }
 
-/** Of two records with the same access key, the one with the higher rank counts. */
+/**
+ * The strength of each kind of evidence about a document. Of two records with the same access key, the higher rank
+ * wins.
+ */
 const ranks: Readonly<Record<Proof, number>> = {
   unanswered: 0,
   rejected: 1,
@@ -19,12 +22,18 @@ const ranks: Readonly<Record<Proof, number>> = {
   registered: 4,
 }
 
-/** What the files say about one numbering of the tax authority: an issuer, model and series in production. */
+/**
+ * Collects what the invoice files say about one series: the production numbers of one issuer, fiscal model and series
+ * code.
+ */
 export class InvoiceSeries {
   readonly issuer: string
   readonly model: number
   readonly series: number
-  /** Undefined if the files have no invoice of the series, but only its events, protocols or voidings. */
+  /**
+   * The name of the issuer. It is undefined if the files contain no invoice of the series, but only events, protocols
+   * or voidings.
+   */
   issuerName: string | undefined
   /** The time of the newest invoice. */
   issuedAt = ''
@@ -32,13 +41,16 @@ export class InvoiceSeries {
   hasAnswers = false
   /** True if a recipient has acknowledged one of the invoices. */
   isAcknowledged = false
-  /** How many NF-e each CT-e carries, by its number. */
+  /** How many invoices (NF-e) each freight document (CT-e) covers, by the number of the CT-e. */
   readonly #cargo = new Map<number, number>()
-  /** The key of the map is the number and the access key, with a space between them. */
+  /**
+   * The strongest evidence about each document. The map's key is the document's number and access key, separated by a
+   * space.
+   */
   readonly #proofs = new Map<string, Proof>()
   /** The deadline for sending each number that was issued in contingency. */
   readonly #dueMs = new Map<number, number>()
-  /** The key of the map is the first and the last number. */
+  /** The voided ranges of numbers. The map's key is the first and the last number of a range, separated by a space. */
   readonly #voidings = new Map<string, Pick<VoidingRecord, 'first' | 'last' | 'protocol'>>()
 
   constructor({ issuer, model, series }: InvoiceRecord | VoidingRecord) {
@@ -47,7 +59,7 @@ export class InvoiceSeries {
     this.series = series
   }
 
-  /** Returns whether the record is the first one about its document. */
+  /** Adds a record to the series, and returns true if it is the first record about its document. */
   add(record: InvoiceRecord): boolean {
     const { kind, key, number, proof, dueMs, issuedAt = '', issuerName = '', cargo = 0 } = record
     const id = copyOf(`${number} ${key}`)
@@ -65,7 +77,7 @@ export class InvoiceSeries {
     return known === undefined
   }
 
-  /** Returns the size of the range, or 0 if the series has the same range already. */
+  /** Adds a range of voided numbers. Returns the size of the range, or 0 if the same range was added before. */
   addVoiding({ first, last, protocol }: VoidingRecord): number {
     const id = `${first} ${last}`
     const known = this.#voidings.get(id)
@@ -73,7 +85,7 @@ export class InvoiceSeries {
     return known === undefined ? last - first + 1 : 0
   }
 
-  /** How many NF-e the CT-e of this series carry. */
+  /** How many invoices (NF-e) the freight documents (CT-e) of this series cover in total. */
   get cargo(): number {
     return [...this.#cargo.values()].reduce((sum, count) => sum + count, 0)
   }
@@ -82,7 +94,10 @@ export class InvoiceSeries {
     return this.#voidings.size > 0
   }
 
-  /** How many invoices were issued online and have no answer. */
+  /**
+   * How many invoices have no answer from the tax authority, not counting those that were issued in contingency
+   * (offline).
+   */
   get unansweredOnline(): number {
     return this.#numbersWith('unanswered').filter((number) => !this.#dueMs.has(number)).length
   }
@@ -106,7 +121,8 @@ export class InvoiceSeries {
     const voided = this.#voidedNumbers()
     const conflicts = [...voided.keys()].filter((number) => seen.has(number)).sort((a, b) => a - b)
     for (const [number, protocol] of voided) add(number, 'voided', protocol)
-    // An invoice that is sent again may get another access key, so a rejection does not answer the later attempt.
+    // Unanswered invoices are added before rejected ones. An invoice that is sent again may get another access key, and
+    // the rejection of the first attempt says nothing about the second.
     for (const number of this.#numbersWith('unanswered')) {
       if (nowMs < (this.#dueMs.get(number) ?? 0)) add(number, 'offline')
       else add(number, isSignedOnly ? 'signed' : 'unanswered')
@@ -131,5 +147,8 @@ export class InvoiceSeries {
   }
 }
 
-/** A slice of a string would keep its whole file in memory. */
+/**
+ * Returns a copy of a string. V8 keeps a substring as a view of the original, which would hold a whole file's text in
+ * memory.
+ */
 export const copyOf = (text: string): string => Buffer.from(text).toString()

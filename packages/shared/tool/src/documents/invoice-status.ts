@@ -10,20 +10,23 @@
  */
 export type Proof = 'registered' | 'taken' | 'voided' | 'rejected' | 'unanswered'
 
-/** The facts of an answer that its status code may depend on. */
+/** The facts about an answer of the tax authority that can change the meaning of its status code. */
 interface Answer {
   readonly hasProtocol: boolean
-  /** False for a request to void several numbers. */
+  /** False if the answer is to a request that voids a range of several numbers. */
   readonly isOneNumber: boolean
 }
 
-/** The codes of NF-e, NFC-e and CT-e. docs/sequences.md has the same table. */
+/**
+ * What each status code (`cStat`) of NF-e, NFC-e and CT-e proves about a number. docs/sequences.md has the same table.
+ */
 const statuses: readonly { codes: readonly number[]; proves: Proof; onlyIf?: keyof Answer }[] = [
   // The document is authorized: as usual, with an alert, or late.
   { codes: [100, 120, 150], proves: 'registered' },
   // The document is canceled.
   { codes: [101, 151, 155], proves: 'registered' },
-  // An event is linked to the document. Only CT-e has 134.
+  // An event, such as a cancellation, was registered for the document, so the document exists. Only CT-e has the code
+  // 134.
   { codes: [134, 135], proves: 'registered' },
   // The document is denied. Without a protocol number, these codes are rejections, as for NF-e since September 2024.
   // Only CT-e had denials with 304 to 306.
@@ -32,13 +35,20 @@ const statuses: readonly { codes: readonly number[]; proves: Proof; onlyIf?: key
   { codes: [204, 205, 218, 539], proves: 'taken' },
   // The range is voided (102), the same range was voided before (563), or the document's number is voided (206).
   { codes: [102, 563, 206], proves: 'voided' },
-  // A number of the range was voided before. The answer does not say which one.
+  // Some number of the range was voided before. The answer does not say which, so it is proof only for a range of one
+  // number.
   { codes: [256], proves: 'voided', onlyIf: 'isOneNumber' },
 ]
 
-/** The other codes below this one report on a batch, the service or an event without a document, such as 105 and 136. */
+/**
+ * The lowest status code that means a rejection. Lower codes that are not in `statuses`, such as 105 and 136, report on
+ * a batch, the service or an event, and prove nothing about a number.
+ */
 const FIRST_REJECTION = 200
-/** These codes mean a voiding only in the answer to a request for one. In other answers, CT-e gives them other meanings. */
+/**
+ * The status codes that mean "voided" only in the answer to a request to void numbers. In other answers, CT-e gives
+ * them other meanings.
+ */
 const VOIDING_ONLY = new Set([102, 256, 563])
 
 export function proofOf(status: string | undefined, answer: Answer & { readonly isVoiding: boolean }): Proof {
@@ -50,10 +60,16 @@ export function proofOf(status: string | undefined, answer: Answer & { readonly 
 }
 
 const HOUR_MS = 3_600_000
-/** The values of `tpEmis` for security forms (2 and 5) and for EPEC (4). */
+/**
+ * The contingency modes (`tpEmis`) whose invoices must reach the tax authority within a week: security forms (2 and 5)
+ * and EPEC (4).
+ */
 const WITHIN_A_WEEK = new Set(['2', '4', '5'])
 const OFFLINE_NFCE = '9'
-/** An offline NFC-e is due by the end of the next working day. The second weekday allows for a holiday. */
+/**
+ * How many weekdays an offline NFC-e may wait to be sent. It is due by the end of the next working day, and one more
+ * day allows for a holiday.
+ */
 const NFCE_WEEKDAYS = 2
 const BRASILIA = '-03:00'
 

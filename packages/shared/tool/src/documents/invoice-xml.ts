@@ -1,4 +1,4 @@
-// The layouts of NF-e, NFC-e and CT-e, of their protocols and events, and of voidings (*inutilização*).
+// Reads the XML of NF-e, NFC-e and CT-e invoices, of their protocols and events, and of voided ranges (*inutilização*).
 
 import { excerpt } from './choice.ts'
 import { dueMsOf, type Proof, proofOf } from './invoice-status.ts'
@@ -6,7 +6,7 @@ import { refusal } from './texts.ts'
 import { parseXml } from './xml.ts'
 
 interface Numbering {
-  /** A CNPJ, or a CPF with three zeros before it, as in the access key. */
+  /** The issuer's tax id as the access key has it: a CNPJ, or a CPF with three leading zeros. */
   readonly issuer: string
   readonly model: number
   readonly series: number
@@ -23,13 +23,16 @@ export interface InvoiceRecord extends Numbering {
   readonly proof: Proof
   /** The deadline for sending an invoice that was issued in contingency. */
   readonly dueMs?: number | undefined
-  /** Only an `invoice` has this field and the following ones. */
+  /**
+   * The time at which the invoice was issued. Only a record of the kind `invoice` has this field and the following
+   * ones.
+   */
   readonly issuedAt?: string | undefined
   readonly issuerName?: string | undefined
   readonly parties?: readonly string[]
   /** The carrier that an NF-e names. It is not among `parties`. */
   readonly carrier?: string | undefined
-  /** How many NF-e a CT-e carries, and at least 1. */
+  /** For a freight document (CT-e), how many invoices (NF-e) it covers. A CT-e that lists none counts as covering one. */
   readonly cargo?: number
 }
 
@@ -48,7 +51,10 @@ const DOCUMENT = /^(?:NFe\/infNFe|CTe(?:OS|Simp)?\/infCte)$/
 const ANSWERS = new Set(['infProt', 'infEvento', 'infCanc', 'infInut'])
 const PARTY = /^(?:emit|dest|rem|exped|receb|toma|ide\/toma4)\/(?:CNPJ|CPF|idEstrangeiro)$/
 const FIELD_DEPTH_MAX = 3
-/** cUF and AAMM; CNPJ; mod; serie; nNF; tpEmis; cNF and cDV. */
+/**
+ * Matches the 44 characters of an invoice's access key, and captures the issuer's CNPJ, the model, the series, the
+ * number and the issuing mode (`tpEmis`).
+ */
 const KEY = /^\d{6}([\dA-Z]{12}\d\d)(\d\d)(\d{3})(\d{9})(\d)\d{9}$/
 /** The values of `tpEvento` with which a recipient confirms or disowns an invoice. */
 const ACKNOWLEDGMENT = /^2102\d\d$/
@@ -59,7 +65,10 @@ const EPEC = /^(?:110140|110113)$/
 export function invoiceRecords(bytes: Uint8Array): (InvoiceRecord | VoidingRecord)[] {
   const records: (InvoiceRecord | VoidingRecord | undefined)[] = []
   let current: { readonly depth: number; readonly fields: Map<string, string>; cargo: number } | undefined
-  /** The request for a voiding that stands before its answer. A rejection need not repeat the range. */
+  /**
+   * The fields of the last request to void numbers. They are kept for the answer that follows, which may not repeat the
+   * range.
+   */
   let request: Fields = new Map()
   parseXml(bytes, {
     open(path, attributes) {
@@ -138,7 +147,9 @@ function answerRecord(element: string, fields: Fields): InvoiceRecord | undefine
   }
 }
 
-/** Returns undefined unless the answer proves that a known range is voided. */
+/**
+ * Returns the range of numbers that an answer of the tax authority proves to be voided, or undefined if it proves none.
+ */
 function voidingRecord(fields: Fields): VoidingRecord | undefined {
   const [from, to] = fields.has('nCTIni') ? ['nCTIni', 'nCTFin'] : ['nNFIni', 'nNFFin']
   const protocol = protocolOf(fields)
@@ -166,7 +177,10 @@ function issuerOf(fields: Fields, prefix: string): string {
     : field(fields, `${prefix}CNPJ`, /^[\dA-Z]{12}\d\d$/, '11222333000181')
 }
 
-/** An `nProt` that is empty or has only zeros is no protocol number. */
+/**
+ * Returns the protocol number (`nProt`) of the tax authority's answer, or undefined if it is missing, malformed or all
+ * zeros.
+ */
 function protocolOf(fields: Fields): string | undefined {
   const protocol = fields.get('nProt') ?? ''
   return /^\d{1,20}$/.test(protocol) && Number(protocol) > 0 ? protocol : undefined

@@ -6,7 +6,7 @@ export const limits = {
   /** In all folders and archives of one list. */
   filesMax: 500_000,
   documentsMax: 500_000,
-  /** The numbers in all voided ranges. */
+  /** Limit on the total count of numbers in all voided ranges. */
   voidedMax: 500_000,
   seriesMax: 50_000,
   unpackedSizeMax: 8_192 * MIB,

@@ -8,14 +8,17 @@ const ROWS_EACH = 100
 /** The values of one sheet of a workbook, as text. */
 export class Sheet {
   readonly name: string
-  /** A sheet without a digit has no document. */
+  /** True if any cell contains a digit. A sheet without digits cannot list document numbers. */
   hasDigit = false
-  /** Both levels are sparse: an empty row or cell has no element. */
+  /** The cells by row and column. Both arrays are sparse: an empty row or cell has no element. */
   readonly #rows: (string[] | undefined)[] = []
   #columnCount = 0
   readonly #cellsBefore: number
 
-  /** @param previous the workbook's sheet before this one, because all sheets share one limit of cells */
+  /**
+   * @param previous the preceding sheet of the workbook. Its cell count is carried over, because all sheets share one
+   *   limit on cells.
+   */
   constructor(name: string, previous: Sheet | undefined) {
     this.name = name
     this.#cellsBefore = previous === undefined ? 0 : previous.#cellCount(previous.#rows.length)
@@ -29,20 +32,23 @@ export class Sheet {
       throw refusal('badCell', { sheet: excerpt(this.name) })
     this.#columnCount = Math.max(this.#columnCount, column)
     checkCount('cells', this.#cellCount(Math.max(this.#rows.length, row)), limits.cellsMax)
-    // An array that grows from empty reserves far more memory than a narrow row needs.
+    // Allocate the row at its final size, because V8 reserves far more memory for a small array that grows from empty.
     const cells = this.#rows[row - 1] ?? new Array<string>(this.#columnCount)
-    // A second value for one cell would replace the first, which may be the number of a document.
+    // Refuse a second, different value for the same cell. Overwriting the first value could lose a document number.
     if ((cells[column - 1] ?? text) !== text) throw refusal('badCell', { sheet: excerpt(this.name) })
     cells[column - 1] = text
     this.#rows[row - 1] = cells
     this.hasDigit ||= /\d/.test(text)
   }
 
-  /** Writes one line for each row, so that a line number in a message is the row number in the sheet. */
+  /**
+   * Yields the sheet as CSV. Empty rows get a line too, so that a line number in a message is the row number in the
+   * sheet.
+   */
   async *csv(): AsyncGenerator<Uint8Array> {
     let size = 0
     const quoted = (text = '') => {
-      // Many cells may share one long text.
+      // Limit the size of the output too, because a small workbook can repeat one long shared text in many cells.
       size += text.length
       checkUnpacked(size, limits.workbookSizeMax)
       return `"${text.replace(/[\r\n]+/g, ' ').replaceAll('"', '""')}"`
@@ -72,12 +78,18 @@ export async function chooseSheet(
   return chosen
 }
 
-/** The text of a numeric cell. A spreadsheet keeps only 15 digits, so a longer number must not look exact. */
+/**
+ * Returns the text of a numeric cell. A spreadsheet keeps only 15 digits, so a longer number is written with an
+ * exponent, and does not look exact.
+ */
 export function numberText(stored: string): string {
   const number = Number(stored)
   if (stored.trim() === '' || !Number.isFinite(number)) return stored
   return number >= 1e15 ? number.toExponential() : String(number)
 }
 
-/** Shortens an ISO 8601 date or time of day. A date in a sheet has no time zone. */
+/**
+ * Shortens an ISO 8601 timestamp by dropping fractions of a second, the time zone (a sheet has none), and a time of
+ * midnight.
+ */
 export const dateText = (iso: string): string => iso.trim().slice(0, 19).replace('T00:00:00', '')

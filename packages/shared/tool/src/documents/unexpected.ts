@@ -10,7 +10,7 @@ import { refusal } from './texts.ts'
  */
 export function asRefusal(error: unknown): unknown {
   const { message = String(error), syscall } = (error ?? {}) as Partial<NodeJS.ErrnoException>
-  // `Exit` comes from a person who ends the command at a question.
+  // Known errors pass unchanged. `Exit` is thrown when a person cancels the command at a prompt.
   if ([SentenceError, FileError, Exit].some((known) => error instanceof known) || syscall) return error
   return Object.assign(refusal('unreadable', { reason: excerpt(message) }), { cause: error })
 }

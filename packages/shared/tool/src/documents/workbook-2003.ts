@@ -9,7 +9,7 @@ import { parseXml } from './xml.ts'
 /** The position of `Data` in the path `Workbook/Worksheet/Table/Row/Cell/Data`. A cell's comment has a deeper `Data`. */
 const DATA_DEPTH = 5
 
-/** @throws SentenceError, FileError */
+/** Reads the sheets of a file in Excel's format "XML Spreadsheet 2003". @throws SentenceError, FileError */
 export async function sheets2003(source: Source, label: string): Promise<Sheet[]> {
   const sizeMax = limits.workbookSizeMax
   // The declared encoding is ignored, because programs also write Windows-1252 below a declaration of UTF-8.
@@ -24,7 +24,8 @@ export async function sheets2003(source: Source, label: string): Promise<Sheet[]
         sheets.push(new Sheet(attributes().Name ?? '', sheets.at(-1)))
         nextRow = 1
       } else if (element === 'Row') {
-        // `Index` skips rows or cells. `Span` and `MergeAcross` count the further ones that this element covers.
+        // `Index` is the position of a row or cell that follows omitted ones. `Span` and `MergeAcross` say how many
+        // further rows or cells the element covers.
         const { Index = nextRow, Span = 0 } = attributes()
         row = Number(Index)
         nextRow = row + Number(Span) + 1

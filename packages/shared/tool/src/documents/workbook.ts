@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000
 /** The ids of the built-in number formats that show a date or a time. */
 const DATE_FORMAT_ID = /^(?:1[4-9]|2[0-27-9]|3[0-6]|4[5-7]|5[0-8]|7[1-9]|8[01])$/
 
-/** The data that the cells of all sheets refer to. */
+/** The workbook's data that the cells of all sheets refer to: shared strings, styles, and the epoch of dates. */
 interface Shared {
   readonly strings: readonly string[]
   /** For each cell style, whether it shows a number as a date. */
@@ -48,7 +48,8 @@ export async function xlsxSheets(source: Source): Promise<Sheet[]> {
     if (id === '' || (relation && !relation.Type?.endsWith('/worksheet'))) continue
     const part = relation && (await readTarget(relation))
     if (part === undefined) throw refusal('missingSheet', { sheet: excerpt(name) })
-    // Many sheets may name the same part.
+    // Count the sheet's XML file toward the size limit each time it is read, because many sheets may refer to the same
+    // file.
     size += part.length
     checkUnpacked(size, limits.workbookSizeMax)
     const sheet = new Sheet(name, sheets.at(-1))
@@ -58,7 +59,10 @@ export async function xlsxSheets(source: Source): Promise<Sheet[]> {
   return sheets
 }
 
-/** Returns a function that unpacks a part, or gives undefined if there is none. Part names ignore case. */
+/**
+ * Returns a function that unpacks one file (a part) of the .xlsx archive by its name, ignoring case. That function
+ * returns undefined if the archive has no such file.
+ */
 async function openParts(source: Source): Promise<(name: string) => Promise<Buffer> | undefined> {
   const parts = new Map<string, ZipEntry>()
   let size = 0
@@ -72,7 +76,7 @@ async function openParts(source: Source): Promise<(name: string) => Promise<Buff
   return (name) => parts.get(name.toLowerCase())?.read()
 }
 
-/** The attributes of each element that `parent/name` describes. */
+/** Returns the attributes of each XML element that matches `place`, which has the form `parent/name`. */
 function elementsOf(part: Buffer | undefined, place: string): Attributes[] {
   const [parent, name] = place.split('/')
   const found: Attributes[] = []
@@ -85,7 +89,9 @@ function elementsOf(part: Buffer | undefined, place: string): Attributes[] {
   return found
 }
 
-/** Whether the element holds text of a string. `rPh` holds only a hint at its pronunciation. */
+/**
+ * Returns true if the XML element at this path holds text of a string. Text inside `rPh` is only a pronunciation hint.
+ */
 const isStringText = (path: readonly string[]): boolean => path.at(-1) === 't' && path.at(-2) !== 'rPh'
 
 function stringsOf(part: Buffer | undefined): string[] {
@@ -105,7 +111,8 @@ function stringsOf(part: Buffer | undefined): string[] {
 function dateStylesOf(part: Buffer | undefined): boolean[] {
   const custom = new Map<string | undefined, boolean>()
   for (const { numFmtId, formatCode = '' } of elementsOf(part, 'numFmts/numFmt')) {
-    // Quoted text, escaped characters, colors and locales are no placeholders for a part of a date.
+    // Remove the parts of the number format that cannot stand for a day, month, year or time, such as quoted text,
+    // escaped characters, colors and locales.
     const placeholders = formatCode.replace(/"[^"]*"|[\\_*].|\[[^[\]]*\]|(?<=s\]?)[.,]0+/gi, '')
     custom.set(numFmtId, /[dmyhs]/i.test(placeholders) && !/[0#?]|standard/i.test(placeholders))
   }
@@ -114,7 +121,7 @@ function dateStylesOf(part: Buffer | undefined): boolean[] {
   )
 }
 
-/** A row or a cell without an address follows the one before it. */
+/** Reads the cells from a worksheet's XML into `sheet`. A row or cell without an address follows the previous one. */
 function readCells(part: Buffer, shared: Shared, sheet: Sheet): void {
   let [row, column, stored] = [0, 0, '']
   let cell: Attributes = {}
@@ -123,7 +130,8 @@ function readCells(part: Buffer, shared: Shared, sheet: Sheet): void {
     open(path, attributes) {
       if (path.at(-1) === 'row' && path.at(-2) === 'sheetData')
         [row, column] = [Number(attributes().r ?? row + 1), 0]
-      // A cell may have its text both in `v` and in `is`, which follows it.
+      // A cell may have its text twice: in the element `v` (value), and then in `is` (inline string). Keep only the
+      // second.
       if (path.at(-1) === 'is') stored = ''
       if (!isCell(path)) return
       cell = attributes()
@@ -144,11 +152,11 @@ function readCells(part: Buffer, shared: Shared, sheet: Sheet): void {
   })
 }
 
-/** `A` is 1, and `AA` is 27. */
+/** Converts the letters of a spreadsheet column to its number: `A` is 1, and `AA` is 27. */
 const columnOf = (letters: string): number =>
   [...letters.toUpperCase()].reduce((sum, letter) => sum * 26 + letter.charCodeAt(0) - 64, 0)
 
-/** Returns undefined if the cell refers to a shared string that the workbook lacks. */
+/** Returns the value of a cell as text, or undefined if the cell refers to a shared string that the workbook lacks. */
 function textOf(
   { t: type = 'n', s: style = '0' }: Attributes,
   stored: string,

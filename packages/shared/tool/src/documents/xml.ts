@@ -3,7 +3,10 @@ import { decodeXml } from './format.ts'
 import { checkDepth, limits } from './limits.ts'
 import { refusal } from './texts.ts'
 
-/** XML allows spaces around the `=` of an attribute, but the parser would drop that attribute. */
+/**
+ * Matches the `=` of an attribute with spaces around it. XML allows those spaces, but the parser would drop the
+ * attribute.
+ */
 const SPACED_EQUALS = /(?<=\w)(?:\s+=\s*|=\s+)(?=["'])/g
 
 /** The attributes of an element, by their names without a prefix. */

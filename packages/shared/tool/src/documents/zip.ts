@@ -10,7 +10,10 @@ const DIRECTORY_ENTRY = Buffer.from('PK\x01\x02')
 const END_RECORD = Buffer.from('PK\x05\x06')
 /** The size of the record that ends an archive, without the archive's comment. */
 const END_RECORD_SIZE = 22
-/** The end record lies within this many bytes after the directory. Only records of zip64 and a signature come between. */
+/**
+ * How many bytes after a zip's central directory are searched for its end record. Only zip64 records and a signature
+ * can lie between the two.
+ */
 const TAIL_SIZE = 128 * KIB
 
 export interface ZipEntry {
@@ -44,8 +47,8 @@ export async function* zipEntries(source: Source): AsyncGenerator<ZipEntry> {
 }
 
 /**
- * Checks that the counted entries were all. The library trusts the count, which some packers cut to 16 bits. It also
- * reads only one of two archives that were joined into one file.
+ * Checks that the zip has no entries beyond those that were read. The library yauzl trusts the stored count of entries,
+ * which some zip tools truncate to 16 bits. It also reads only one of two archives that were concatenated.
  */
 async function checkEnd(source: Source, zip: yauzl.ZipFile): Promise<void> {
   const directoryEnd = Number(zip.readEntryCursor)
