@@ -100,7 +100,8 @@ export function findingTitle({ name, detail }: Line, style: Style): string | und
 function withoutEqualReports(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const kept: TimelineEntry[] = []
   const placeByText = new Map<string, number>()
-  // The entries that end last come first, so a kept entry only needs to be extended at its beginning.
+  // Findings of these two kinds are problems that a member reports about itself. The loop below takes the latest end
+  // first, so merging only ever moves the start of a kept entry.
   const isReport = ({ kind, name }: Line) =>
     kind.startsWith('finding.') && ['complaint', 'warning'].includes(name)
   for (const entry of entries.filter(isReport).sort((a, b) => endOf(b) - endOf(a) || 0)) {

@@ -9,8 +9,8 @@ import type { Style } from './texts/index.ts'
 const END_OF_FACT = /\. |: (?!\{)| \(tranca /
 
 /**
- * Returns a style that shortens each message inside a finding to its fact. It is for findings in the history, whose
- * advice may be out of date.
+ * Returns a text style that removes the advice from each message inside a finding, and keeps only the fact. It is for
+ * findings in the history, whose advice may be out of date.
  */
 export function withoutAdvice(style: Style): Style {
   const textOf = (value: unknown): string =>

@@ -1,4 +1,5 @@
-// The list of findings in the manual is complete and up to date. An entry without a cure needs one in additions.ts.
+// Checks that the manual's list of health findings is complete and up to date. If a finding's message has no advice,
+// add a remedy for it to findings-page/additions.ts.
 import { readdirSync, readFileSync } from 'node:fs'
 import { reports } from '@tranca/node/texts'
 import t from 'tap'

@@ -17,7 +17,9 @@ const style: Style = {
   said: String,
 }
 
-/** Returns a history line. Its times are in seconds, and it closes an incident if it has an end. */
+/**
+ * Builds a line of the cluster's history, with times in seconds. With `until`, the line records the end of an incident.
+ */
 function line(kind: string, name: string, [from, until]: [number, number?], more = {}): TimelineEntry {
   const period = until !== undefined && { incident: name, sinceMs: from * 1_000, untilMs: until * 1_000 }
   return {

@@ -4,7 +4,10 @@ import { stopOf } from './stops.ts'
 
 type History = Parameters<typeof timelineOf>[0]
 
-/** The time within which the traces of one fault are recorded. It allows for two rounds of health checks. */
+/**
+ * History entries that are at most this far apart are attributed to one fault. The time covers two rounds of health
+ * checks.
+ */
 const NEAR_MS = 30_000
 
 /** One fault of the cluster, with all timeline entries that it has caused. */
@@ -14,7 +17,7 @@ export interface Incident {
   readonly untilMs?: number
   readonly isLasting?: true
   readonly severity: 'warn' | 'bad'
-  /** True if a drain or a drill has announced the incident, and it did no harm. */
+  /** True if the incident was caused on purpose, by draining a member or by `tranca drill`, and did no harm. */
   readonly isPlanned?: true
   /** The entries of the incident, the oldest first. */
   readonly entries: readonly TimelineEntry[]
@@ -78,11 +81,12 @@ function periodsOf(outage: TimelineEntry): Period[] {
 
 function incidentOf(group: readonly TimelineEntry[], { lines, open = [] }: History): Incident {
   const entries = group.toSorted((a, b) => a.atMs - b.atMs)
-  // Warnings set the end of an incident only if it has nothing worse, because a warning may outlast an outage by weeks.
+  // The end of an incident is taken from its outages and serious entries if it has any, because a warning may outlast
+  // an outage by weeks.
   const serious = entries.filter((entry) => isOutage(entry) || entry.severity === 'bad')
   const untilMs = Math.max(...(serious.length > 0 ? serious : entries).map(endOf))
-  // The history keeps refusals open while they are repeated, and their `untilMs` is only the latest one. Refusals
-  // during a stop end with that stop.
+  // While users are still being refused, the history keeps their entry open, and its `untilMs` is only the time of the
+  // latest refusal. If the incident includes a stop of a service, the refusals are taken to end with that stop.
   const isStillRefusing =
     !entries.some(stopOf) &&
     entries.some(

@@ -3,8 +3,9 @@ import type { TimelineEntry } from '../timeline.ts'
 import { stopOf } from './stops.ts'
 
 /**
- * Returns true if these timeline entries are about members or the leader, a drain or a drill has announced each such
- * entry, and no harm was done. Other entries, such as the finding that a vote is missing, are only consequences.
+ * Returns true if an incident was caused on purpose and did no harm. The incident must have entries about members or
+ * the leader, and a drained member or `tranca drill` must explain each of them. Other entries, such as the finding that
+ * a vote is missing, are only consequences.
  *
  * @param lines the cluster's history, the latest line first
  */
@@ -17,7 +18,10 @@ export function isPlanned(entries: readonly TimelineEntry[], lines: readonly Tim
   )
 }
 
-/** Returns true if the entry is a stop, or a serious fault that affects more than the members themselves. */
+/**
+ * Returns true if the entry records that a service stopped, or a serious fault that affects more than the cluster's
+ * members.
+ */
 function isHarm(entry: TimelineEntry): boolean {
   const { topic } = JSON.parse(entry.detail ?? '{}') as { topic?: string }
   return stopOf(entry) !== undefined || (entry.severity === 'bad' && topic !== 'cluster')
@@ -36,7 +40,8 @@ function isOfDrainedMember(event: TimelineEntry, lines: readonly TimelineEntry[]
 }
 
 function beganInDrill(event: TimelineEntry, lines: readonly TimelineEntry[]): boolean {
-  // `isDuringDrill` orders by id, but an absence has the id of the line that ended it. Use an id that lies at its beginning.
+  // `isDuringDrill` compares the ids of history lines, but a member's absence has the id of the line that ended it.
+  // Make up an id that sorts at the beginning of the event instead.
   const id = (lines.find(({ atMs }) => atMs < event.atMs)?.id ?? 0) + 0.5
   return isDuringDrill({ ...event, id }, lines)
 }

@@ -22,7 +22,8 @@ export interface Story {
 export function storyOf({ entries }: Incident, texts: Wording, style: Style): Story {
   const textOf = (entry: TimelineEntry): string => {
     const whole = historyText(texts, { ...entry, title: findingTitle(entry, style) })
-    // The text of an interruption begins with "no service: ", which the summary has already said.
+    // The text of an interruption begins with "no service: ". Remove that prefix, because the incident's summary
+    // already says it.
     const text = entry.kind === 'service.interrupted' ? whole.replace(/^[^:(]+: /, '') : whole
     const { incident, namespace } = entry
     return incident && namespace ? `${text}; ${texts.get('incident.namespace', { namespace })}` : text
@@ -42,7 +43,8 @@ export function storyOf({ entries }: Incident, texts: Wording, style: Style): St
   const causes = listOf([
     ...(stops.length > 0 ? stops.map(({ cause }) => cause) : isAboutUsers(main) ? [] : [main]),
     ...ranked.filter(isAbsence),
-    // A later transfer of leadership is part of the recovery, and not a cause.
+    // A transfer of leadership counts as a cause only if it did not come after the main entry. A later one is part of
+    // the recovery.
     ...ranked.filter(({ kind, atMs }) => kind === 'leader.handedOver' && atMs <= main.atMs),
   ]).join('; ')
   const title =
@@ -85,7 +87,7 @@ function stopText(stopped: Stopped, entries: readonly TimelineEntry[], texts: Wo
     ({ atMs, count = 1 }) =>
       count > 1 || (atMs > fromMs && !entries.some((other) => other.atMs < atMs && atMs <= endOf(other))),
   )
-  // The backup of a restored cluster does not show when the outage began.
+  // A cluster that was restored from a backup does not know when the outage began, so this text gives no duration.
   if (entries.some(({ reason }) => reason === 'restored')) return texts.get('incident.all.restored')
   const form = hasBreak ? 'repeated' : 'over'
   return texts.get(`incident.${stopped}.${form}`, { duration: style.duration(untilMs - fromMs) })

@@ -45,7 +45,10 @@ export function checkAlarms({ best, patients }: Facts): Finding[] {
 export interface AlarmOutline {
   /** The names of the members whose alarm job runs and has a target. Empty if no alarm would be sent. */
   readonly senders: readonly string[]
-  /** The names of the targets. Jobs of release 0.5.0 and older do not report them. */
+  /**
+   * The names of the alarm targets, such as mail addresses. The alarm jobs of release 0.5.0 and older do not report
+   * them.
+   */
   readonly receivers: readonly string[]
 }
 

@@ -1,8 +1,8 @@
 import type { PastEvent } from '../facts.ts'
 
 /**
- * How long a drill without a recorded end is assumed to run. It may have been killed, and must then not hide later
- * faults. Three trials fit into this time, even if each reboots a machine.
+ * How long a run of `tranca drill` is assumed to last if the history has no end for it. The drill may have been killed,
+ * and must then not hide later faults. Three fault trials fit into this time, even if each reboots a machine.
  */
 const OPEN_DRILL_MS = 1_200_000
 
@@ -13,7 +13,8 @@ const OPEN_DRILL_MS = 1_200_000
  */
 export function isDuringDrill({ id, atMs }: PastEvent, events: readonly PastEvent[]): boolean {
   const starts = events.filter(({ kind }) => kind === 'drill.began')
-  // An event with the reason `cleaned` is written by a later drill, and does not tell when the killed drill ended.
+  // A `drill.ended` event with the reason `cleaned` is ignored. A later drill writes it when it cleans up after a
+  // killed one, so it does not tell when the killed drill ended.
   const ends = events.filter(({ kind, reason }) => kind === 'drill.ended' && reason !== 'cleaned')
   const isWithin = (start: PastEvent): boolean => {
     const end = ends.find(({ name }) => name === start.name)

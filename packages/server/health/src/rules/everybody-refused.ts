@@ -11,9 +11,14 @@ interface EverybodyRefused {
   readonly sinceMs: number
 }
 
-/** The smallest number of refused users that counts as everybody. One or two may be refused for personal reasons. */
+/**
+ * The minimum number of refused users for the finding that everybody is refused. One or two may be refused for personal
+ * reasons.
+ */
 const USERS_MIN = 3
-/** The time after a grant for which its program counts as working, even if it has returned the license. */
+/**
+ * A client program counts as working for this long after it was granted a license, even if it has returned the license.
+ */
 const WORKING_MS = 60_000
 /**
  * The causes of refusals that an administrator's rule or decision produces. Such refusals are intended as long as any
@@ -22,16 +27,16 @@ const WORKING_MS = 60_000
 const BY_RULE = ['excluded', 'overMax', 'reservedForOthers', 'notAssigned', 'coolDown']
 
 /**
- * Decides from the leader's report whether everybody who asks for a license is refused. Returns undefined if not, or if
- * the leader already reports a stop for these refusals, as it does for an expired key.
+ * Decides from the leader's report whether everybody who asks for a license is refused. Returns undefined if that is
+ * not so, or if the leader already reports that licenses are stopped for the same cause, such as an expired key.
  */
 export function everybodyRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
   return refusedAmong(service, (one) => !isFromTestProgram(one))
 }
 
 /**
- * Like {@link everybodyRefused}, but also counts the refusals of what may be a faulty test program. An updated ERP
- * looks the same at first, so these refusals leave it in doubt whether licenses work.
+ * Like {@link everybodyRefused}, but also counts refusals that all come from one program while another program works.
+ * That may be a faulty test program or a freshly updated ERP, so it is then unknown whether licenses work.
  */
 export function everybodyMayBeRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
   return refusedAmong(service, () => true)

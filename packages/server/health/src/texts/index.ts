@@ -47,7 +47,10 @@ export interface Style {
    * of the message, if it is given.
    */
   said(sentence: string, problem?: SentenceData): string
-  /** Changes a fixed phrase that stands for a code in a placeholder such as `{cause:said}`. By default it is kept. */
+  /**
+   * Transforms the phrase that replaces a code in a placeholder such as `{cause:said}`. Without this function, the
+   * phrase is used as it is.
+   */
   phrase?(text: string): string
 }
 
@@ -96,7 +99,8 @@ export function adviceOf(finding: Shown, style: Style): AdvicePart[] {
 
 function write(text: string, { values, problem, platform = 'linux' }: Shown, style: Style): string {
   const known = words[style.language]
-  // A product that the key lacks has no name, so its number stands for the name and is not repeated.
+  // A product that is not in the license key has its number as its name. Avoid showing the number twice, as in "4000
+  // (4000)".
   const template =
     values.name === String(values.product) ? text.replace('{name} ({product})', '{name}') : text
   return fill(forSystem(template, platform), values, {

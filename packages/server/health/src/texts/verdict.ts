@@ -222,7 +222,8 @@ function reasonText(reason: Reason, words: typeof en, since: string): string {
   })
   const some = (names: readonly string[], all = names.length) => listOf(names.slice(0, SHOWN_MAX), all)
   const names = [...counterNames(counters), ...products]
-  // After a sentence about users, the names of clients would be taken for the names of those users.
+  // These two reasons speak of users, so their list of clients is labeled as programs. Otherwise it would read as a
+  // list of users.
   const label = code === 'everybodyRefused' || code === 'programRefused' ? words.programs : words.refused
   const whom = [
     ...(names.length > 0 ? [some(names, count)] : []),

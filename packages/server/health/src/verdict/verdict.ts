@@ -173,8 +173,9 @@ function evidenceFromLeader(
 }
 
 /**
- * Returns the evidence that everybody who asks for a license is refused. The stop is never total, because another kind
- * of request might still be granted. Refusals that may come from a test program only make the state unknown.
+ * Returns evidence for the verdict if everybody who asks for a license is refused. Licenses are never reported as
+ * totally stopped, because another kind of request might still be granted. If the refusals may come from a faulty test
+ * program, the state of licenses is only reported as unknown.
  */
 function evidenceFromRefusals(service: NodeHealth['service'], clients: readonly string[] = []): Evidence[] {
   const proven = everybodyRefused(service)

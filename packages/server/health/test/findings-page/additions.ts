@@ -1,4 +1,5 @@
-// The words that the list of findings adds to the product's messages. The keys are the English headings of the entries.
+// Texts that the manual's list of findings adds to the product's messages. The keys are the English headings of the
+// list's entries.
 import type { Both } from './examples.ts'
 
 export const labels = {
@@ -29,11 +30,17 @@ export const labels = {
   ],
 } as const satisfies Record<string, Both>
 
-/** Makes a table by heading from rows that each begin with one or more headings, separated by commas. */
+/**
+ * Builds a map from heading to text. The first element of each row lists the headings that get its text, separated by
+ * commas.
+ */
 const byHeading = (...rows: (readonly [headings: string, ...text: Both])[]): Readonly<Record<string, Both>> =>
   Object.fromEntries(rows.flatMap(([headings, ...text]) => headings.split(', ').map((one) => [one, text])))
 
-/** What a message does not say about its meaning: when it appears and ends, and what its terms mean. */
+/**
+ * Explanations that the manual adds to the message of a finding: when the finding appears and ends, and what its terms
+ * mean.
+ */
 export const meanings = byHeading(
   [
     'tableAhead, marksNotDeleted, foreignMark',
@@ -263,7 +270,7 @@ export const meanings = byHeading(
   ],
 )
 
-/** The cures that a message lacks. They follow the message's own advice, if it has any. */
+/** Remedies that the manual adds to the message of a finding. They follow the message's own advice, if it has any. */
 export const cures = byHeading(
   [
     'serviceInterrupted, serviceUnknown',

@@ -7,7 +7,10 @@ type Examples = Readonly<Record<string, string | number | Both>>
 const each = (names: string, example: Examples[string]): Examples =>
   Object.fromEntries(names.split(' ').map((name) => [name, example]))
 
-/** The usual example for each placeholder. In `{reason:said}` and the like, the product's phrase replaces a code. */
+/**
+ * The default example value for each placeholder of a message. For a placeholder such as `{reason:said}`, the example
+ * is a code, which the product replaces with a phrase.
+ */
 const usual: Examples = {
   ...each('leader node from self by one', 'n1'),
   ...each('name witness away', 'n2'),
@@ -89,7 +92,10 @@ const usual: Examples = {
 
 const counter = { name: usual.counter! }
 
-/** The examples that differ from the usual ones, for the entries whose heading matches. A later row wins. */
+/**
+ * Example values that override the defaults for the manual's entries whose heading matches the pattern. A later row
+ * wins.
+ */
 const special: readonly (readonly [RegExp, Examples])[] = [
   [/^(memberSilent|memberNotJoined|memberSlow)$/, { client: '10.0.0.2:5555' }],
   [/^(complaint|warning)$/, { names: 'n2', reason: ['the text of the problem', 'o texto do problema'] }],

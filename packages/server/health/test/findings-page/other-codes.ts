@@ -2,7 +2,7 @@ import type { ReportCode } from '@tranca/node/texts'
 import type { FindingCode } from '../../src/finding.ts'
 import type { texts } from '../../src/texts/verdict.ts'
 
-/** The problems that a member reports about itself, each followed by the findings that say more about it. */
+/** Maps each problem that a member reports about itself to the health findings that say more about it. */
 export const problems: Readonly<Partial<Record<ReportCode, readonly FindingCode[]>>> = {
   noLeader: ['noLeader', 'unreached'],
   notServing: [],
@@ -67,11 +67,14 @@ export const problems: Readonly<Partial<Record<ReportCode, readonly FindingCode[
   gapsOverdue: ['gapsOverdue'],
 }
 
-/** The texts of a member's catalog that are only parts of other messages. They get no entry. */
+/** Matches the codes of a member's texts that are only fragments of other messages. They get no entry in the manual. */
 export const PARTS =
   /^([A-Z_]+|\w+Count|mistakeHidden|counter|unheard\w*|stranger|answersElsewhere|other(Version|Authority)|noAnswer\w+|closed\w*|troubles?)$/
 
-/** The reasons of a verdict, each followed by the findings that have its cure. */
+/**
+ * Maps each reason that the verdict of `tranca doctor` can give to the findings whose entries in the manual have the
+ * remedy.
+ */
 export const reasons: Readonly<Record<keyof typeof texts.en.reasons, readonly FindingCode[]>> = {
   nobodyAnswers: ['nobodyAnswers'],
   noMajority: ['noMajority'],

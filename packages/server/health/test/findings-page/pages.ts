@@ -13,7 +13,9 @@ import { markdownOf } from './markdown.ts'
 import { problems, reasons } from './other-codes.ts'
 import { type Severities, topics } from './topics.ts'
 
-/** People write each page up to this line. */
+/**
+ * The marker line in each page of the manual. The text above it is written by hand, and the text below it is generated.
+ */
 const MARK =
   '<!-- npm run generate writes the rest of this page, from packages/server/health/test/findings-page -->'
 
@@ -27,11 +29,14 @@ interface Entry {
   readonly heading: string
   readonly template: Both
   readonly severities?: Severities
-  /** The findings that have the cure, or more of it. */
+  /** The codes of related findings, whose entries have the remedy or more details about it. */
   readonly see?: readonly string[]
 }
 
-/** Splits a message into what is so and what to do. The English text decides after which clause the advice begins. */
+/**
+ * Splits a message into the fact and the advice. The English text decides, for both languages, at which clause the
+ * advice begins.
+ */
 function halvesOf({ heading, template, severities }: Entry, column: 0 | 1): [string, string] {
   const at = template[0].split(CLAUSE_END).findIndex((clause, index) => index > 0 && ADVICE.test(clause))
   const text = template[column]
@@ -59,7 +64,10 @@ function entryText(entry: Entry, column: 0 | 1): string {
     .join('\n\n')
 }
 
-/** Returns both templates of a member's message. A catalog shows only English, so this fills in the placeholders' names. */
+/**
+ * Builds the manual's entry for a problem that a member reports. A catalog exposes only its English templates, so the
+ * message is rendered in each language with the placeholders themselves as values.
+ */
 function problemEntry(
   catalog: typeof reports | typeof silences,
   code: string,

@@ -1,7 +1,10 @@
 import type { FindingCode, Severity } from '../../src/finding.ts'
 import type { Both } from './examples.ts'
 
-/** The severities that a code can have. The rules decide them, and the test compares what it can see in their source. */
+/**
+ * The severities that a finding can have. The health rules decide them, and a test compares them with the rules' source
+ * where it can.
+ */
 export type Severities = Severity | 'warn bad' | 'info warn' | 'info bad' | 'info warn bad'
 
 interface Topic {
@@ -12,7 +15,10 @@ interface Topic {
   readonly codes: Readonly<Partial<Record<FindingCode, Severities>>>
 }
 
-/** The sections of the list of findings. Each code is in one of them, the most severe first. */
+/**
+ * The sections of the manual's list of findings. Each finding is in one section, which lists the most severe ones
+ * first.
+ */
 export const topics: readonly Topic[] = [
   {
     title: ['ERPs that are not served', 'ERPs que não são atendidos'],
