@@ -35,8 +35,8 @@ export async function playIncident(directory: string) {
 }
 
 /**
- * Restores a member from a backup. The lists name a counter, such as `nf|0101`, for each number that is issued before and after
- * the backup. Without `late`, nothing is restored.
+ * Issues numbers, and restores a member from a backup that lacks some of them. `early` and `late` have one counter
+ * name, such as `nf|0101`, for each number to issue before and after the backup. Without `late`, nothing is restored.
  */
 export async function playRestore(directory: string, early: readonly string[], late?: readonly string[]) {
   const cluster = await startDevCluster({
@@ -65,7 +65,8 @@ export async function playRestore(directory: string, early: readonly string[], l
       return rows
     })
   const before = await post(early)
-  // A comparison leaves out the numbers of the last minute, unless a restore came after them.
+  // Move the cluster's date forward, because a comparison ignores the numbers of the last minute unless a restore came
+  // after them.
   if (late === undefined) await cluster.setDate(Date.now() + 120_000)
   const hash = await hashPassword(password)
   await asErp(async (session) => {
@@ -128,7 +129,10 @@ export const answered = (number: number, status: number) =>
 export const voided = (number: number) =>
   `<retInutNFe><infInut><tpAmb>1</tpAmb><cStat>102</cStat><ano>26</ano>${issuer}<mod>55</mod><serie>1</serie><nNFIni>${number}</nNFIni><nNFFin>${number}</nNFFin><nProt>13526000000000${number}</nProt></infInut></retInutNFe>`
 
-/** Returns a function that calls a route of the page Numbers as this user, and adds the status to the answer. */
+/**
+ * Signs in as this user, and returns a function that calls a route of the page Numbers. Its result includes the HTTP
+ * status.
+ */
 export async function signIn(url: string, name: string) {
   const json = { 'content-type': 'application/json' }
   const entered = await fetch(`${url}/v1/sign-in`, {

@@ -12,7 +12,10 @@ const admin = await signIn(url, 'ana')
 const namespace = 'production'
 const answers = { latest: 'yes', complete: 'yes', nothingNew: 'yes' }
 
-/** Begins a settlement. The returned `plan` sends the files whenever the member asks for them. */
+/**
+ * Starts a settlement of files with these contents. The returned `plan` sends the files whenever the server asks for
+ * them.
+ */
 async function begin(contents: readonly string[], start: object) {
   const files = contents.map((text) => ({ name: 'a', size: Buffer.byteLength(text) }))
   const base64 = Buffer.from(contents.join('')).toString('base64')
@@ -80,7 +83,8 @@ await t.test('a person takes the number from another column, and chooses one of 
 await t.test(
   'of canceled, rejected and voided invoices, only the rejected ones are left to declare',
   async (t) => {
-    // The backup has the numbers up to 6.
+    // The tax authority's status code for each invoice number: 100 is authorized, 101 canceled, and 225 rejected. The
+    // restored backup knows the numbers up to 6.
     const statuses = { 1: 100, 2: 101, 3: 225, 5: 100, 6: 100, 7: 225 }
     const invoices = Object.entries(statuses).map(([number, status]) => answered(Number(number), status))
     const { apply } = await begin([...invoices, voided(4), voided(8)], { options: { name: 'nf' } })

@@ -38,11 +38,17 @@ export interface SettlementStart {
   readonly ageMs: number
   /** `plan` asks for bytes and choices as it reads: see {@link Wanted}. Otherwise `upload` sends the files beforehand. */
   readonly isInteractive: boolean
-  /** True if an interactive `plan` may also show the columns of each table, and ask for one of several series or models. */
+  /**
+   * True if the `plan` call of an interactive settlement may also show the columns of each table for review, and ask
+   * the user to choose among several series or fiscal models.
+   */
   readonly showsColumns?: boolean
-  /** The title of the column for each role, said beforehand. An empty title means that the table has no such column. */
+  /**
+   * The column titles that the caller gives in advance for each role, such as the series. An empty title means that
+   * there is no such column.
+   */
   readonly columns?: ColumnChoices
-  /** The meanings of unknown words in the status column, said beforehand. */
+  /** The states that the caller gives in advance for unknown words in the status column. */
   readonly statuses?: Readonly<Record<string, WordState>>
 }
 
@@ -56,18 +62,21 @@ export interface Choice {
 /** The columns of a table. The person picks one of the `options` for each of the `roles`, or none. */
 export interface ColumnsView {
   readonly file: string
-  /** `picked` is the position of the column that the reader proposes, from 1, with 0 for none. */
+  /**
+   * The roles that a column can have, such as the series. `picked` is the position of the proposed column, from 1, with
+   * 0 for none.
+   */
   readonly roles: readonly {
     readonly role: keyof ColumnChoices
     readonly name: string
     readonly picked: number
   }[]
   readonly options: readonly { readonly title: string; readonly examples: readonly string[] }[]
-  /** Sentences about unused columns that may have a role. */
+  /** Warnings about unused columns that may hold, for example, the series or the status. */
   readonly doubts: readonly string[]
 }
 
-/** A question about the files. */
+/** A question to the user about the uploaded files: a choice among options, or a review of a table's columns. */
 export type Asked = { readonly choice: Choice } | { readonly columns: ColumnsView }
 
 /**
@@ -76,7 +85,10 @@ export type Asked = { readonly choice: Choice } | { readonly columns: ColumnsVie
  */
 export type Wanted = { readonly offset: number } | Asked
 
-/** Confirmed numbers whose invoices were rejected or have no answer. A person may make a gap of them. */
+/**
+ * A range of confirmed numbers whose invoices the tax authority has rejected or not answered. A person may declare the
+ * range a gap.
+ */
 export interface Unsent extends Pick<LastNumber, 'name' | 'scope'> {
   readonly namespace: string
   readonly from: string

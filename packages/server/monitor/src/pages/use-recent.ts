@@ -3,7 +3,10 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { RecentUse } from '../server/recent.ts'
 import { useMonitor } from './context.ts'
 
-/** Returns the use and the load of the last minutes, which are read again with each update of the page. */
+/**
+ * Returns the license use and the cluster's load of the last minutes. They are fetched again with each update of the
+ * page.
+ */
 export function useRecent(): RecentUse | undefined {
   const { server } = useMonitor()
   const { beat } = useLive()

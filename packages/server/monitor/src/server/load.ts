@@ -1,6 +1,9 @@
 import type { MemberFacts } from '@tranca/health'
 
-/** The members' samples of the last minutes, the oldest first. A value is null where no member has a sample. */
+/**
+ * The load samples that the members took in the last minutes, the oldest first. A value is null where no member has a
+ * sample.
+ */
 export interface Load {
   readonly times: readonly number[]
   readonly units: readonly (number | null)[]
@@ -14,8 +17,9 @@ const stepMs = 10_000
 
 /** Merges the samples that the members have taken between `fromMs` and `toMs` into one series. */
 export function loadOf(members: MemberFacts, fromMs: number, toMs: number): Load {
-  // The samples are sorted so that the best one for each moment comes last. The leader's is best, because only it has a delay.
-  // Next is that of the member with the most samples, because a restarted member also counts the commands that it catches up on.
+  // Sort the samples so that the best one for each moment comes last. The leader's sample is best, because only the
+  // leader measures `delayMs`. Next comes the member with the most samples, because a restarted member also counts the
+  // commands that it catches up on.
   const samples = [...members.values()]
     .map(({ examination }) => examination?.load ?? [])
     .toSorted((one, other) => one.length - other.length)

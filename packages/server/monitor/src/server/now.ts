@@ -101,7 +101,7 @@ export interface Now extends Assessment {
   readonly cards: readonly Card[]
   /** What `tranca doctor` says of the last backup. */
   readonly backup: Finding | undefined
-  /** Who sends alarms, and who gets them. Undefined: no member answers. */
+  /** The members that send alarms, and the targets that get them. Undefined if no member answers. */
   readonly alarms: AlarmOutline | undefined
 }
 

@@ -25,10 +25,16 @@ type Sample = readonly [atMs: number, units: number | null, connections: number 
 
 export const recentMs = 10 * 60_000
 const everyMs = 1_500
-/** The time without a viewer after which the monitor's own samples are dropped. The members' samples replace them. */
+/**
+ * If no page was open for this long, the monitor drops its own samples of license use, and shows the members' samples
+ * instead.
+ */
 const holeMs = 60_000
 
-/** Keeps the use of licenses that open pages were sent, for the first page's curve. The members' coarser samples fill the time before. */
+/**
+ * Keeps the recent samples of license use for the chart on the first page. The monitor takes samples only while a page
+ * is open, so the members' coarser samples fill the time before that.
+ */
 export class Recent {
   #samples: Sample[] = []
 

@@ -45,7 +45,7 @@ import { withWaiters } from './waiters.ts'
 import { wordings } from './wordings.ts'
 
 const beatMs = 1_000
-/** The period whose incidents the first page shows. */
+/** How far back the monitor's first page lists incidents: 24 hours. */
 const recentMs = 86_400_000
 const streamMs = 60_000
 /** Bytes of a question by somebody who has not signed in. */

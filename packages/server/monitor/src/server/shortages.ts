@@ -48,7 +48,10 @@ export interface Shortages {
   readonly unchecked?: number
   /** Of all shortages, each product once; absent: more units would not help. */
   readonly wanted?: readonly WantedUnits[]
-  /** Units that would help, and that the customer has bought but not distributed. `wanted` leaves out their shortages. */
+  /**
+   * License units that would ease a shortage, and that the customer has bought but not distributed to any installation.
+   * The shortages that they cover are left out of `wanted`.
+   */
   readonly undistributed?: Undistributed
 }
 

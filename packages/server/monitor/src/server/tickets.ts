@@ -125,7 +125,8 @@ export class Tickets {
           one.installation === denial.installation &&
           // Nobody else can use what has taken no unit.
           one.status === 'inUse' &&
-          // A seat has no connection that could deliver the question.
+          // A seat (a license held by a user's name) has no connection through which its holder could be asked to give
+          // it back.
           !one.isSeat &&
           whoOf(one) !== whoOf(denial) &&
           !this.#wasAsked(one.grant),

@@ -17,12 +17,12 @@ import { base64Of } from './files.ts'
 const WORK_MS = 15 * 60_000
 
 interface Answer {
-  /** The words of the question. */
+  /** The text of the question that was answered. */
   readonly text: string
-  /** The numbers that the question has shown. */
+  /** The document numbers that were shown with the question. */
   readonly about?: Lines
   readonly value: string
-  /** These are sent in the place of `value`. */
+  /** If present, these answers are sent to the server instead of `value`. */
   readonly answers?: Readonly<Record<string, string>>
 }
 
@@ -36,7 +36,7 @@ export interface Input {
   readonly files: readonly File[]
 }
 
-/** What the person has said since the files were chosen. */
+/** The user's answers since the files were chosen. They are reused when the plan is made again. */
 interface Said {
   /** The picked options for each question about the files. The key is the question as JSON. */
   readonly picks: Map<string, readonly number[]>
@@ -57,7 +57,7 @@ export interface Settling extends State {
   /** What is being done now, in words; empty: nothing. */
   readonly busy: string
   readonly trouble: string
-  /** What the person's last action has done, in words; empty: nothing. */
+  /** A message that confirms the user's last action, or an empty string if there is none. */
   readonly confirmation: string
   /** The namespace that the person has chosen for the next list. */
   readonly chosen: string | undefined
@@ -81,8 +81,9 @@ function endsPlan(error: Error): boolean {
 }
 
 /**
- * Returns the earlier answers that still hold for the questions of `plan`. An answer covers only the numbers that its
- * question has shown. But the answer to `range` is about the files, so it also holds after the counter has moved on.
+ * Returns the earlier answers that still hold for the questions of `plan`. An answer holds only if its question shows
+ * the same document numbers as before. The question `range` is an exception: it is about the files, so its answer also
+ * holds after the counter has issued more numbers.
  */
 function stillValid(earlier: Answered, { questions }: PlanView): Answered {
   const same = questions.filter(({ id, text, about }) => {
@@ -137,7 +138,8 @@ export function useSettlement(): Settling {
   const open = async (answered: Answered): Promise<State> => {
     const { namespace, options, files } = input.current!
     setState({})
-    // The time of an invoice's file does not say when the list was made.
+    // The age of the list is taken without the XML files, because the date of an invoice's file does not say when the
+    // list was made.
     const lists = files.filter(({ name }) => !/\.xml$/i.test(name))
     const ageMs = Math.ceil(Math.max(0, ...lists.map(({ lastModified }) => Date.now() - lastModified)))
     const start = {
@@ -216,7 +218,8 @@ export function useSettlement(): Settling {
       setConfirmation(done)
       run(words.planning, async () => {
         const next = await reopen()
-        // The applied plan has stored its differences. Their alarm stays until a new result is stored.
+        // A plan that was applied earlier has stored its differences, and their alarm stays until a new result is
+        // stored. So the new plan is applied at once if it only stores its result.
         return state.applied && next.plan && onlyRecords(next.plan) ? applyPlan(next.plan, '') : next
       })
     },

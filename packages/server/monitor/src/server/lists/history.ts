@@ -47,7 +47,10 @@ export const timeline: Listing<TimelineRow> = {
   },
 }
 
-/** One incident as a row. It has the fields of its main entry, and `what` is its whole summary as one text. */
+/**
+ * One incident as a row of the history table. It has the fields of the incident's main entry, and `what` is the whole
+ * summary.
+ */
 export interface IncidentRow extends TimelineRow {
   readonly title: string
   readonly notes: readonly string[]
@@ -76,8 +79,8 @@ export function incidentRows(
 }
 
 /**
- * Returns true if an incident belongs on the first page. A planned one does not. Neither do mere warnings that still
- * last, because that page already has a card for each of them.
+ * Returns true if the monitor's first page should list an incident. Planned incidents are left out. So are warnings
+ * that still last, because that page already shows a card for each of them.
  */
 export function isNews({ isPlanned, isLasting, severity, entries }: Incident): boolean {
   const hasCard = isLasting && severity === 'warn' && entries.every(({ kind }) => kind.startsWith('finding.'))

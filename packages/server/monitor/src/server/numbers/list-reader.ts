@@ -43,7 +43,10 @@ class SeriesList extends DocumentList {
   }
 }
 
-/** Reads the uploaded files of a settlement, and asks the person what they leave unclear. */
+/**
+ * Reads the document files that were uploaded for a settlement, and asks the user about anything in them that is
+ * ambiguous.
+ */
 export class ListReader {
   readonly #cluster: Requester
   readonly #start: SettlementStart
@@ -67,7 +70,12 @@ export class ListReader {
     this.#ask = ask
   }
 
-  /** If a counter has rows of several series or models, the person chooses one, and the files are read again. @throws PageProblem */
+  /**
+   * Reads the uploaded files. If a counter has rows of several series or fiscal models, the user chooses one, and the
+   * files are read again.
+   *
+   * @throws PageProblem
+   */
   async read(upload: Upload): Promise<{ documents: SortedDocuments; list: DocumentList }> {
     for (let { options } = this.#start; ; ) {
       const list = this.#listOf(upload, options)
@@ -95,7 +103,8 @@ export class ListReader {
       ask: async (question, offered) => (await this.#choose(question, offered))[0],
       review: async (table) => {
         const key = JSON.stringify(table.titles)
-        // If a doubtful column needs an answer, the reader asks for it, and then calls this function again.
+        // Postpone the review while an unclear column needs an answer. The file reader asks that question, and then
+        // calls `review` again.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         if (!showsColumns || hasDoubt || table.titles.length === 1 || reviewed.has(key)) return undefined
         reviewed.add(key)
@@ -143,7 +152,8 @@ export class ListReader {
   ): Promise<ListOptions | undefined> {
     const { name } = options
     const mixed = mixtureIn(error, list)
-    // Without a sequence's name, the option would also leave out rows of the list's other sequences.
+    // Ask only if one sequence is named. Otherwise the chosen series or model would also filter the rows of the list's
+    // other sequences.
     if (!this.#start.showsColumns || name === undefined || mixed === undefined) return undefined
     const { option, values } = mixed
     if (options[option] !== undefined) return undefined
@@ -151,7 +161,7 @@ export class ListReader {
     return at in values ? { [option]: values[at] } : undefined
   }
 
-  /** Returns the positions of the picked options, from 0. */
+  /** Asks the user a multiple-choice question, and returns the positions of the picked options, from 0. */
   async #choose(
     question: Sentence,
     offered: readonly (Sentence | string)[],

@@ -8,7 +8,7 @@ import { listOptions } from '../../api/settlement.ts'
 import { textsOf } from '../../texts/index.ts'
 import { PageProblem } from './problems.ts'
 
-// What the page says about uploaded files. The reader's own sentences name options of the command, which the page does not have.
+// The monitor's messages about uploaded files. They replace those of the file reader that name command-line options.
 
 export const { say } = catalog(
   {
@@ -30,7 +30,10 @@ export const { say } = catalog(
   },
 )
 
-/** Returns a warning of the reader, with the page's field in the place of the command's option. */
+/**
+ * Returns the text of a warning from the file reader, reworded to name the page's form field instead of a command-line
+ * option.
+ */
 export function warningText(warning: Sentence, language: Language): string {
   const { code, values } = warning
   const option = listOptions.find((one) => `--${one}` === values.flag)
@@ -54,10 +57,11 @@ export function warningText(warning: Sentence, language: Language): string {
   return reworded().in(language, String)
 }
 
-/** Turns the reader's refusal of a file into an answer 422. Any other error is returned as it is. */
+/** Converts the file reader's refusal of a file into an HTTP 422 error. Any other error is returned as it is. */
 export function listProblem(error: unknown, file: string): unknown {
   const code = 'badList'
-  // The reader asks the cluster for its branch codes. A failure of that request is no fault of the file.
+  // The file reader asks the cluster for its branch codes. If that request failed, report the cluster's error, and do
+  // not blame the file.
   if (error instanceof SentenceError && error.cause instanceof TrancaError) return error.cause
   if (error instanceof FileError)
     return new PageProblem(422, { code, in: (language) => error.text(language) })

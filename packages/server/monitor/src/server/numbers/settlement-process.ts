@@ -10,7 +10,10 @@ const HEAP_MIB = 384
 /** For one call, and between two calls. */
 const LIFE_MS = 15 * 60_000
 const REQUEST_MS = 30_000
-/** Node.js aborts when its heap is full. On Windows, that gives this exit code instead of a signal. */
+/**
+ * The exit code of a Node.js process that aborts on Windows, as it does when its heap is full. Other systems report a
+ * signal instead.
+ */
 const ABORT_CODE = 134
 
 interface Cluster {
@@ -90,7 +93,11 @@ export class SettlementProcess {
     }
   }
 
-  /** @param problem the answer to a call that is still running */
+  /**
+   * Kills the child process.
+   *
+   * @param problem the error with which any call that is still running fails
+   */
   end(problem: PageProblem = new PageProblem(410, say('planGone'))): void {
     if (this.#hasEnded) return
     this.#hasEnded = true
