@@ -127,10 +127,10 @@ const minor: readonly ColumnName[] = [
   'thread',
 ]
 
-/** The columns that count trouble. A narrow terminal leaves one out only if all its counts are zero. */
+/** The columns that count problems. A narrow terminal leaves such a column out only if all its counts are zero. */
 const troubleCounts: readonly ColumnName[] = ['queued', 'waiting', 'gaps', 'denied']
 
-/** The columns whose cells are sentences or lists. */
+/** The columns whose cells are sentences or lists, and may therefore be wrapped onto several lines. */
 const foldable: ReadonlySet<ColumnName> = new Set([
   'reason',
   'finding',
@@ -147,9 +147,10 @@ const foldable: ReadonlySet<ColumnName> = new Set([
 ])
 
 /**
- * Describes the columns of one table.
+ * Returns the layout of a table's columns: title, alignment, and which of them a narrow terminal may leave out.
  *
- * @param ownMinor the columns that are minor in this table, the most useful first. They get room before other minor columns.
+ * @param ownMinor further columns that may be left out of this table, the most useful first. They get room before the
+ *   usual optional columns.
  */
 export function columnsOf(
   texts: Texts,
@@ -157,11 +158,12 @@ export function columnsOf(
   rows: readonly (readonly string[])[],
   ownMinor: readonly ColumnName[],
 ): FittedColumn[] {
-  // The number of a product identifies the row, so the product's name is minor.
+  // The ranking lists the columns that a narrow terminal may leave out. It includes `name` if the product's number
+  // identifies the row.
   const ranking = [...ownMinor, ...(names.includes('product') ? ['name'] : []), ...minor]
   const rankOf = (name: ColumnName, at: number): number | undefined => {
     if (at === 0) return undefined
-    // An empty column is the first to be left out, and a minor column of zeros is the next.
+    // A narrow terminal first leaves out a column without values, and then an optional column that has only zeros.
     if (rows.every((row) => row[at] === NO_VALUE)) return ranking.length + 1
     const isZero = rows.every((row) => row[at] === '0')
     if (isZero && (ranking.includes(name) || troubleCounts.includes(name))) return ranking.length

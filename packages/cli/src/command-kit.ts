@@ -135,7 +135,10 @@ export function groupTail(kit: Kit, command: Command): string {
   return pageEnd(kit, shown.slice(0, EXAMPLES_MAX), codes)
 }
 
-/** The help of `tranca drill` has its own words for two of the exit codes. */
+/**
+ * The exit codes by the names that the help uses. The help of `tranca drill` calls `ok` "passed", and `refused`
+ * "failed".
+ */
 const codesByName = { ...exitCodes, passed: exitCodes.ok, failed: exitCodes.refused }
 
 const EXAMPLES_MIN = 3

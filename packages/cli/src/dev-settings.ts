@@ -4,7 +4,10 @@ import type { DevCluster } from '@tranca/dev-cluster'
 // A test sets the products and the date of its temporary cluster through the standard input of `tranca dev`. Each line
 // is a JSON object such as {"products":{"4000":5},"date":"2026-12-31"}. The answer is the line {} or {"error":"..."}.
 
-/** The names of the settings. The first line of a temporary cluster lists them, so that clients detect an old command. */
+/**
+ * The names of the settings that a test can change in a temporary cluster. `tranca dev` lists them in its first line of
+ * output, so that a client can detect an older command that lacks them.
+ */
 export const DEV_SETTINGS = ['products', 'date']
 
 /** The units of each product, by the product's id. */
@@ -32,7 +35,8 @@ export async function applyDevSettings(
     }
     if (wallMs !== undefined) {
       await cluster.setDate(wallMs)
-      // Open and close a session, which writes a log entry. Reads take their date from the latest entry.
+      // Open and close a session to write a log entry. Reads take their date from the latest entry, so only then do
+      // they see the new date.
       await withSession(
         { addresses: cluster.addresses, namespace: 'dev', ...cluster.network },
         async () => {},

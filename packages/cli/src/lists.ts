@@ -9,8 +9,8 @@ import { warnOfMore } from './pages.ts'
 const PROGRESS_ROWS = 10_000
 
 /**
- * `collect` for a list that people read. A terminal sees how far a long list is, and an empty list of one namespace says which
- * others have entries.
+ * Wraps `collect`, which reads all pages of a list, with messages for people. A terminal shows how many rows have been
+ * read. If the list is empty in this namespace, a message names the other namespaces that have entries.
  *
  * @param listsAll true if the caller lists the other namespaces itself
  */

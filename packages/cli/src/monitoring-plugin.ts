@@ -30,7 +30,8 @@ export function endAsPlugin(
   const plain = (line: string) => printable(line.replace(/\s*\n\s*/g, ' ')).replaceAll('|', '/')
   out.data({ state, text, tookMs, ...data }, () => {
     const figures = tookMs === undefined ? '' : ` | time=${(tookMs / 1_000).toFixed(3)}s`
-    // A monitoring system reads the first line, also through a terminal of SSH, so that line is never folded.
+    // A monitoring system reads only the first line as the status, so that line is never wrapped, even if SSH provides
+    // a terminal.
     out.raw(`${printable(`TRANCA ${state} - ${plain(text)}${figures}`)}\n`)
     for (const line of more) out.line(plain(line))
   })

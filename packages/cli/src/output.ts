@@ -14,7 +14,10 @@ export type OutputForm = (typeof outputForms)[number]
 interface TableOptions {
   /** The columns that a narrow terminal may leave out of this table, besides the usual ones. */
   readonly minor?: readonly ColumnName[]
-  /** The namespace for the option `-n` in the hint on how to see all columns. The hint uses a pipe, which lists only one namespace. */
+  /**
+   * The namespace to put after `-n` in the hint on how to see all columns. The hint pipes the command, and a piped
+   * command lists only one namespace.
+   */
   readonly namespace?: string | undefined
 }
 

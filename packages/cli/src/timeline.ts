@@ -50,7 +50,10 @@ export function printIncidents(context: Context, incidents: readonly Incident[])
   printRows(context, rows)
 }
 
-/** A terminal gets the text wrapped beside its time. A pipe gets one line for each row, and one for each detail. */
+/**
+ * Prints the rows of a timeline. A terminal gets each text wrapped beside its time. A pipe gets one line for each row
+ * and each detail.
+ */
 function printRows({ io, out, texts }: Context, rows: readonly Row[]): void {
   if (rows.length === 0) {
     out.table([], [])
@@ -74,7 +77,11 @@ function printRows({ io, out, texts }: Context, rows: readonly Row[]): void {
   }
 }
 
-/** @param startMs the beginning of the entry's incident, if the entry is listed below it */
+/**
+ * Returns the phrases that describe a timeline entry.
+ *
+ * @param startMs the start of the entry's incident, if the entry is listed below that incident
+ */
 function partsOf(entry: TimelineEntry, texts: Texts, startMs?: number): string[] {
   const { incident, namespace } = entry
   return [

@@ -1,4 +1,4 @@
-// What a repeated `tranca init --config` makes of alarm.yml, without processes.
+// Tests how repeated runs of `tranca init --config` change alarm.yml. No process is started.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -21,7 +21,7 @@ function member(t: Test, files: Record<string, string> = {}) {
     settings: () => readSettings(file),
     edit: (before: string, after: string) =>
       writeFileSync(file, readFileSync(file, 'utf8').replace(before, after)),
-    /** Also checks that a second run would write nothing. */
+    /** Applies the options to alarm.yml, and checks that a second run with the same options would write nothing. */
     async apply(options: SetupOptions) {
       const { applied, files } = await planAlarms(context, folder, options)
       for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)

@@ -11,7 +11,7 @@ import { exitCodes } from '../src/exit-codes.ts'
 import { type DevSaid, type Ran, start, startDev, startTestCluster, tranca, until } from './kit.ts'
 
 t.setTimeout(800_000)
-// Each part has its own cluster, and mostly waits.
+// The subtests run in parallel, because each has its own cluster and spends most of its time waiting.
 t.jobs = 3
 
 type Pair = { readonly cert: string; readonly key: string }
@@ -20,7 +20,10 @@ interface Said extends DevSaid {
   readonly tls: { readonly ca: string; readonly client: Pair }
 }
 
-/** The tests do not measure speed, so a busy machine must not fail a drill. */
+/**
+ * Arguments that let a drill tolerate long silences. These tests do not measure speed, so a busy machine must not fail
+ * them.
+ */
 const PATIENT = ['--max-silence', '5m']
 const LOAD = ['drill', '--faults', 'none', ...PATIENT]
 const JSON_FORM = ['-o', 'json']
@@ -169,7 +172,8 @@ void t.test('three members that come back after each fault', async (t) => {
   t.teardown(() => reader.close())
 
   await t.test('each trial waits for the lost member, and the trials leave no warning', async (t) => {
-    // The command only names the leader. The test kills it, because the test must also start it again.
+    // The fault command only prints the leader's name. The test itself kills the leader, because it must also restart
+    // it.
     const announce = `"${process.execPath}" -p "'fault ' + process.env.TRANCA_TRIAL + ' ' + process.env.TRANCA_LEADER"`
     const running = start(['drill', '--run', announce, '--trials', '3', ...PATIENT], { state, addresses })
     t.teardown(() => running.kill('SIGKILL'))
@@ -182,7 +186,8 @@ void t.test('three members that come back after each fault', async (t) => {
         await until('the drill waits', () => running.stderr().includes('The next trial waits', sinceKill))
         t.equal(leaderOf(2), undefined)
       }
-      // A member that returns before the election could win it, and the history would not count a lost leader.
+      // Wait for a new leader before the restart. The killed member could otherwise win the election, and the history
+      // would not record a lost leader.
       await reader.request({ op: 'status' })
       await cluster.restart(leaderOf(trial)!)
     }

@@ -17,7 +17,10 @@ t.setTimeout(300_000)
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url))
 
-/** The ERP. For each line of its input, it takes a seat and a lock, stores an invoice, and prints the result. */
+/**
+ * The source of a small ERP program. For each line of input, it takes a seat and a lock, stores an invoice, and prints
+ * the result.
+ */
 const ERP = `
   import { createInterface } from 'node:readline'
   import { Connector } from '@tranca/client'
@@ -71,7 +74,10 @@ function startErp(t: Test, machines: Machines, members: readonly number[]) {
   }
 }
 
-/** The commands of a page, such as `root@n1:~# tranca doctor`, from one heading to the next. */
+/**
+ * Returns the commands, such as `root@n1:~# tranca doctor`, that a page of the manual shows between this heading and
+ * the next.
+ */
 function commandsUnder(page: string, heading: string): string[] {
   const sections = readFileSync(`${root}docs/${page}`, 'utf8').split(/^#{2,} /m)
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? ''
@@ -98,7 +104,7 @@ await t.test('one member grows to three, and the numbers go on without it', only
   }
   let printed = ''
 
-  /** Types a command of the page, with the addresses and folders of the test's machines. */
+  /** Runs a command from the manual, with its addresses and folders replaced by those of the test's machines. */
   async function type(line: string): Promise<void> {
     if (line === 'root@n1:~# systemctl restart tranca') return restartFirst()
     const [, name, command] = /^root@n(\d):~# tranca (.*)$/.exec(line)!

@@ -52,7 +52,10 @@ const COMPARE = ['sequence', 'reconcile', 'nf', report, '--grace', '0s']
 
 const flat = (text: string) => text.replaceAll('\\\n', '').replace(/\s+/g, ' ')
 
-/** Gives the first unused answer whose pattern fits the text since the last prompt, and otherwise presses Enter. */
+/**
+ * Runs the command as at a terminal. Each prompt gets the first unused answer whose pattern matches the output since
+ * the last prompt, or else Enter.
+ */
 async function atTerminal(args: readonly string[], answers: [RegExp, string][] = []) {
   const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
   const prompts: string[] = []

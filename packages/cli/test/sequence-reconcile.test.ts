@@ -309,7 +309,7 @@ await t.test('one file has several branches and periods, written in several ways
   )
   const { stdout } = await run(all)
   t.match(stdout, /0102 +2021 +000001 +000001 +1 +confirmed, no document/)
-  // The printed command has the file's path, which cannot be folded.
+  // Shorten the file's path before checking line widths, because the printed command contains it and is never wrapped.
   const lines = stdout.replaceAll(all, 'pv.csv').split('\n')
   t.strictSame(
     lines.filter((line) => line.length > 80),

@@ -21,7 +21,7 @@ const NUMBERING = '<tpAmb>1</tpAmb><mod>55</mod><serie>1</serie>'
 const PROTOCOL = '135260000009999'
 const VOIDING = `<retInutNFe><infInut>${NUMBERING}<cStat>102</cStat>${ISSUER}<nNFIni>3</nNFIni><nNFFin>3</nNFFin><nProt>${PROTOCOL}</nProt></infInut></retInutNFe>`
 
-/** Without a status, the invoice has no answer. */
+/** Returns the XML of a signed invoice. With `status`, the XML also has the tax authority's answer with that code. */
 function invoice(number: number, status?: number): string {
   const key = `352611112223330001815500100000000${number}1000000010`
   const signed = `<NFe><infNFe Id="NFe${key}"><ide>${NUMBERING}<nNF>${number}</nNF></ide><emit>${ISSUER}</emit></infNFe></NFe>`
@@ -44,7 +44,8 @@ async function prepare(name: string, third: string, end?: 'sequence.rollback') {
   mkdirSync(folder)
   for (const [at, text] of [invoice(1, 100), invoice(2, 100), third].entries())
     writeFileSync(join(folder, `${at}.xml`), text)
-  // The command takes a folder to be as old as its own process, so it needs a process that starts after the draws.
+  // The command dates a folder of invoices at the start of its own process, so it must run in a process that starts
+  // after the numbers were drawn.
   const command = [BIN, 'sequence', 'reconcile', name, folder, '--grace', '0s']
   return (...more: string[]) => startProcess(process.execPath, [...command, ...more], here).ended
 }

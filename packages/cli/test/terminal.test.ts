@@ -64,7 +64,10 @@ const listings: Readonly<Record<string, readonly string[]>> = {
 /** These commands read the data directory of a member that is stopped. */
 const offline = ['verify', 'audit']
 
-/** The commands that change something, run until they are stopped, print for programs, or examine this machine. */
+/**
+ * The commands whose output is not checked here: they change something, run until stopped, print for programs, or
+ * examine this machine.
+ */
 const others =
   `probe, drill, alarm, support-bundle, drain, undrain, member set, member add, member promote, member remove,
   member invite, member move, cluster renumber, address check, address helper, hardlock list, hardlock probe,
@@ -113,7 +116,10 @@ async function prepare(line: string): Promise<void> {
   if (code !== 0) throw new Error(`${line}: ${err}`)
 }
 
-/** A line may be wider than the terminal if it is one command, or one path after its label, which people copy. */
+/**
+ * Returns the lines that are wider than 80 columns. A line with only a command or a labeled path is exempt, because
+ * people copy it.
+ */
 function tooWide(text: string): string[] {
   return text
     .split('\n')
@@ -138,7 +144,7 @@ await t.test(
   },
 )
 
-/** Gives the lists something to show. */
+/** Starts some work on the cluster, so that the listing commands have rows to show. */
 async function startWork(): Promise<void> {
   const session = await connect({
     addresses: cluster.addresses,

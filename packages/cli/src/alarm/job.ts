@@ -29,7 +29,7 @@ import { type Look, lookOf, lookOfSilence, needsWitness, troubleOf } from './tro
 // Every member runs this job each minute. The first one that finds news for a target sends it, and tells the others.
 
 /** In characters: with three bytes for each, a report's fields still hold them. */
-/** The limit on the targets that a job names in its report to the members. */
+/** Limit on the alarm targets whose names the alarm job lists in its status report to the cluster's members. */
 const RECEIVERS_MAX = 32
 const ADDRESS_LENGTH_MAX = 160
 const REASON_LENGTH_MAX = 300

@@ -71,9 +71,10 @@ function memberNamed({ best }: Facts, node: string): { readonly id: number; read
 }
 
 /**
- * With a verdict, the findings are grouped by their causes, the worst first. Otherwise they keep their order.
+ * Prints the health findings. With an `assessment`, they are grouped by their causes, the worst first. Otherwise they
+ * keep their order.
  *
- * @param isBrief counts the findings that are "ok" instead of listing them
+ * @param isBrief true to count the findings that are "ok" instead of listing them
  */
 export function show(
   { out, texts }: Context,

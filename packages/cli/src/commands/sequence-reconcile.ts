@@ -25,7 +25,7 @@ import { rowLimit, warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 import { settle } from './sequence-settle.ts'
 
-/** The findings that `--settle` cannot end. */
+/** The kinds of differences that `--settle` cannot resolve, so that a person must act. */
 const NEED_PERSON: ReadonlySet<string> = new Set(['twice', 'conflict', 'rejected', 'unanswered'])
 
 /** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
@@ -174,7 +174,11 @@ async function run(
   if (!result.isClean) throw new Exit(exitCodes.refused)
 }
 
-/** @param again the arguments that repeat this comparison, with all that the person has chosen */
+/**
+ * Prints the result of a comparison, with advice.
+ *
+ * @param again the command-line arguments that repeat this comparison, including the person's answers
+ */
 function show(context: Context, result: Reconciliation, limit: number, again: readonly string[]): void {
   const { out, texts } = context
   const { name, counters, differences, doubts, drafts, amendments } = result
@@ -224,7 +228,8 @@ function show(context: Context, result: Reconciliation, limit: number, again: re
     out.line('')
     paragraph(`reconcile.do.${word}`)
   }
-  // `sequence declare` leaves a number alone that a gap record marks as used. `--settle` makes that number a gap.
+  // Suggest `sequence declare` only for numbers without a gap record. That command skips a number whose gap record
+  // marks it as used, and only `--settle` makes such a number a gap.
   const declarable = differences.slice(0, limit).filter(({ gap }) => gap === undefined)
   out.raw(
     declareAdvice(

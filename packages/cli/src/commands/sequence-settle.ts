@@ -153,11 +153,12 @@ function answersOf(context: Context, { answer = [], rows, range, forget }: Recon
 }
 
 /**
- * A list is that of one namespace. Without a list, all namespaces count unless `--namespace` names one.
+ * Collects the facts that a settlement needs. A list of documents belongs to one namespace. Without a list, all
+ * namespaces are read, unless `--namespace` names one.
  *
- * @param picked gets the counters that the person gives to invoices, as values of `--answer`
- * @returns `isPiped`: the list came from standard input, and no argument says so. `chosen`: the person's answers
- *   about the files, as options
+ * @param picked receives the counters that the person assigns to invoices, as values for `--answer`
+ * @returns the facts in `all`. `isPiped` is true if the list came from standard input without an argument that says so.
+ *   `chosen` has the person's answers about the files, as options.
  */
 async function gather(
   context: Context,

@@ -8,14 +8,14 @@ const GRACE_MS = 2_000
 const STDERR = 2
 
 /**
- * Returns a function that runs the user's command line in a shell. The command learns the leader only from
- * environment variables. Its output goes to standard error, so that standard output has only the report.
+ * Returns a function that runs the user's fault command in a shell. The command is told which member leads only through
+ * environment variables. Its output goes to standard error, so that standard output has only the drill's report.
  */
 export function faultCommand(line: string, timeoutMs: number, { env }: Io): FaultCommand {
   return async ({ number, leader, address }, signal) => {
     const child = spawn(line, {
       shell: true,
-      // The command leads a process group, so that its time limit also ends the programs that it has started.
+      // The command gets its own process group, so that a timeout also kills the programs that it has started.
       detached: process.platform !== 'win32',
       stdio: ['ignore', STDERR, STDERR],
       env: {

@@ -9,10 +9,13 @@ import { paragraphFor } from '../numbering/wrapped.ts'
 const ERASE_LINE = '\r\u001b[K'
 /** Matches the space before a `tranca` command in advice. The command gets its own line, so that it is not wrapped. */
 const BEFORE_COMMAND = / (?=tranca [a-z])/
-/** No warning is shown for this long after the start, because the members need time to prove that they are up. */
+/** The drill shows no warning for this long after its start, because it needs time to confirm that the members are up. */
 const FIRST_PROOF_MS = 2_000
 
-/** Shows the progress on standard error: advice when it changes, and at a terminal one line that is rewritten. */
+/**
+ * Shows the drill's progress on standard error. Advice is printed when it changes, and a terminal also gets a status
+ * line that is updated in place.
+ */
 export class LiveLine {
   readonly #context: Context
   readonly #mode: Mode

@@ -4,7 +4,10 @@ import type { Context } from '../context.ts'
 import { paragraphFor } from '../numbering/wrapped.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 
-/** Prints the report for people. It ends with the verdict, and with the counts of lost and doubled answers. */
+/**
+ * Prints the drill's report for people. It ends with the verdict, and with the counts of answers that were lost or
+ * given twice.
+ */
 export function printReport({ io, out, texts }: Context, report: DrillReport): void {
   const { language } = texts
   const number = (value: number) => value.toLocaleString(language, { maximumFractionDigits: 1 })

@@ -66,8 +66,9 @@ async function reportOf(context: Context, { command, ...settings }: DrillSetting
 }
 
 /**
- * Returns a `DRILL_NOT_BEGUN` error for a refusal, and any other error unchanged. The new error has the exit code
- * `undecided`, because for a drill the usual exit code of a refusal means that the cluster has failed.
+ * Converts a refusal to start the drill into a `DRILL_NOT_BEGUN` error, and returns any other error unchanged. The new
+ * error has the exit code `undecided`, because the usual exit code of a refusal would mean that the cluster has failed
+ * the drill.
  */
 function notBegun({ texts }: Context, error: unknown): unknown {
   if (error instanceof DrillRefusedError) {

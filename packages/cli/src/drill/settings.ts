@@ -29,7 +29,10 @@ export interface DrillSettings {
 }
 
 const SECONDS_MAX = 7 * 24 * 3_600
-/** At a lower rate, the pauses between the requests would hide a short silence. */
+/**
+ * The minimum rate of the drill's requests per second. At a lower rate, the pauses between requests would hide a short
+ * outage.
+ */
 const RATE_MIN = 10
 const RATE_MAX = 1_000_000
 const TRIALS_MAX = 1_000

@@ -18,7 +18,10 @@ export interface ClientFolder {
   readonly folder: string
 }
 
-/** Writes the three files that an ERP server needs. The member keeps the certificate, to renew it. */
+/**
+ * Writes an ERP server's key, its certificate and ca.crt to its folder. The member keeps a copy of the certificate, to
+ * renew it.
+ */
 export async function writeClient(
   { io }: Context,
   config: string,
@@ -27,7 +30,7 @@ export async function writeClient(
   const { ca, certs } = memberFiles(config)
   const kept = certificateFiles(certs).client(name).cert
   const own = { cert: join(folder, `${name}.crt`), key: join(folder, `${name}.key`) }
-  // An interrupted run has already written this client's files.
+  // If both files exist, an earlier run has already written this client's folder before it was interrupted.
   if (existsSync(kept) && existsSync(own.key)) return
   for (const file of [own.key, own.cert, join(folder, 'ca.crt')]) removeDraftsOf(file)
   const authority = await openAuthority(certs)

@@ -24,7 +24,7 @@ interface Subject {
   readonly folder: string
   readonly config: Config
   readonly cluster: ClusterFacts | undefined
-  /** The settings to compare in place of those in alarm.yml. */
+  /** The alarm settings to compare the options with. If undefined, the settings in alarm.yml are used. */
   readonly alarms: Partial<AlarmSettings> | undefined
 }
 

@@ -14,11 +14,12 @@ import { connectedTo } from './service.ts'
 import type { AlarmChange } from './setup/alarm-change.ts'
 
 /**
- * A command that makes a member, on a machine that is one. It compares the options with what is in force, so it needs no
- * record of the first run. What is in force and was not given stays, with a warning: it may have been added since.
+ * Handles a command that creates a member, when the machine already is a member. It checks that the given options match
+ * the current configuration, so it needs no record of the first run. A current setting that was not given stays, with a
+ * warning, because it may have been added later.
  *
- * @param form `folders` and `add` start nothing, `join` and `add` name few options, and `declared` installs a first license
- *   and adds clients
+ * @param form the variant of the command: `folders` and `add` start nothing, `join` and `add` take few options, and
+ *   `declared` also installs a first license and adds clients
  * @param alarmChange the change that the caller is going to write to alarm.yml
  * @throws CliError `setupDiffers` with each difference, and the step that changes it
  */

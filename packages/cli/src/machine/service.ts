@@ -103,7 +103,10 @@ export async function startMember(context: Context, folder: string): Promise<voi
   )
 }
 
-/** Starts the alarm job of a member that runs. The supervisor of a container notices alarm.yml by itself. */
+/**
+ * Starts the alarm job for a running member, under systemd or Windows. In a container, the supervisor notices alarm.yml
+ * by itself.
+ */
 export async function startAlarms({ io }: Context, folder: string): Promise<void> {
   if (hasSystemd(folder)) await runProgram(['systemctl', 'enable', '--now', 'tranca-alarm.timer'])
   else if (hasWindowsService(folder)) io.stderr.write(await installWindowsService(folder))

@@ -31,16 +31,22 @@ const FIELDS = {
 } as const
 
 type AlarmOption = keyof typeof FIELDS | 'mail' | 'webhook' | 'webhookFormat'
-/** The values of each option. An empty list turns the setting off, and a missing option leaves it alone. */
+/**
+ * The values of each alarm option. An empty list turns the setting off, and a missing option leaves the setting
+ * unchanged.
+ */
 type Values = Partial<Record<AlarmOption, readonly string[] | undefined>>
 
 /** The change to alarm.yml that one run of `tranca init --config` has planned. */
 export interface AlarmChange {
   /** The settings after the change. */
   readonly settings: Partial<AlarmSettings>
-  /** The options that change a setting. */
+  /** The options that change a setting of alarm.yml in this run. */
   readonly applied: readonly AlarmOption[]
-  /** The options that differ from a setting in an alarm.yml without digests of the last run. The setting may be an edit by hand. */
+  /**
+   * The options that differ from alarm.yml, but are not applied. The file has no record of the last run's options, so
+   * its settings may have been edited by hand.
+   */
   readonly undecided: readonly string[]
   /** The texts to write, by the names of their files. */
   readonly files: Readonly<Record<string, string>>
@@ -80,7 +86,8 @@ export async function planAlarms(
     const last = listOf(record.get(option) ?? '')
     const added = wanted.filter((value) => !last.includes(idOf(value)) && !actual.includes(value))
     const dropped = actual.filter((value) => last.includes(idOf(value)) && !wanted.includes(value))
-    // A new webhook needs its format, also if that option has not changed.
+    // When the webhook changes, its format must be written again, even if the format option is the same as in the last
+    // run.
     const isForNewWebhook = option === 'webhookFormat' && applied.includes('webhook') && wanted.length > 0
     if (wanted.length === 0) record.delete(option)
     else record.set(option, wanted.map(idOf).join(','))
@@ -128,8 +135,8 @@ export async function changeAlarms(context: Context, folder: string, change: Ala
 }
 
 /**
- * Returns the values that the options ask for. If `smtp` is given, a missing login or TLS option turns that setting off.
- * If `webhook` is given, a missing format does the same.
+ * Returns the alarm settings that the options ask for. If `smtp` is given without a login or TLS option, that setting
+ * is cleared. Likewise, the webhook's format is cleared if `webhook` is given without one.
  */
 function valuesGiven(options: SetupOptions): Values {
   const { alarmCa, language, mail, smtp, smtpNoTls, smtpPasswordFile, smtpUser, watcher, webhook } = options
@@ -168,14 +175,17 @@ function valuesInForce(settings: Partial<AlarmSettings>, webhook: string | undef
   }
 }
 
-/** Adds and removes the targets of alarms that are mail addresses, or those that are webhooks. */
+/** Adds and removes alarm targets of one kind, mail addresses or webhooks, in the parsed alarm.yml. */
 function changeTargets(
   document: Document,
   way: 'mail' | 'webhook',
   change: {
     readonly added: readonly string[]
     readonly dropped: readonly string[]
-    /** True if the option had one value and has one now. The target then keeps its other fields, such as its quiet hours. */
+    /**
+     * True if the option has exactly one value, both before and now. The alarm target is then edited in place, and
+     * keeps its other fields, such as its quiet hours.
+     */
     readonly isSingle: boolean
   },
 ): void {

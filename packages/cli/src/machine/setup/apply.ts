@@ -116,7 +116,10 @@ interface Found {
   readonly applied?: readonly string[]
 }
 
-/** Applies the settings of alarms and new clients, unless another option differs from what is in force. */
+/**
+ * Applies changed alarm settings and new clients to an existing member. Fails if any other option differs from the
+ * current configuration.
+ */
 async function updateMember(context: Context, { folder }: SetupStore, options: SetupOptions): Promise<Found> {
   const alarms = await planAlarms(context, folder, options)
   const { cluster, name } = await mustBeAsGiven(context, folder, options, 'declared', alarms)

@@ -33,12 +33,14 @@ export async function addClients(
     wanted.filter(({ name }) => !known.some((client) => client.name === name))
   if (missingIn(before).length === 0) return false
   return connected.withSession(async (session) => {
-    // All members may run this at once, and only one must issue the certificate. The end of the session frees the lock.
+    // All members may run this code at once, and the lock lets only one of them issue the certificates. Closing the
+    // session frees the lock.
     await session.owner(connected.owner).lock(LOCK, { waitMs: LOCK_WAIT_MS })
     const missing = missingIn(await connected.withAdmin(knownClients))
     for (const client of missing) {
       const kept = certificateFiles(memberFiles(folder).certs).client(client.name)
-      // `tranca cert client` may have written a key while the cluster did not answer.
+      // Never overwrite an existing key. `tranca cert client` may have written one while the cluster was unreachable,
+      // so the cluster does not know that client.
       mustBeNew([kept.key, ...(existsSync(kept.cert) ? [] : [join(client.folder, `${client.name}.key`)])])
       mkdirSync(dirname(client.folder), { recursive: true, mode: 0o700 })
       await writeClient(connected, folder, client)
@@ -49,7 +51,10 @@ export async function addClients(
   })
 }
 
-/** Names the listed clients that are revoked, and those that this member once added and that are no longer listed. */
+/**
+ * Warns of clients in the options that are revoked, and of clients that this member once added and that the options no
+ * longer list.
+ */
 export function warnOfClients(
   { out }: Context,
   folder: string,
@@ -58,7 +63,8 @@ export function warnOfClients(
 ): void {
   const keptOf = certificateFiles(memberFiles(folder).certs).client
   const keptFolder = dirname(keptOf('any').cert)
-  // `writeClient` keeps only a client's certificate in `keptFolder`. `tranca cert client` also keeps its key.
+  // Find the clients that `writeClient` has added: they have a certificate but no key in `keptFolder`. `tranca cert
+  // client` keeps both.
   const added = (existsSync(keptFolder) ? readdirSync(keptFolder) : [])
     .map((file) => parse(file).name)
     .filter((name) => !existsSync(keptOf(name).key))
