@@ -179,7 +179,7 @@ export interface ShareChange {
   readonly to: number
 }
 
-/** Units of one product of a contract that no installation has. */
+/** The units of one product in a contract that are not distributed to any installation. */
 export interface Undistributed {
   readonly product: number
   readonly name: string
@@ -205,7 +205,7 @@ export interface Licenses {
   /** Installations that were given up, and whose clusters still have units. */
   readonly gone: readonly (HeldUnits & { readonly installation: string; readonly alias: string })[]
   readonly mayDistribute: boolean
-  /** The installation whose share follows every change of the contract. Absent: none. */
+  /** The installation that gets all units of the contract, also after the contract changes. Absent if there is none. */
   readonly wholeContract?: { readonly installation: string; readonly alias: string }
   /** The installations that `distribute` accepts as `wholeContractTo`. Absent: none. */
   readonly wholeContractFor?: readonly { readonly installation: string; readonly alias: string }[]
@@ -442,7 +442,10 @@ export interface CustomerActions {
       readonly contract: string
       readonly version: number
       readonly preview?: boolean
-      /** The installation that gets the whole contract, also after it changes, until somebody changes a cell. */
+      /**
+       * The installation that is to get all units of the contract, also after the contract changes, until somebody
+       * distributes units by hand.
+       */
       readonly wholeContractTo?: string
       readonly cells: readonly {
         readonly installation: string
@@ -458,7 +461,10 @@ export interface CustomerActions {
       readonly contract: string
       readonly alias: string
       readonly type: InstallationType
-      /** True if the new installation gets all undistributed units. If that is the whole contract, its share follows the contract. */
+      /**
+       * True if the new installation gets all undistributed units. If no other installation has units, it also gets
+       * those of later changes to the contract.
+       */
       readonly takesFreeUnits?: boolean
     }
     readonly answer: NewInstallation

@@ -119,7 +119,10 @@ export interface MailRow {
   readonly state: 'waiting' | 'sent' | 'failed'
   readonly tries: number
   readonly error?: string
-  /** True if `passOnLink` may show the e-mail's link; absent: the e-mail has no link, or the mail server delivers it. */
+  /**
+   * True if the desk may get this e-mail's link with `passOnLink`. Absent if the e-mail has no link, or if the mail
+   * server delivers it.
+   */
   readonly canPassOn?: boolean
   readonly atMs: number
 }
@@ -169,7 +172,10 @@ export interface ContractChange {
   readonly over: readonly number[]
   /** The installations that would get other units; absent: none. */
   readonly shares?: readonly ShareChange[]
-  /** The units that no installation would have; absent: none, or the contract stays the same. */
+  /**
+   * The units that would not be distributed to any installation after the change. Absent if there are none, or if
+   * nothing changes.
+   */
   readonly undistributed?: readonly Undistributed[]
 }
 
@@ -463,8 +469,9 @@ export interface DeskActions {
   }
   readonly retryMail: { readonly question: { readonly id: number }; readonly answer: undefined }
   /**
-   * The link to choose a password, from the newest e-mail to this address that cannot be sent: no mail server is set up, or all
-   * tries have failed. The audit has who saw it. Only a supervisor gets the link of a person of the desk.
+   * Returns the link for choosing a password from the newest undeliverable e-mail to this address. An e-mail is
+   * undeliverable if no mail server is set up, or if all attempts have failed. The audit log records who saw the link.
+   * Only a supervisor may get the link of a person who works at the vendor's desk.
    */
   readonly passOnLink: {
     readonly question: { readonly email: string; readonly mail?: number }

@@ -57,7 +57,7 @@ export interface Me {
   readonly eulaPending: boolean
   /** Of this customer, the earliest first; absent: none. */
   readonly contractEnds?: readonly ContractEnd[]
-  /** True if the service has no mail server, and sends no e-mail; absent: it has one. */
+  /** True if the service has no mail server, and so sends no e-mail. Absent if it has one. */
   readonly lacksMail?: boolean
 }
 

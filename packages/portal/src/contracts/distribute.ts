@@ -11,7 +11,9 @@ import { endWholeContract, giveWholeContract, wholeCandidatesOf, wholeHolderOf }
 type Cells = Question<'distribute'>['cells']
 
 /**
- * Changes cells of the grid, which ends the choice "the whole contract", or makes that choice. The contract must be locked.
+ * Changes how a contract's units are distributed to its installations. `cells` sets units by hand, after which no
+ * installation follows the contract automatically. `wholeContractTo` gives one installation all units, now and after
+ * each change of the contract. The caller must have locked the contract.
  *
  * @returns the contract with its new version
  */
@@ -58,8 +60,8 @@ export async function distribute(
 }
 
 /**
- * Gives a new installation all units that are not distributed. If that is the whole contract, its share follows the contract
- * from now on. The contract must be locked.
+ * Gives a new installation all units that are not distributed. If no other installation has units, it also gets those
+ * of later changes to the contract. The caller must have locked the contract.
  */
 export async function distributeFreeUnits(
   service: Service,

@@ -11,11 +11,17 @@ interface Change {
   readonly before: ContractRow | undefined
   readonly after: ContractRow
   readonly catalog: Catalog
-  /** True if the change comes from an order, which distributes the units by hand in its next step. */
+  /**
+   * True if the change comes from an order. The order's next step distributes the units explicitly, so none are
+   * distributed automatically.
+   */
   readonly isOrder: boolean
 }
 
-/** Brings a stored change of a contract to its installations, and writes to the customer what it means for them. */
+/**
+ * Updates the installations' shares after a changed contract was stored, and e-mails the customer what has changed for
+ * them.
+ */
 export async function followChange(
   service: Service,
   tx: Tx,

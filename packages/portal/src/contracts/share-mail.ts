@@ -18,7 +18,7 @@ export async function tellOfShares(
   await tell(service, tx, customer, 'sharesChanged', { contract: id, changes: listOf(lines) })
 }
 
-/** Writes to the people of a customer which units of their contract no installation has. */
+/** E-mails the people of a customer which units of their contract are not distributed to any installation. */
 export async function tellOfUndistributed(
   service: Service,
   tx: Tx,

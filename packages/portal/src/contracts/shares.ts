@@ -23,7 +23,7 @@ export interface StoredContract extends SharedContract {
   readonly installations: readonly StoredSharer[]
 }
 
-/** The kinds of units that an administrator distributes to an installation. */
+/** Returns the kinds of units, production or development, that can be distributed to an installation of this type. */
 export function usesOf(type: InstallationType): readonly ShareColumn['use'][] {
   if (type === 'shared') return ['production', 'development']
   return type === 'homologation' ? [] : [type]
@@ -50,7 +50,10 @@ export function sharedAmong(
   }
 }
 
-/** The units of a contract that no installation has. Nobody can distribute those of a legacy contract, so it has none. */
+/**
+ * Returns the units of a contract that are not distributed to any installation. A legacy contract has none, because its
+ * units cannot be distributed.
+ */
 export function undistributedOf(contract: StoredContract): readonly Undistributed[] {
   if (contract.isLegacy) return []
   return contract.products.flatMap((product) => {

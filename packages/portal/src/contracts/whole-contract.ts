@@ -2,10 +2,11 @@ import { sumOf } from '@tranca/vendor/internal'
 import type { Tx } from '../store/store.ts'
 import { type StoredContract, type StoredSharer, usesOf } from './shares.ts'
 
-// One installation of a contract may have "the whole contract". Its share is then written anew with every change of the
-// contract, until somebody distributes by hand. The functions that write need the contract to be locked.
+// One installation of a contract may have "the whole contract": it gets all units, and its share is rewritten with
+// every change of the contract, until somebody distributes units by hand. Callers of the functions that write must lock
+// the contract.
 
-/** The installation whose share follows the contract. */
+/** Returns the installation that automatically gets all units of the contract, if there is one. */
 export function wholeHolderOf({ installations, isLegacy }: StoredContract): StoredSharer | undefined {
   return isLegacy
     ? undefined
@@ -32,7 +33,9 @@ export async function giveWholeContract(
   await followContract(tx, contract, holder)
 }
 
-/** Stops the shares of a contract from following it. They stay as they are. */
+/**
+ * Ends the automatic distribution of all units of a contract to one installation. The current shares stay as they are.
+ */
 export async function endWholeContract(tx: Tx, contract: string): Promise<void> {
   await tx
     .updateTable('installations')
@@ -42,7 +45,10 @@ export async function endWholeContract(tx: Tx, contract: string): Promise<void> 
     .execute()
 }
 
-/** Writes the share of the holder for the contract as it is now. A shared installation keeps its part for development. */
+/**
+ * Rewrites the share of `holder`, the installation that gets all units, to match the current contract. An installation
+ * of the type `shared` keeps the units that it has for development.
+ */
 export async function followContract(
   tx: Tx,
   { products, installations }: StoredContract,

@@ -269,7 +269,7 @@ async function apply(
   return { contract: contract.id, kind, changes, over: await overIn(tx, contract), ...effects }
 }
 
-/** The products of which more is distributed than the contract has. */
+/** Returns the products for which the installations have more units than the contract provides. */
 async function overIn(tx: Tx, contract: ContractRow): Promise<readonly number[]> {
   return (await distributedIn(tx, contract.id)).flatMap(({ product, units }) =>
     units > (productOf(contract, product)?.quantity ?? 0) ? [product] : [],

@@ -10,7 +10,10 @@ import type { Settings } from '../service.ts'
 /** The templates of e-mails whose link lets a person choose a password. */
 const templatesWithLink = ['invitation', 'password']
 
-/** Tells whether the desk may see the link of an e-mail. The link opens an account, so it is shown only if the e-mail cannot be sent. */
+/**
+ * Returns true if the vendor's desk may see the link in an e-mail. The link gives access to an account, so it is shown
+ * only if the e-mail cannot be sent.
+ */
 export function canPassOn(
   { lacksMail }: Settings,
   { template, state }: Pick<MailRow, 'template' | 'state'>,
@@ -57,7 +60,7 @@ export const unsentLinkActions: Pick<ActionRoutes, 'passOnLink'> = {
           .select('customer')
           .where('email', '=', email)
           .execute()
-        // The history of each of the person's customers shows who has seen the link.
+        // Record who has seen the link, in the history of each customer that the e-mail's recipient belongs to.
         for (const { customer } of memberships.length > 0 ? memberships : [{ customer: '' }]) {
           await record(tx, { by, action: 'passOnLink', customer, target: email }, service.now())
         }

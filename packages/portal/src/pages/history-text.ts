@@ -99,7 +99,7 @@ export function sharesText(shares: readonly Share[], { texts, format }: Wording)
   return sentences([...places].map(([place, products]) => `${place}: ${products.join(', ')}`))
 }
 
-/** `5 × Full user, 2 × Light user` */
+/** Formats units by product as a text such as `5 × Full user, 2 × Light user`. */
 export function unitsText(
   products: readonly Pick<Undistributed, 'name' | 'units'>[],
   format: Format,

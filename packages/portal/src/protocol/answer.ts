@@ -32,9 +32,12 @@ export interface Answered {
   readonly answer: SignedAnswer
 }
 
-/** How a request has arrived. */
+/** How an activation request has arrived, and which optional fields it asks for. */
 interface Arrival {
-  /** True if a person carries request and answer, so the authorization lasts longer. */
+  /**
+   * True if a person carries the request and the answer between the cluster and the portal. The authorization then
+   * lasts longer.
+   */
   readonly isOffline: boolean
   /** True if the cluster has asked for the contract's undistributed units. */
   readonly readsUndistributed?: boolean

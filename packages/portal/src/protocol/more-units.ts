@@ -4,7 +4,10 @@ import { sharedContract } from '../contracts/shares.ts'
 import type { Db } from '../store/store.ts'
 import { endOf, type Found } from './outcome.ts'
 
-/** Returns true if a refresh would give the installation more production units for today than its key `serial` has. Writes nothing. */
+/**
+ * Returns true if a refresh would give the installation more production units for today than the key with this `serial`
+ * gives it. Changes nothing in the database.
+ */
 export async function hasMoreUnits(db: Db, found: Found, serial: number, nowMs: number): Promise<boolean> {
   const { installation, contract } = found
   if (installation.state !== 'bound' || endOf(found, nowMs) !== undefined) return false

@@ -119,7 +119,8 @@ const steps: Readonly<Record<string, readonly string[]>> = {
     `alter table authorizations add column has_successions boolean not null default false`,
   ],
   '0011-extra-units': [`alter table authorizations add column extra_units jsonb not null default '{}'`],
-  // Existing installations keep their units: none of them follows its contract until an administrator chooses that.
+  // This migration leaves existing shares unchanged. No installation gets all units automatically until an
+  // administrator chooses that.
   '0012-whole-contract': [
     `alter table installations add column has_whole_contract boolean not null default false`,
   ],

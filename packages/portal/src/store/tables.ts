@@ -242,7 +242,9 @@ export interface InstallationTable {
   reminded: Defaulted<string>
   /** Whether its cluster can follow a succession of the vendor's key; null: nobody has said it. */
   follows: ColumnType<boolean | null, boolean | null | undefined, boolean | null>
-  /** True while its share follows every change of the contract: see `contracts/whole-contract.ts`. */
+  /**
+   * True while the installation gets all units of its contract, also after changes: see `contracts/whole-contract.ts`.
+   */
   hasWholeContract: Defaulted<boolean>
   /** The last advice that was mailed about the vendor's key. */
   keyNotice: Defaulted<string>

@@ -82,7 +82,7 @@ export interface VendorSide {
   readonly url: string
   /** The first supervisor of the guide, and the link that the command has printed. */
   readonly supervisor: { readonly email: string; readonly link: string }
-  /** The smallest catalog, as the guide shows it. */
+  /** The smallest example of a product catalog that the guide shows. */
   readonly catalog: string
   /** The link in the first e-mail to this address. */
   linkFor(email: string): Promise<string>

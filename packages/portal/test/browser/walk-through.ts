@@ -145,7 +145,8 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   t.equal((await checkOut('user21')).product, 4000)
   await monitor.locator('tbody').getByText('Full user: 20 → 25').waitFor()
 
-  // The customer distributes only 21 units by hand. The monitor then names the rest, and does not advise buying more.
+  // The customer distributes only 21 units by hand. The monitor then points to the undistributed units, and does not
+  // advise buying more.
   await portal.locator('nav').getByRole('link', { name: texts.pages.licenses }).click()
   await portal.getByText(texts.licenses.whole('Matriz')).waitFor()
   await portal.locator('.dense-grid input').first().fill('21')

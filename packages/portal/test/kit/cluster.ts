@@ -54,7 +54,7 @@ export class TestCluster {
   namesKeys = false
   /** It can follow successions. Older clusters refuse an answer that has them. */
   follows = false
-  /** It asks for the undistributed units. Older clusters refuse an answer that has them. */
+  /** True if the simulated cluster asks for the undistributed units. Older clusters refuse an answer that has them. */
   readsUndistributed = false
 
   constructor(hands: Hands, name: string, installation: string) {
