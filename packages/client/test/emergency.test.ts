@@ -8,6 +8,7 @@ import { Journal, markSettled, readLines, unsettledJournals } from '../src/emerg
 import { Connector, connect, type RequestOf, type Session, settleUse } from '../src/index.ts'
 import { fakeCluster } from './fake-cluster.ts'
 
+const HOUR_MS = 3_600_000
 const vendor = generateKeyPair()
 const day = '2026-03-01'
 const key = { format: 1, kind: 'emergency', serial: 2, installationId: 'example-1', number: 1 } as const
@@ -92,6 +93,58 @@ await t.test('in an emergency, a seat is granted each time and journaled once', 
   for (const node of cluster.nodes) node.isUp = true
   await world.untilTrue(() => !tranca.isEmergency)
   await t.rejects(world.until(seat.acquire(60_000)), { code: 'exhausted' }, 'the cluster decides again')
+  await world.until(tranca.close())
+})
+
+/** Starts a connector without a cluster at 22:00 of the key's day. `usage` settles its journal on the next noon. */
+function lateEmergency(folder: string) {
+  const { world, cluster, reach } = fakeCluster()
+  for (const node of cluster.nodes) node.isUp = false
+  const time = { wallMs: Date.parse(`${day}T22:00:00Z`) }
+  const file = join(folder, 'today.json')
+  const emergency = { vendorPublicKey: vendor.publicKeyPem, file, wallMs: () => time.wallMs }
+  const usage = async () => {
+    const hours: RequestOf<'license.emergencyUse'>['hours'][number][] = []
+    const request = async (report: RequestOf<'license.emergencyUse'>) => hours.push(...report.hours)
+    const noonMs = Date.parse(`${day}T12:00:00Z`) + 24 * HOUR_MS
+    await settleUse({ request } as unknown as Session, unsettledJournals(folder)[0]!, noonMs)
+    return hours.reduce((sum, { unitMs }) => sum + unitMs, 0) / HOUR_MS
+  }
+  return { world, cluster, time, usage, tranca: new Connector({ ...reach, namespace: 'test', emergency }) }
+}
+
+await t.test('the usage of an emergency counts the units of each license', async (t) => {
+  const { world, time, usage, tranca } = lateEmergency(t.testdir({ 'today.json': text }))
+  const five = await world.until(tranca.owner('u').license(4_000, { units: 5 }))
+  const one = await tranca.owner('u').license(4_000)
+  time.wallMs += HOUR_MS / 2
+  await five.release()
+  time.wallMs += HOUR_MS
+  await one.release()
+  t.equal(await usage(), 5 * 0.5 + 1.5)
+  await world.until(tranca.close())
+})
+
+await t.test('the usage of an emergency ends at midnight', async (t) => {
+  const { world, time, usage, tranca } = lateEmergency(t.testdir({ 'today.json': text }))
+  const grant = await world.until(tranca.owner('u').license(4_000))
+  await tranca.seat(4_000, { user: 'ana' }).acquire(60_000)
+  time.wallMs += 2 * HOUR_MS
+  await world.untilTrue(() => !grant.isHeld)
+  t.equal(await usage(), 2 + 2)
+  await world.until(tranca.close())
+})
+
+await t.test('the usage of an emergency ends when the cluster refuses the program', async (t) => {
+  const { world, cluster, time, usage, tranca } = lateEmergency(t.testdir({ 'today.json': text }))
+  const grant = await world.until(tranca.owner('u').license(4_000))
+  await tranca.seat(4_000, { user: 'ana' }).acquire(60_000)
+  time.wallMs += HOUR_MS
+  cluster.fate = ({ operation }) =>
+    operation.op === 'session.open' ? { refuse: 'sessionsExceeded' } : 'pass'
+  for (const node of cluster.nodes) node.isUp = true
+  await world.untilTrue(() => !grant.isHeld)
+  t.equal(await usage(), 1 + 1)
   await world.until(tranca.close())
 })
 

@@ -1,5 +1,6 @@
 import { type EventEmitter, setMaxListeners } from 'node:events'
 import { dirname } from 'node:path'
+import { limits as wireLimits } from '@tranca/protocol'
 import { anySignal } from '../any-signal.ts'
 import type { CallOptions } from '../caller.ts'
 import { type Clock, systemClock } from '../clock.ts'
@@ -144,6 +145,8 @@ export class Emergency {
   readonly journals: JournalSettler
   readonly database: EmergencyDatabase | undefined
   readonly grants = new Set<EmergencyAwareGrant>()
+  /** For each license that was granted without the cluster, the function that writes its return to the journal. */
+  readonly #returnWriters = new WeakMap<EmergencyAwareGrant, () => void>()
   readonly seats = new LocalSeats((owner, event) => this.journals.write(owner, event))
   readonly #closed = new AbortController()
   readonly sessions: SessionSeries
@@ -228,10 +231,15 @@ export class Emergency {
         return new EmergencyAwareGrant(owner, { wanted, options, grant: taken })
       },
       emergency: async () => {
-        const given = { wanted: JSON.stringify(wanted), user: options.user }
+        // An invalid number of units is left out of the journal, because it would make the usage report invalid.
+        const { user, units = 1 } = options
+        const isCounted = Number.isInteger(units) && units > 1 && units <= wireLimits.unitsMax
+        const given = { wanted: JSON.stringify(wanted), user, ...(isCounted && { units }) }
         this.journals.write(owner, { what: 'license', ...given })
         const returned = () => this.journals.write(owner, { what: 'returned', ...given })
-        return new EmergencyAwareGrant(owner, { wanted, options, grant: undefined, returned })
+        const local = new EmergencyAwareGrant(owner, { wanted, options, grant: undefined, returned })
+        this.#returnWriters.set(local, returned)
+        return local
       },
     })
     return this.keep(grant)
@@ -350,7 +358,7 @@ export class Emergency {
       // errors need no handling in this callback.
       if (!(error instanceof RefusedError)) return
       if (this.#hooks.wait !== undefined) {
-        for (const grant of this.grants) grant.end(error)
+        this.#endLicenses(error)
         return this.mode.refused()
       }
       this.#closed.abort(error)
@@ -391,10 +399,23 @@ export class Emergency {
   }
 
   #ended(reason: 'cluster' | 'midnight'): void {
-    const over = new RefusedError('license.checkout', 'expired', {})
-    if (reason === 'midnight') for (const grant of this.grants) grant.end(over)
-    this.seats.clear()
+    if (reason === 'midnight') this.#endLicenses(new RefusedError('license.checkout', 'expired', {}))
+    else this.seats.clear()
     this.#hooks.events.emit('emergencyEnded', reason)
+  }
+
+  /**
+   * Ends all licenses and emergency seats. Those that were granted without the cluster get a return in the journal,
+   * because they would otherwise count as used until the journal is reported.
+   */
+  #endLicenses(reason: RefusedError): void {
+    try {
+      this.seats.releaseAll()
+      for (const grant of this.grants) if (grant.status === 'emergency') this.#returnWriters.get(grant)?.()
+    } catch (error) {
+      this.#hooks.events.emit('backgroundError', error)
+    }
+    for (const grant of this.grants) grant.end(reason)
   }
 
   async #takeAnew(session: Session): Promise<void> {

@@ -12,7 +12,7 @@ const SEATS_MAX = 100_000
  * it is acquired. It counts as used until this process releases it or the emergency ends.
  */
 export class LocalSeats {
-  readonly #owners = new Set<string>()
+  readonly #owners = new Map<string, { readonly wanted: string; readonly user: string | undefined }>()
   readonly #write: (owner: string, event: JournalEvent) => void
 
   constructor(write: (owner: string, event: JournalEvent) => void) {
@@ -30,7 +30,7 @@ export class LocalSeats {
     if (this.#owners.size >= SEATS_MAX)
       throw new RefusedError('seat.acquire', 'busy', { field: 'seats', max: SEATS_MAX })
     this.#write(owner, { what: 'license', ...line })
-    this.#owners.add(owner)
+    this.#owners.set(owner, line)
     return true
   }
 
@@ -42,7 +42,17 @@ export class LocalSeats {
     return this.#owners.delete(owner)
   }
 
-  /** Forgets all seats. Call it when an emergency ends. */
+  /**
+   * Ends all seats, and writes their returns to the journal. Call it when an emergency ends before the journal can be
+   * reported, because the seats would otherwise count as used until that report.
+   */
+  releaseAll(): void {
+    const seats = [...this.#owners]
+    this.clear()
+    for (const [owner, line] of seats) this.#write(owner, { what: 'returned', ...line })
+  }
+
+  /** Forgets all seats. Call it when the cluster is back, because the report of the journal then ends their usage. */
   clear(): void {
     this.#owners.clear()
   }

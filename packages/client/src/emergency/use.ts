@@ -56,7 +56,7 @@ function spansOf(lines: Iterable<JournalLine>, endMs: number | undefined) {
     lastMs = atMs
     if (line.what !== 'license' && line.what !== 'returned') continue
     const { wanted, units = 1 } = line
-    const key = `${line.owner} ${wanted}`
+    const key = `${line.owner} ${wanted} ${units}`
     const held = open.get(key) ?? []
     if (line.what === 'returned') {
       const span = held.pop()
