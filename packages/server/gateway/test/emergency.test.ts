@@ -1,9 +1,10 @@
 // Needs: cluster
 import { randomUUID } from 'node:crypto'
-import { EventEmitter, on } from 'node:events'
+import { EventEmitter, on, once } from 'node:events'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, DeadlineError, openAdmin, QueueFullError, RefusedError, systemRandom } from '@tranca/client'
+import { HttpError } from '@tranca/http'
 import { dayOf, formatKeyFile, generateKeyPair, type KeyBody, signKey } from '@tranca/license-key'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import t from 'tap'
@@ -330,4 +331,60 @@ await t.test('a log-out is answered at once, and the user gets no unit afterward
     grants.map(({ user }) => user),
     ['bia', 'fabio'],
   )
+})
+
+await t.test('a cluster that rejects the credentials of the gateway is not silent', async (t) => {
+  const vendor = generateKeyPair()
+  const day = dayOf(Date.now(), 0)
+  const body = { format: 1, installationId: 'example-1', utcOffsetMinutes: 0, serial: 2, number: 1 } as const
+  const key = signKey({ ...body, kind: 'emergency', day }, vendor.privateKeyPem)
+  const folder = t.testdir({ 'today.json': formatKeyFile(key) })
+  const probes = new EventEmitter()
+  let failure: Error = new DeadlineError('license.validity', 1)
+  const emergency = new Emergency(
+    {
+      ...{ file: join(folder, 'today.json'), journal: folder, vendorPublicKey: vendor.publicKeyPem },
+      ...{ afterMs: 0, lookMs: 1, wallMs: () => Date.parse(`${day}T12:00:00Z`), log: () => undefined },
+    },
+    {
+      ask: async () => {
+        probes.emit('probe')
+        throw failure
+      },
+      withSession: async () => undefined,
+    },
+  )
+  t.teardown(() => emergency.close())
+  while (!emergency.isActive) await once(probes, 'probe')
+  failure = new HttpError(401, 'unauthenticated', 'the certificate or token is revoked', {})
+  for (let count = 0; count < 30; count++) await once(probes, 'probe')
+  t.equal(emergency.isActive, false, 'the emergency ends, and no other begins')
+})
+
+await t.test('the journal has the return of a seat at midnight', async (t) => {
+  const vendor = generateKeyPair()
+  const day = dayOf(Date.now(), 0)
+  const body = { format: 1, installationId: 'example-1', utcOffsetMinutes: 0, serial: 2, number: 1 } as const
+  const key = signKey({ ...body, kind: 'emergency', day }, vendor.privateKeyPem)
+  const folder = t.testdir({ 'today.json': formatKeyFile(key) })
+  const log = new EventEmitter()
+  let wallMs = Date.parse(`${day}T23:00:00Z`)
+  const emergency = new Emergency(
+    {
+      ...{ file: join(folder, 'today.json'), journal: folder, vendorPublicKey: vendor.publicKeyPem },
+      ...{ afterMs: 0, lookMs: 1, wallMs: () => wallMs, log: () => log.emit('line') },
+    },
+    {
+      ask: () => Promise.reject(new DeadlineError('license.validity', 1)),
+      withSession: async () => undefined,
+    },
+  )
+  t.teardown(() => emergency.close())
+  await once(log, 'line')
+  const command = { op: 'seat.acquire', product: 10, user: 'ana', durationMs: 60_000 }
+  await emergency.answer({ caller: {}, command } as never as CallerCommand)
+  wallMs += 3_600_000
+  await once(log, 'line')
+  const journal = readFileSync(join(folder, `gateway-${process.pid}.emergency`), 'utf8')
+  t.strictSame(journal.match(/"what":"\w+"/g), ['"what":"license"', '"what":"returned"'])
 })

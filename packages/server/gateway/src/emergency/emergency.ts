@@ -10,6 +10,7 @@ import {
   systemClock,
   unsettledJournals,
 } from '@tranca/client'
+import { HttpError } from '@tranca/http'
 import { type Log, loggerOf } from '@tranca/http/log'
 import { isAlive } from '@tranca/tool'
 import type { Logger } from 'pino'
@@ -125,8 +126,13 @@ export class Emergency {
           )
         },
         onEnded: (reason) => {
-          this.#grants.seats.clear()
-          if (reason === 'midnight') logger.warn('the day of the emergency key is over')
+          if (reason === 'cluster') return this.#grants.seats.clear()
+          logger.warn('the day of the emergency key is over')
+          try {
+            this.#grants.seats.releaseAll()
+          } catch (error) {
+            onError(error)
+          }
         },
         onNoKey: (problem) =>
           this.#logProblemOnce(`no leader answers, and there is no emergency key: ${problem}`),
@@ -163,7 +169,9 @@ export class Emergency {
       this.#memory.installationId = (await this.#cluster.ask(lookMs))?.installationId
       this.#mode.answered()
     } catch (error) {
-      if (error instanceof RefusedError) this.#mode.answered()
+      // A refusal shows that the cluster is reachable. A 401 is the nodes' refusal of the gateway's own credentials.
+      const isRefused = error instanceof RefusedError || (error instanceof HttpError && error.status === 401)
+      if (isRefused) this.#mode.answered()
       else this.#mode.silent(askedMs)
     }
     if (!this.#isClosed) this.#timer = setTimeout(() => void this.#probe(), lookMs)
