@@ -65,11 +65,11 @@ export class Watch implements AsyncIterable<Change> {
   }
 
   /**
-   * The first event revision that this watch has not received from the cluster yet. Once you have read all buffered
-   * events, another watch can continue from this revision.
+   * The first event revision that has not been read from this watch yet. Another watch can continue from this revision
+   * without missing an event.
    */
   get nextRevision(): number | undefined {
-    return this.#nextRevision
+    return this.#buffer[this.#head]?.revision ?? this.#nextRevision
   }
 
   /**
