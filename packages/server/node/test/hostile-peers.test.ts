@@ -209,6 +209,19 @@ t.test('one that greets under many names, or floods with greetings, is closed', 
   t.ok(flood.backlog <= limits.peerBacklogSizeMax + 1_000, `${flood.backlog} bytes`)
 })
 
+t.test('an id that has become a member no longer counts for the limit on unlisted ids', async (t) => {
+  const { hub, transport } = await hubOf()
+  const refused: number[] = []
+  for (let id = 10; id <= 10 + limits.strangersMax; id++) {
+    const stream = transport.connect()
+    stream.onData!(greetingOf(id))
+    if (stream.isClosed) refused.push(id)
+    hub.setPeers(new Map([[id, `n${id}:1`]]))
+    stream.close()
+  }
+  t.strictSame(refused, [])
+})
+
 t.test('members of two protocol versions: both know why they do not meet', async (t) => {
   const { clock, transport, hub } = await hubOf()
   const stranger = transport.connect()

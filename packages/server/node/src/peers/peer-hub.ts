@@ -257,6 +257,7 @@ export class PeerHub {
       if (!book.has(id) && !link.guest) this.#forget(link)
     }
     for (const id of book.keys()) {
+      this.#strangers.delete(id)
       if (id === this.#self) continue
       const link = this.#links.get(id)
       if (!link) {
