@@ -463,6 +463,8 @@ await t.test("an emergency's numbers are kept, although their counter has ended"
     [['2024', '000002', '000003']],
   )
   t.equal(story.world.ledger.counts().unsettled, 0)
+  t.strictSame(story.world.ledger.stops(story.world.wallMs), [], 'no counter is reported as stopped')
+  t.strictSame(granted(story.world.query({ op: 'sequence.evidence', namespace: 'erp' })).unsettled, [])
   t.equal(outcome(story.ana.reserve('u', 'nf', { scope: inYear('2024') })), 'periodClosed')
   t.equal(outcome(story.ana.reserve('u', 'nf')), 'ok', 'this year goes on')
 })

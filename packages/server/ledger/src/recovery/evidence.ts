@@ -34,8 +34,8 @@ export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope
     const holders = sequences.doubts.in(namespace).map(({ session }) => session)
     const ended = [...new Set(holders)].filter((id) => !state.sessions.table.has(id)).slice(0, LISTED_MAX)
     const unsettled = state.emergencies
-      .alarms()
-      .filter((one) => one.namespace === namespace && one.twice === undefined)
+      .unsettled()
+      .filter((one) => one.namespace === namespace)
       .slice(0, LISTED_MAX)
       .map(({ name, company, branch, value }) => ({ name, scope: { company, branch, period: '' }, value }))
     return { ok: true, value: { ...common, ...found, ended, unsettled, hasSequences, uses, tables: [] } }

@@ -199,6 +199,11 @@ export class Emergencies {
     return alarms
   }
 
+  /** Returns the alarms that stop counters. Numbers that were issued twice, or for a removed counter, stop nothing. */
+  unsettled(): EmergencyAlarm[] {
+    return this.alarms().filter(({ twice, afterEnd }) => twice === undefined && afterEnd === undefined)
+  }
+
   /**
    * Counts the unresolved reports of invalid emergency numbers (`unsettled`), and the numbers that may be on two
    * documents (`issuedTwice`). Each unresolved report stops a sequence for one company and branch.

@@ -128,9 +128,7 @@ function isWorthReporting(state: State, counter: Counter, wallMs: number): boole
 }
 
 function unsettledStops(state: State): Stop[] {
-  const all = state.emergencies
-    .alarms()
-    .filter(({ namespace, twice }) => twice === undefined && !isForTests(state, namespace))
+  const all = state.emergencies.unsettled().filter(({ namespace }) => !isForTests(state, namespace))
   if (all.length === 0) return []
   const counters = all
     .slice(0, NAMED_MAX)
