@@ -60,8 +60,8 @@ const numeric: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The minor columns, which a narrow terminal may leave out, the most useful first. All other columns are major, and so is
- * the first column of a table.
+ * The optional (minor) columns, which a narrow terminal may leave out, the most useful first. A table's first column is
+ * always shown, even if it is listed here.
  */
 const minor: readonly ColumnName[] = [
   'document',

@@ -16,7 +16,8 @@ export type Products = Readonly<Record<string, number>>
 /**
  * Applies one line of settings to a temporary cluster, and returns the answer. Never rejects.
  *
- * @param install installs a license key with the given products; undefined if the cluster has no vendor of its own
+ * @param install installs a license key with the given products. It is undefined if the cluster trusts an external
+ *   vendor key (`--vendor-key`), and so cannot issue license keys itself.
  */
 export async function applyDevSettings(
   line: string,

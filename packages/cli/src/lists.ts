@@ -55,8 +55,8 @@ interface NamespaceList<Row> {
 }
 
 /**
- * Prints a list, and returns the number of its entries. A person who has chosen no namespace gets the entries of all
- * namespaces that they may read. A script gets those of one namespace.
+ * Prints a list, and returns the number of its entries. At a terminal, if no namespace was chosen, the list covers all
+ * namespaces that the user may read. In a pipe or as JSON, it covers one namespace.
  */
 export async function printList<Row>(context: Context, list: NamespaceList<Row>): Promise<number> {
   const { out, namespace: own } = context
@@ -72,7 +72,8 @@ export async function printList<Row>(context: Context, list: NamespaceList<Row>)
         for (const row of part.rows.slice(0, list.limit - found.length)) found.push({ namespace, row })
         total += part.total
       } catch (error) {
-        // A namespace that the caller may not read is skipped. The denial is an error only if all are denied.
+        // A namespace that the caller may not read is skipped. Denied access is an error only if all namespaces deny
+        // it.
         const isDenied = error instanceof RefusedError && error.code === 'denied'
         if (!isDenied || ++denials === namespaces.length) throw error
       }

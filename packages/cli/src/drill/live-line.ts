@@ -55,7 +55,10 @@ export class LiveLine {
     if (out.form !== 'json' || io.stderr.isTTY) io.stderr.write(paragraphFor(io.stderr, text))
   }
 
-  /** Returns a wrapper of `command` that hides the progress line while it runs, because both share the terminal. */
+  /**
+   * Returns a wrapper of `command` that hides the progress line while the command runs, because both write to the same
+   * terminal.
+   */
   hiddenDuring(command: FaultCommand): FaultCommand {
     return (trial, signal) => {
       this.erase()

@@ -469,9 +469,9 @@ export interface DeskActions {
   }
   readonly retryMail: { readonly question: { readonly id: number }; readonly answer: undefined }
   /**
-   * Returns the link for choosing a password from the newest undeliverable e-mail to this address. An e-mail is
-   * undeliverable if no mail server is set up, or if all attempts have failed. The audit log records who saw the link.
-   * Only a supervisor may get the link of a person who works at the vendor's desk.
+   * Returns the link for choosing a password from the newest e-mail with such a link to this address. That e-mail must be
+   * undeliverable: no mail server is set up, or all attempts have failed. The audit log records who saw the link. Only a
+   * supervisor may get the link of a person who works at the vendor's desk.
    */
   readonly passOnLink: {
     readonly question: { readonly email: string; readonly mail?: number }

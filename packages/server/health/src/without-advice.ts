@@ -22,7 +22,8 @@ export function withoutAdvice(style: Style): Style {
   const factOf = (problem: SentenceData): string => {
     const map = (change: (name: string) => string) =>
       Object.fromEntries(Object.keys(problem.values).map((name) => [name, change(name)]))
-    // Rendering a message with its placeholders as values gives its template, or an empty text if its code is unknown.
+    // Get the message's template by rendering it with the placeholders themselves as values. An unknown code gives an
+    // empty text.
     const blank = sentenceOf(
       { code: problem.code, values: map((name) => `{${name}}`), text: '' },
       problemCatalogs,

@@ -110,7 +110,7 @@ await t.test('a process that runs out of memory gives a refusal that says so', a
   const start = { namespace, options: {}, files: [], ageMs: 0, isInteractive: false }
   const settlement = new SettlementProcess('ana', start, 32)
   t.teardown(() => settlement.end())
-  // These answers need several times the 32 MiB of the process's heap.
+  // This input needs several times the 32 MiB of heap that the settlement process has.
   const answers = { many: Array.from({ length: 3_000_000 }, () => ({})) } as never
   const input = { answers, language: 'en', chunk: undefined, picked: undefined } as const
   await t.rejects(settlement.call('plan', input, { request: () => new Promise(() => undefined) }), {

@@ -101,7 +101,10 @@ class UnclearTitles extends SentenceError {
 /** A column that the output does not have is absent. NULL is ''. */
 export type QueryRow<Column extends string> = {
   readonly line: number
-  /** All cells of a report's row as they are written, and the headings that the row is under. */
+  /**
+   * All cells of a report's row as they are written in the file. The next field has the group headings that apply to
+   * the row.
+   */
   readonly cells?: readonly string[]
   readonly headings?: HeadingValues
 } & Readonly<Partial<Record<Column, string>>>
@@ -341,7 +344,10 @@ export class QueryOutput<Column extends string> {
     rows.push(row as QueryRow<Column>)
   }
 
-  /** Tells the headings and footers of a report from its rows. A row of totals is a footer. */
+  /**
+   * Returns whether a line of a report is a group heading or a footer, such as a row of totals. Returns undefined for a
+   * data row.
+   */
   #kindOf(cells: readonly string[]): 'heading' | 'footer' | undefined {
     const { separator, header } = this.#layout!
     // Only query tools write the other forms.

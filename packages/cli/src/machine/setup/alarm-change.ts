@@ -39,7 +39,7 @@ type Values = Partial<Record<AlarmOption, readonly string[] | undefined>>
 
 /** The change to alarm.yml that one run of `tranca init --config` has planned. */
 export interface AlarmChange {
-  /** The settings after the change. */
+  /** The alarm settings as they will be after the change. */
   readonly settings: Partial<AlarmSettings>
   /** The options that change a setting of alarm.yml in this run. */
   readonly applied: readonly AlarmOption[]
@@ -117,7 +117,7 @@ export async function planAlarms(
   return { settings, applied, undecided, files }
 }
 
-/** Writes the change on this member, and sends a test message if a setting has changed. */
+/** Writes the planned change to this member's alarm files, and sends a test alarm if a setting has changed. */
 export async function changeAlarms(context: Context, folder: string, change: AlarmChange): Promise<void> {
   const { [ALARM_FILE]: text, ...others } = change.files
   if (text === undefined || change.undecided.length > 0) return

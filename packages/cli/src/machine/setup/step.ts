@@ -72,7 +72,8 @@ export async function takeStep(context: Context, store: SetupStore): Promise<Cli
   } else if (decision.action === 'finish') await joinWith(context, options)
   store.endPending()
   if (hasSystemd(folder)) await runProgram(['systemctl', 'disable', '--no-reload', 'tranca-setup.service'])
-  // A machine that has joined has a copy of another member's alarm.yml, which may be older than its own options.
+  // Apply this machine's alarm options. After a join, it has a copy of another member's alarm.yml, which may predate
+  // them.
   await changeAlarms(context, folder, await planAlarms(context, folder, options))
   return undefined
 }

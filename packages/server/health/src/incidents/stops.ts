@@ -4,7 +4,7 @@ import type { TimelineEntry } from '../timeline.ts'
 /** What a fault has stopped: only the licenses, or numbers and locks too. */
 export type Stopped = 'licenses' | 'all'
 
-/** The codes of the findings, and of the problems that members report, that stop a service for everybody. */
+/** Maps the code of each finding or member's problem that stops a service for everybody to the services that it stops. */
 const STOPPED_BY_CODE: ReadonlyMap<string, Stopped> = new Map([
   ['disksHang', 'all'],
   ['noHardlockOver', 'all'],

@@ -58,7 +58,7 @@ export function storyOf({ entries }: Incident, texts: Wording, style: Style): St
   return { main, title: first!, notes }
 }
 
-/** Returns how well an entry explains its incident. A lower rank is better. */
+/** Ranks a timeline entry by how well it explains its incident. A lower rank is better. */
 function rankOf(entry: TimelineEntry): number {
   const isFinding = entry.kind.startsWith('finding.')
   const order = [

@@ -3,7 +3,7 @@ export type Both = readonly [en: string, ptBr: string]
 
 type Examples = Readonly<Record<string, string | number | Both>>
 
-/** Gives each of these space-separated placeholders the same example. */
+/** Maps each placeholder in `names`, which are separated by spaces, to the same example value. */
 const each = (names: string, example: Examples[string]): Examples =>
   Object.fromEntries(names.split(' ').map((name) => [name, example]))
 

@@ -59,7 +59,10 @@ export interface Choice {
   readonly options: readonly string[]
 }
 
-/** The columns of a table. The person picks one of the `options` for each of the `roles`, or none. */
+/**
+ * The columns of an uploaded table, for review. For each of the `roles`, the user picks one of the columns in
+ * `options`, or none.
+ */
 export interface ColumnsView {
   readonly file: string
   /**

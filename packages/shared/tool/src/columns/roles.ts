@@ -1,7 +1,7 @@
 import type { RowState } from '../documents/row-state.ts'
 import type { Sentence } from '../sentences.ts'
 
-/** The meanings that a person can give to a column. `item` is the position of an item in its document. */
+/** The roles that a person can give to a table's column. `item` is the position of an item in its document. */
 export const ROLES = ['number', 'series', 'model', 'company', 'branch', 'status', 'item'] as const
 export type Role = (typeof ROLES)[number]
 
@@ -11,7 +11,10 @@ export type Role = (typeof ROLES)[number]
  */
 export type Places = Partial<Record<Role | 'period' | 'sequence' | 'protocol', number>> & { number: number }
 
-/** The title of a column for each role. An empty title says that the table has no such column. */
+/**
+ * The title of the column to read for each role, such as the series. An empty title means that the table has no such
+ * column.
+ */
 export type ColumnChoices = { readonly [Name in Role]?: string | undefined }
 
 /** The states that a person can give to an unknown word of the status column. */
@@ -41,7 +44,7 @@ export interface TableColumns {
   readonly titles: readonly string[]
   /** The first few different values under each title. */
   readonly examples: readonly (readonly string[])[]
-  /** The title of the column that is read for each role. A role without a column is absent. */
+  /** The title of the column that is read for each role, such as the series. A role without a column is absent. */
   readonly taken: ColumnChoices
   readonly doubts: readonly ColumnDoubt[]
   /**
@@ -49,7 +52,7 @@ export interface TableColumns {
    * A person then need not review the columns.
    */
   readonly isPlain: boolean
-  /** A sentence that says which column is read for each role. */
+  /** A sentence for the user that says which column is read as the number, the series, and so on. */
   readonly summary: Sentence
 }
 

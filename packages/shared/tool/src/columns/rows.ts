@@ -46,7 +46,7 @@ export class DocumentRows {
    * another one.
    */
   readonly counts = { ofModel: 0, ofOtherModels: 0 }
-  /** The warning about the first counter that has documents of two models. */
+  /** The warning about the first counter that has documents of two fiscal models, such as NF-e and NFC-e. */
   mixedModels: Sentence | undefined
   readonly #titles: readonly string[]
   readonly #places: Places

@@ -154,7 +154,10 @@ export class Table {
     return say('sayIt', { text, flag: flagOf(role), title: excerpt(title), other })
   }
 
-  /** Asks which of several columns has a role, and returns its position. Undefined means that nobody has answered. */
+  /**
+   * Asks a person which of several columns has a role, such as the series. Returns its position, or undefined without
+   * an answer.
+   */
   async #pick(role: Role, candidates: readonly number[]): Promise<number | undefined> {
     const { titles } = this.#sample
     const offered = candidates.map((at) =>

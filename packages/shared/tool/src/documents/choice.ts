@@ -14,7 +14,10 @@ export type DocumentChoices = {
 /** Asks a person. It returns the position of the chosen option, or undefined without an answer. */
 export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) => Promise<number | undefined>
 
-/** The choices that are known beforehand, and the way to get the others from a person. */
+/**
+ * The options that select what to read from the files, such as a sheet or a series, and callbacks to ask a person for
+ * missing ones.
+ */
 export interface Choosing extends DocumentChoices {
   readonly ask?: Ask | undefined
   /** Is called with each answer of the person, in the form of options with which another run can skip that question. */

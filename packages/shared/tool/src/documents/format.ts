@@ -21,7 +21,10 @@ const SIGNATURES: readonly (readonly [RegExp, Format])[] = [
 ]
 /** The name of a zip's first entry follows a header of this size. */
 const ZIP_HEADER_SIZE = 30
-/** An OpenDocument file is a zip whose first entry names its type, uncompressed. */
+/**
+ * The bytes that identify an OpenDocument spreadsheet: the name of the zip's first entry, followed by its uncompressed
+ * content.
+ */
 const ODS_MARK = 'mimetypeapplication/vnd.oasis.opendocument.spreadsheet'
 /**
  * Matches the file name of an archive. Names such as `._a.zip` are excluded, because macOS stores file attributes in

@@ -12,7 +12,10 @@ interface Numbered {
 /** All branches of a company share the first eight characters of the CNPJ. */
 export const companyOf = (cnpj: string): string => cnpj.slice(0, 8)
 
-/** Finds out which company the invoice files belong to. Its folder may also hold the invoices of others. */
+/**
+ * Finds out which company a set of invoice files belongs to. A company's folder may also hold the invoices of other
+ * companies.
+ */
 export class InvoiceOwners {
   /** The companies that appear on every invoice read so far, as a party or as the carrier. */
   #named: readonly string[] | undefined
@@ -34,7 +37,8 @@ export class InvoiceOwners {
     // such files.
     const named = this.#named ?? [...issuers(all.filter(({ files }) => files.hasVoidings))]
     const issuing = issuers(all)
-    // A carrier that is named on all invoices can own the files only if it has issued some of them.
+    // A carrier that is named on all invoices counts as the owner of the files only if it has also issued some of the
+    // documents.
     const owners = named.filter((company) => this.#trading?.includes(company) || issuing.has(company))
     if (owners.length !== 1) return []
     return [...new Set([...owners, ...likelyCarriers(all)])]

@@ -131,7 +131,10 @@ export class InvoiceSeries {
     return { numbers: numbers.sort((a, b) => a.number - b.number), conflicts }
   }
 
-  /** Returns the protocol of each voided number, if a file has it. */
+  /**
+   * Returns a map from each voided number to the tax authority's protocol number for it, or to undefined if no file has
+   * one.
+   */
   #voidedNumbers(): Map<number, string | undefined> {
     const voided = new Map<number, string | undefined>()
     for (const number of this.#numbersWith('voided')) voided.set(number, undefined)

@@ -58,7 +58,10 @@ const FIELD_DEPTH_MAX = 3
 const KEY = /^\d{6}([\dA-Z]{12}\d\d)(\d\d)(\d{3})(\d{9})(\d)\d{9}$/
 /** The values of `tpEvento` with which a recipient confirms or disowns an invoice. */
 const ACKNOWLEDGMENT = /^2102\d\d$/
-/** The values of `tpEvento` that announce an NF-e or a CT-e which will be sent later. */
+/**
+ * Matches the event types (`tpEvento`) of EPEC, which announces an NF-e or a CT-e that will be sent to the tax
+ * authority later.
+ */
 const EPEC = /^(?:110140|110113)$/
 
 /** Returns what an XML file says about invoice numbers, which may be nothing. @throws SentenceError */

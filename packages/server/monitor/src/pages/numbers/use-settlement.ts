@@ -65,7 +65,9 @@ export interface Settling extends State {
   begin(namespace: string, options?: ListOptions, files?: readonly File[], answered?: Answered): void
   /** Makes a new plan with the same files, options and answers. */
   repeat(): void
-  /** Compares again after the person has changed numbers, and shows `confirmation`. */
+  /**
+   * Compares the files with the cluster again after the user has changed numbers, and shows the message `confirmation`.
+   */
   compareAfter(confirmation: string): void
   pick(picked: readonly number[]): void
   answer(answered: Answered): void

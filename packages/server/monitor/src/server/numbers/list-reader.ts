@@ -144,7 +144,10 @@ export class ListReader {
     )
   }
 
-  /** Returns the series or model that the person chooses, if `error` says that a counter has rows of two. */
+  /**
+   * If `error` says that a counter has rows of two series or fiscal models, asks the user to choose one, and returns it
+   * as an option.
+   */
   async #chooseNumbering(
     error: unknown,
     list: SeriesList,
@@ -188,7 +191,10 @@ export class ListReader {
     typeof text === 'string' ? text : text.in(this.#language, String)
 }
 
-/** Returns the series or models that were seen, if `error` says that a counter has rows of two. */
+/**
+ * If `error` says that a counter has rows of two series or fiscal models, returns the values that were seen in the
+ * files.
+ */
 function mixtureIn(
   error: unknown,
   list: SeriesList,
