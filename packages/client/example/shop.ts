@@ -42,7 +42,8 @@ export class Shop {
     const user = await this.#renewSignIn(token)
     if (user === undefined) throw new Refusal(401, 'Please sign in.')
     const { isNew } = await this.#acquireSeat(user)
-    // A sign-out in another tab may have released the seat just before this request took it again.
+    // Check the sign-in again after taking a new seat. The user may have signed out in another browser tab just before,
+    // and the seat would then stay taken for a user who has left.
     if (isNew && (await this.#renewSignIn(token)) === undefined) {
       await this.#seatOf(user).release()
       throw new Refusal(401, 'Please sign in.')

@@ -91,15 +91,19 @@ export class Dialer {
     this.#moving = { address, isVirtual, stepMs, untilMs: clock.now() + limits.addressMoveMs }
   }
 
-  /** Returns true if this connection goes to the virtual address, and was opened while that address may be moving. */
+  /**
+   * Returns true if this connection goes to the cluster's virtual IP address, and was opened while that address may be
+   * moving to the machine of a new leader.
+   */
   isAtMovingAddress(link: Link): boolean {
     return this.#moving?.isVirtual === true && this.#stepMs(link) !== undefined
   }
 
   /**
-   * Sends knocks (empty TCP connections) to the address of a silent leader while that address may be moving. Call
-   * `expectMove` first. When a running member answers, the endpoint's connection is closed, because it may be waiting
-   * at the leader's old machine. The endpoint may then be dialed at once, and `onDue` is called.
+   * Sends knocks (empty TCP connections) to the virtual IP address of an unresponsive leader, while that address may be
+   * moving to another machine. Call `expectMove` first. When a running member answers a knock, the endpoint's current
+   * connection is closed, because it may be stuck at the leader's old machine. The endpoint may then be dialed at once,
+   * and `onDue` is called.
    */
   knock(silent: Link, endpoint: Endpoint, onDue: () => void): void {
     this.#knocker.start(silent, this.#moving!, () => {

@@ -1,5 +1,6 @@
-// Interfaces with the everyday calls of the client's classes. A class with private fields accepts only its own
-// instances, so application code that a test calls with a handwritten double declares one of these types instead.
+// Interfaces with the commonly used methods of the client's classes, for test doubles. TypeScript accepts only real
+// instances for a class with private fields. So application code that is tested with handwritten doubles declares its
+// parameters with these interfaces instead of the classes.
 
 import type { Code } from './code.ts'
 import type { Connector } from './connector.ts'
@@ -14,7 +15,10 @@ import type { Owner } from './owner.ts'
 import type { Seat } from './seat.ts'
 import type { Reservation, Sequence, SequenceNumber } from './sequence.ts'
 
-/** The everyday calls of a {@link Connector}. Take only those that your code uses: `Pick<ConnectorLike, 'owner'>`. */
+/**
+ * The commonly used methods of a {@link Connector}, as an interface that a test double can implement. Pick only the
+ * methods that your code uses: `Pick<ConnectorLike, 'owner'>`.
+ */
 export interface ConnectorLike
   extends Pick<Connector, 'namespace' | 'isConnected' | 'isEmergency' | 'withLock' | 'close'> {
   owner(name: string): OwnerLike
@@ -26,7 +30,7 @@ export interface ConnectorLike
   ): Promise<NumbersLike<HandleOf<Pool>>>
 }
 
-/** The everyday calls of an {@link Owner}. */
+/** The commonly used methods of an {@link Owner}, as an interface that a test double can implement. */
 export interface OwnerLike
   extends Pick<Owner, 'name' | 'reserveCode' | 'releaseCode' | 'releaseCodes' | 'release'> {
   lock(...given: Parameters<Owner['lock']>): Promise<LockLike>
@@ -47,9 +51,9 @@ export interface OwnerLike
 }
 
 /**
- * The calls of `Numbers` that draw by the name of a sequence.
+ * The methods of `Numbers` that draw by the name of a sequence, as an interface that a test double can implement.
  *
- * @typeParam Handle the driver's object for the connection of a transaction
+ * @typeParam Handle the database driver's object for the connection of a transaction
  */
 export interface NumbersLike<Handle = unknown> {
   transaction<T>(work: (connection: Handle, draw: DrawsLike) => Promise<T>, options?: object): Promise<T>
@@ -64,30 +68,30 @@ export interface DrawsLike extends Pick<Draws, 'lock'> {
   many(name: string, count: number, options?: DrawOptions): ReturnType<Draws['many']>
 }
 
-/** The calls of a {@link Sequence} that take numbers. */
+/** The methods of a {@link Sequence} that take numbers, as an interface that a test double can implement. */
 export interface SequenceLike extends Pick<Sequence, 'name' | 'next'> {
   reserve(...given: Parameters<Sequence['reserve']>): Promise<ReservationLike>
 }
 
 interface HeldLike extends Pick<Held, 'isHeld' | 'signal'>, AsyncDisposable {}
 
-/** The everyday members of a {@link Reservation}. */
+/** The commonly used members of a {@link Reservation}, as an interface that a test double can implement. */
 export interface ReservationLike
   extends HeldLike,
     SequenceNumber,
     Pick<Reservation, 'reissued' | 'depart' | 'confirm' | 'rollback'> {}
 
-/** The everyday members of a {@link Lock}. */
+/** The commonly used members of a {@link Lock}, as an interface that a test double can implement. */
 export interface LockLike extends HeldLike, Pick<Lock, 'names' | 'token' | 'release'> {}
 
-/** The everyday members of a {@link Grant}. */
+/** The commonly used members of a license {@link Grant}, as an interface that a test double can implement. */
 export interface GrantLike extends HeldLike, Pick<Grant, 'product' | 'status' | 'isEmergency' | 'release'> {}
 
-/** The everyday members of a {@link Code}. */
+/** The commonly used members of a {@link Code}, as an interface that a test double can implement. */
 export interface CodeLike extends HeldLike, Pick<Code, 'code' | 'release'> {}
 
-/** The calls of a {@link Seat}. */
+/** The methods of a license {@link Seat}, as an interface that a test double can implement. */
 export interface SeatLike extends Pick<Seat, 'acquire' | 'release'> {}
 
-/** The public members of a {@link LockLease}. */
+/** The public members of a {@link LockLease}, as an interface that a test double can implement. */
 export interface LockLeaseLike extends Pick<LockLease, keyof LockLease> {}

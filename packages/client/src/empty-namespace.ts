@@ -6,16 +6,19 @@ import { checkOptions } from './call-options.ts'
 import { TrancaError } from './errors.ts'
 
 const COMMAND = 'tranca dev --temporary'
-/** The limit on open namespaces that have a member of their own. Each member takes two processes. */
+/**
+ * The limit on test namespaces that are open at one time and each run a separate server. Each server takes two
+ * processes.
+ */
 const OWN_MEMBERS_MAX = 8
 
 export interface EmptyNamespaceOptions {
   /**
-   * The units of each product, by the product's id. They replace the sample license. One unit serves one user of one
-   * group.
+   * The number of license units for each product id. These products replace those of the sample license. One unit
+   * serves one user of one group.
    */
   readonly products?: Readonly<Record<number, number>> | undefined
-  /** The day from which sequences take their periods, as `YYYY-MM-DD`. Default: today. */
+  /** The date that sequences use to choose their period (such as the year), as `YYYY-MM-DD`. Default: today. */
   readonly date?: string | undefined
 }
 
@@ -23,9 +26,12 @@ export interface EmptyNamespaceOptions {
 export interface TestNamespace extends AsyncDisposable {
   readonly addresses: string[]
   readonly namespace: string
-  /** Sets the day from which sequences take their periods, as `YYYY-MM-DD`. Timeouts and leases keep real time. */
+  /**
+   * Sets the date that sequences use to choose their period (such as the year), as `YYYY-MM-DD`. Timeouts and leases
+   * still follow the real time.
+   */
   setDate(date: string): Promise<void>
-  /** Stops the member, and removes its data. Close the test's connectors first. */
+  /** Stops the namespace's member (server process), and removes its data. Close the test's connectors first. */
   close(): Promise<void>
 }
 
@@ -45,7 +51,7 @@ let ownMemberCount = 0
  */
 export function emptyNamespace(): Promise<{ addresses: string[]; namespace: string }>
 /**
- * Returns connection options for a new, empty namespace with the given products and date. Both belong to a whole
+ * Returns connection options for a new, empty namespace with the given products and date. These settings apply to a whole
  * cluster, so each call starts a member of its own. Close the result at the end of the test.
  *
  * @throws TrancaError `invalid` for a wrong option, or if eight results are still open; `levelTooLow` if the command
@@ -94,13 +100,16 @@ async function startMember(): Promise<Member> {
   // Start the command through a shell, because on Windows `tranca` is a shell script.
   const child = spawn(COMMAND, { shell: true, stdio: ['pipe', 'pipe', 'inherit'] })
   child.on('error', () => child.stdout.push(null))
-  // Ignore a failed write to the command. The end of its output already shows that the command has ended.
+  // Ignore a failed write to the child process. If the process has ended, the reader of its output reports that.
   child.stdin.on('error', () => undefined)
   const output = child.stdout as Socket
   for (const handle of [child, child.stdin as Socket]) handle.unref()
   const lines = createInterface(output)[Symbol.asyncIterator]()
   let readerCount = 0
-  /** Returns the command's next line of JSON, or undefined at its end. Only this wait keeps the process running. */
+  /**
+   * Returns the next line of JSON that the child process prints, or undefined if its output has ended. That output
+   * keeps this process alive only while a read is waiting.
+   */
   const read = async () => {
     if (readerCount++ === 0) output.ref()
     const { done, value } = await lines.next()

@@ -2,11 +2,13 @@ import type { Clock, Timer } from './clock.ts'
 import type { Link } from './link.ts'
 
 /**
- * Finds out when a running member is at the virtual address again, while the leader there is silent.
+ * Finds out when a running member has the cluster's virtual IP address again, while the leader at that address is
+ * unresponsive.
  *
- * The machine of a frozen leader still accepts connections. An ordinary attempt would wait there for its whole timeout,
- * although the address has moved meanwhile, and repeated attempts would pile TLS handshakes on a leader that is only
- * slow. So the client sends knocks (see `Wire.knock`), one after another, until one is answered.
+ * The machine of a frozen leader still accepts connections. An ordinary connection attempt would wait there for its
+ * whole timeout, although the address has moved meanwhile, and repeated attempts would load a leader that is only slow
+ * with TLS handshakes. So the client sends knocks (empty TCP connections, see `Wire.knock`), one after another, until a
+ * member answers one.
  */
 export class Knocker {
   readonly #clock: Clock

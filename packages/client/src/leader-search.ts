@@ -86,7 +86,8 @@ export interface SearchOptions extends DialOptions {
  * a leader of a higher term, the client leaves the current leader immediately, because a machine that has lost power
  * does not close its connections.
  *
- * A client that reaches only the virtual address has no standby connections. It knocks there instead (`knocker.ts`).
+ * A client that reaches only the virtual address has no standby connections. It probes that address with
+ * empty TCP connections instead (see `knocker.ts`).
  */
 export class LeaderSearch implements LinkOwner {
   readonly #options: SearchOptions
@@ -330,7 +331,10 @@ export class LeaderSearch implements LinkOwner {
     return this.#options.standby && this.#book.ready().some(({ link }) => link.node !== this.#leader?.node)
   }
 
-  /** Returns true if the leader is connected at the virtual address, and no other member can report its successor. */
+  /**
+   * Returns true if the client reaches the leader through the virtual IP address, and has no standby connection to
+   * another member that could report a new leader.
+   */
   #hasOnlyVirtual(leader: Link): boolean {
     return leader.isVirtual && !this.#hasStandby()
   }
@@ -578,7 +582,8 @@ export class LeaderSearch implements LinkOwner {
    * Marks the unresponsive leader as suspected of having failed, and starts a search for another leader. If a standby
    * connection is open, new connection attempts are delayed, because that connection will report a new leader. If the
    * leader is only overloaded, TLS handshakes from all its clients would keep it overloaded. For the same reason, the
-   * virtual address is dialed only when a knock there is answered, or after the same delay.
+   * virtual address is dialed only when a member answers a knock (an empty TCP connection) there, or after the same
+   * delay.
    */
   #suspect(leader: Link): void {
     this.#dialer.expectMove(leader)
@@ -641,14 +646,16 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Returns the time at which a ready connection of the search is checked again. If that time has come, the connection
-   * is to be closed. At the virtual address it is pinged like a leader's, because the address is about to leave its node.
+   * Returns the time of the next check of an established connection that the search for a leader has opened. If that
+   * time has already come, the caller closes the connection. While calls wait, a connection to a virtual IP address
+   * that may be moving is pinged, so that the client notices when the address leaves that node.
    */
   #watchScout(link: Link, nowMs: number): number {
     if (this.#dialer.isAtMovingAddress(link) && this.#owner.isWaiting())
       return this.#silence.watch(link, nowMs, true) ?? nowMs
-    // Measure the idle time of a connection from its last received bytes or the start of the search, not from its dial.
-    // Otherwise a connection with a slow handshake would be closed as soon as it is ready.
+    // Measure the idle time of a connection from its last received bytes or from the start of the search for a leader,
+    // and not from when it was dialed. Otherwise a connection with a slow handshake would be closed as soon as it is
+    // ready.
     return Math.max(link.heardMs, this.#searchStartMs) + this.#limits.scoutMs
   }
 

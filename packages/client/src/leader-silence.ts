@@ -53,7 +53,8 @@ export class LeaderSilence {
    * time.
    *
    * @param mayMove true if the address may move to another machine, and no other member would report that. A waiting
-   *   client then pings every `probeMs`, because the next machine resets the connection only when it gets a packet.
+   *   client then pings every `probeMs`, because after a move the new machine resets the old connection only when it
+   *   receives a packet.
    */
   watch(link: Link, nowMs: number, mayMove: boolean): number | undefined {
     const waitProbeMs = mayMove ? this.#limits.probeMs : this.#limits.waitProbeMs

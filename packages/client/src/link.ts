@@ -181,8 +181,8 @@ export class Link {
   }
 
   /**
-   * True if this connection has reached the leader through the virtual address, which moves with the leader. A member
-   * then names that address as the leader's, and it is none of the members' own addresses.
+   * True if this connection goes through the cluster's virtual IP address, which moves with the leader. The client can
+   * tell from the server's greeting: the leader's address in it is not in the list of the members' own addresses.
    */
   get isVirtual(): boolean {
     const { leader, members } = this.#welcome ?? {}
@@ -242,7 +242,7 @@ export class Link {
     this.pingedMs = this.#scheduleWrite(true)
   }
 
-  /** See {@link Wire.knock}. */
+  /** Tests with an empty TCP connection whether a running node is at this address. See {@link Wire.knock}. */
   knock(onAnswer: () => void): () => void {
     return this.#wire.knock?.(() => this.#guarded(onAnswer)) ?? (() => undefined)
   }

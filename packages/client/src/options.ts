@@ -82,8 +82,9 @@ export interface SessionOptions extends ConnectOptions {
   /** How long other clients must wait for this session's locks after the session has died. At most 60 s. Default: 0. */
   readonly lockDelayMs?: number
   /**
-   * The limit on record codes (keys of new ERP records) that the session has reserved at one time. At most 100,000.
-   * Default: 20, which from feature level 9 on counts for each owner.
+   * The limit on record codes (keys of new ERP records) that the session may have reserved at one time. At most
+   * 100,000. Default: 20. From feature level 9 on, a limit of 20 applies to each owner separately, and not to the whole
+   * session.
    */
   readonly codesMax?: number
   /** How long `close` waits for the cluster's response. Default: 5 s. */

@@ -9,7 +9,10 @@ const PROBE_MS = 500
  * less time, so it does not count as an outage even if the connector's `patienceMs` is short.
  */
 const PROBE_WAIT_MIN_MS = 3_000
-/** The longest normal time between two checks for an answer. A longer gap counts as a pause of the process. */
+/**
+ * The longest normal time between two checks of whether the cluster has answered. A longer gap means that this process
+ * was paused, and is not counted toward an outage.
+ */
 const GAP_MAX_MS = 2 * PROBE_MS
 
 interface Parts {
@@ -28,15 +31,26 @@ interface Parts {
  */
 export class OutageDetector {
   readonly #parts: Parts
-  /** One function for each waiting call, which fails that call. */
+  /** One callback for each call that waits for the cluster. The callback fails its call when an outage is detected. */
   readonly #waiting = new Set<() => void>()
-  /** The time from which the cluster counts as down. Undefined while no answer is awaited. */
+  /**
+   * The time from which the cluster counts as down if it has not answered by then. Undefined while no answer is
+   * awaited.
+   */
   #downAtMs: number | undefined
-  /** The time of the latest check for the answer to a probe. Undefined before the first probe. */
+  /**
+   * The time of the latest check of whether the cluster has answered a probe (a test read). Undefined before the first
+   * probe.
+   */
   #checkedAtMs: number | undefined
   #timer: Timer | undefined
 
-  /** @param before the detector of the previous session, whose outage continues until this session opens */
+  /**
+   * Creates the outage detector of one session.
+   *
+   * @param before the detector of the previous session. An outage that it has detected lasts until the new session
+   *   opens.
+   */
   constructor(parts: Parts, before: OutageDetector | undefined) {
     this.#parts = parts
     if (before !== undefined) {
@@ -86,8 +100,8 @@ export class OutageDetector {
   }
 
   /**
-   * Adds the length of a pause of this process to the wait for a probe's answer, because that answer may still be
-   * unread in the socket.
+   * Postpones the deadline for the answer to a probe (a test read) by the time for which this process was paused. After
+   * a pause, the answer may have arrived and still be unread in the socket.
    */
   #skipPause(): void {
     if (this.#downAtMs === undefined || this.#checkedAtMs === undefined) return
@@ -106,8 +120,9 @@ export class OutageDetector {
 }
 
 /**
- * Returns false for an operation that gives back something of the session. The session may outlive the outage, so such
- * a request must still be delivered. Also returns false for `lock.lease`, because an error could hide a lease of hours.
+ * Returns true if a call of this operation may fail at once while the cluster is down. An operation that releases
+ * something that the session holds may not: the session may outlive the outage, so the request must still be delivered.
+ * Nor may `lock.lease`, because the caller would get an error although the lock may have been leased for hours.
  */
 export function mayFailFast(operation: string): boolean {
   return operation === 'seat.release' || !(givesBack.has(operation) || operation === 'lock.lease')

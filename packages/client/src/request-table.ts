@@ -188,15 +188,19 @@ export class RequestTable {
   }
 
   /**
-   * Marks newly granted permits or codes as lost if the release of their owner was sent after their request. They have
-   * no token, so their own release could otherwise give back a later grant.
+   * Marks newly granted semaphore permits or record codes as lost if an `owner.release` for their owner was sent after
+   * their request, and so has already ended them. Permits and codes are released without a token, so releasing them
+   * again could end a later grant of the same owner.
    */
   loseIfOwnerReleased(pending: Pending): void {
     const release = this.#laterOwnerRelease(pending)
     if (release !== undefined) this.#parts.holdings.givesUp(release.request)
   }
 
-  /** Gives back what an aborted request was granted, except permits that a later release of their owner ends. */
+  /**
+   * Releases what the cluster has granted to an aborted request. Semaphore permits are skipped if an `owner.release`
+   * that was sent later already releases them.
+   */
   undo(pending: Pending, result: unknown): void {
     if (this.isClosing) return
     const isReleased = this.#laterOwnerRelease(pending) !== undefined
@@ -205,7 +209,10 @@ export class RequestTable {
     }
   }
 
-  /** Returns the unanswered `owner.release` that was sent after this request for permits or a code. */
+  /**
+   * Returns the unanswered `owner.release` of the same owner that was sent after this request, if there is one. Applies
+   * only to requests for semaphore permits, for a record code or for a bundle.
+   */
   #laterOwnerRelease({ id, request }: Pending): Pending | undefined {
     if (request.op !== 'semaphore.acquire' && request.op !== 'code.reserve' && request.op !== 'bundle')
       return undefined

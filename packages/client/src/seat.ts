@@ -7,7 +7,10 @@ import { checkEncodable, type RequestOf, type ResultOf } from './operations.ts'
 /** The fields that identify a seat. `acquire` and `release` reach the same seat only with the same values. */
 export interface SeatOptions extends LicenseFor {
   readonly user: string
-  /** Details for lists of grants, such as the user's full name. They are stored when the seat gets a new grant. */
+  /**
+   * Details for lists of license grants, such as the user's full name. They are stored only when the seat gets a new
+   * grant.
+   */
   readonly about?: LicenseAbout
 }
 

@@ -168,7 +168,10 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this
   }
 
-  /** @internal Lets calls fail while the cluster is known to be down. `before` belongs to the previous session. */
+  /**
+   * @internal Makes this session's calls fail at once while the cluster is known to be down. `before` is the outage
+   *   detector of the previous session.
+   */
   failFast(patienceMs: number, before: OutageDetector | undefined): OutageDetector {
     const probe = () => this.#sendInternal({ op: 'session.get', session: this.#binding.session })
     const { clock } = this.#settings
@@ -274,7 +277,10 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this.#keepProcessRunning(answer)
   }
 
-  /** Returns a promise with the outcome of `wait`, which an outage rejects earlier if the session has `failFast`. */
+  /**
+   * Returns a promise that settles like `wait`. If the session has the option `failFast`, the promise is rejected
+   * earlier when the cluster turns out to be down.
+   */
   #unlessDown<T>(wait: Promise<T>, what: string): Promise<T> {
     const { outage } = this
     if (outage === undefined) return wait

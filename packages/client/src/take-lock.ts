@@ -50,7 +50,7 @@ export function takeLock(
 /**
  * Sends a lock request and returns the lock. The cluster grants a lock again to the owner that holds it, even if the
  * holder is another async task that must be excluded. In that case, this function releases the new grant, and returns
- * the result of `onShared`. That callback gets the lock name, and the entry's `hadRival` from before the release.
+ * the result of `onShared`. That callback gets the lock name, and the value that `place.hadRival` had before the release.
  */
 function send<T>(
   caller: Caller,
@@ -111,8 +111,9 @@ async function lockInTurn(
   const place = lockQueue.enter(request.owner, names, form, request.within ?? [])
   const holdsLock = Boolean(request.inside?.length)
   const isBlocked = () => lockQueue.obstacle(place) !== undefined
-  // If another task of the owner gets a name in shared mode while the request is in flight, the cluster takes an
-  // exclusive request for an upgrade, and refuses it instead of queuing it. A non-reentrant call must wait for that task.
+  // Another task of the same owner may get one of the locks in shared mode while this request is in flight. The cluster
+  // then treats this exclusive request as a lock upgrade, and refuses it instead of queuing it. A non-reentrant call
+  // must wait for that other task, so it ignores the refusal and tries again.
   const retryIfUpgrade = (error: unknown) => {
     const isUpgrade = error instanceof RefusedError && (error.code === 'upgrade' || error.code === 'held')
     if (!isUpgrade || waitMs === 0 || form === 'reentrant' || !(place.hadRival || isBlocked())) throw error

@@ -102,9 +102,10 @@ export class TaskLocker {
 }
 
 /**
- * Returns the locks of the enclosing `withLock` calls for those of the names that they hold.
+ * Returns, by name, the locks that enclosing `withLock` calls already hold among `names`.
  *
- * @throws RefusedError `upgrade` for an exclusive call inside a shared lock; the error of the loss if such a lock is lost
+ * @throws RefusedError `upgrade` for an exclusive call inside a shared lock. If one of these locks has been lost,
+ *   throws the error that describes the loss.
  */
 function reenteredLocks(
   names: readonly string[],

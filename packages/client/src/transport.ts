@@ -142,11 +142,14 @@ export function wireOf(
   }
 }
 
-/** Implements `Wire.knock` for the remote end of a socket. */
+/**
+ * Sends a knock (an empty TCP connection that tests whether a node runs) to the remote end of a socket. See
+ * `Wire.knock`.
+ */
 function knockAt({ remoteAddress: host, remotePort: port }: Socket, onAnswer: () => void): () => void {
   if (host === undefined || port === undefined) return () => undefined
   const socket = net.connect({ host, port }).unref()
-  // A knock that fails has no answer, and the caller knocks again.
+  // Ignore errors of this test connection. A failure counts as no answer, and the caller tries again.
   socket.on('error', () => undefined)
   socket.once('end', onAnswer).end().resume()
   return () => void socket.off('end', onAnswer).destroy()

@@ -111,7 +111,9 @@ export class FakeCluster {
   leaderIsShy = false
   /** False: the members are of an earlier release. */
   namesTerms = true
-  /** The address that the greeting names as the leader's, because the clients come through it. */
+  /**
+   * The virtual IP address through which clients connect, if any. A node's greeting gives it as the leader's address.
+   */
   virtualAddress: string | undefined
   readonly features: string[] = []
   pings = 0

@@ -2,7 +2,10 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import t from 'tap'
 
-/** Replaces the globals as Jest and Vitest do: each fake stands still, and has its original in `clock`. */
+/**
+ * A script that installs fake timers and clocks as Jest and Vitest do. Time stands still in the fakes, and each fake
+ * keeps the original global in its property `clock`.
+ */
 const INSTALL = `
 const clock = {}
 const fake = (target, name, replacement) => {

@@ -7,10 +7,10 @@ import type { ServerWire } from './world.ts'
 
 const VIRTUAL = 'virtual:5555'
 const handshakeMs = 40
-/** How much later than a new connection a session may be served. */
+/** The longest time by which an existing session may get its answer later than a newly connected client would. */
 const lateMsMax = 150
 
-/** A cluster behind a firewall, whose clients reach only the virtual address. */
+/** Returns a fake cluster behind a firewall, whose clients can reach only its virtual IP address. */
 function behindVirtualAddress() {
   const kit = fakeCluster()
   const { cluster, network, world } = kit
@@ -19,7 +19,10 @@ function behindVirtualAddress() {
   const wires: ServerWire[] = []
   let holder: FakeNode | undefined
 
-  /** Packets of older connections are lost while nobody has the address, and the next machine answers them with a reset. */
+  /**
+   * Moves the virtual IP address to the node `next`, or to no node. Packets of existing connections are lost while no
+   * node has the address, and the next node answers them with a TCP reset.
+   */
   function moveTo(next: FakeNode | undefined): void {
     for (const wire of wires.splice(0)) {
       wire.write = () => undefined
@@ -52,7 +55,10 @@ function behindVirtualAddress() {
     seen,
     handshakes: handshakes.begun,
     open: () => world.until(connect({ ...kit.reach, addresses: VIRTUAL, transport, namespace: 'test' })),
-    /** Lets the second node take over, and resolves with how much later than on a new connection `answer` comes. */
+    /**
+     * Moves the leadership and the virtual IP address to the second node. Returns how many ms later `answer` arrives
+     * than it would for a client that connects right after the move.
+     */
     async lateAfterMove(answer: Promise<unknown>, dropMs: number, takeMs: number): Promise<number> {
       const freshMs = world.now() + takeMs + handshakeMs
       world.setTimer(() => moveTo(undefined), dropMs)
@@ -66,7 +72,10 @@ function behindVirtualAddress() {
   }
 }
 
-/** When the old machine drops the address, and when the next one takes it: with a short and a long lease, and with the lifetime. */
+/**
+ * Pairs of times in ms: when the old leader's machine drops the virtual IP address, and when the next machine takes it.
+ * The pairs cover a short lease on the address, a long lease, and the expiry of the address's lifetime.
+ */
 const moves = [
   [250, 310],
   [250, 570],

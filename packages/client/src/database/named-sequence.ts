@@ -3,13 +3,16 @@ import type { Caller, CallOptions } from '../caller.ts'
 import { RefusedError } from '../errors.ts'
 import { type Reservation, Sequence, type SequenceTerms } from '../sequence.ts'
 
-/** The owner of all numbers that are drawn by the name of their sequence, as shown in the cluster's lists. */
+/** The owner name that the cluster's lists show for a number that was drawn with only a sequence name, and no owner. */
 const OWNER = 'tranca.numbers'
 
-/** The options of a draw by name: those of `owner.sequence`, such as `company` and `spec`, and those of any call. */
+/**
+ * The options for drawing a number by sequence name: those of `owner.sequence`, such as `company` and `spec`, and the
+ * general call options.
+ */
 export interface DrawOptions extends SequenceTerms, CallOptions {}
 
-/** Returns the `Sequence` object for a draw, which was given either that object or the name of the sequence. */
+/** Returns the `Sequence` object to draw a number from. `given` is either that object or the name of the sequence. */
 export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {
   if (typeof given !== 'string') return given
   checkOptions('draw', options, '{ company, branch }')
@@ -49,7 +52,7 @@ function createIfMissing<T>(fromExisting: () => Promise<T>, fromNew: () => Promi
     if (!(error instanceof RefusedError && error.code === 'unknownSequence')) throw error
     return fromNew().catch((error: unknown) => {
       if (!(error instanceof RefusedError && error.code === 'definitionDiffers')) throw error
-      // Another program has defined the sequence between the two requests, so use that definition.
+      // Another program has defined the sequence after this client found it missing, so use that program's definition.
       return fromExisting()
     })
   })

@@ -189,8 +189,8 @@ export class SettleQueue {
       ? this.add(number, true)
       : this.#returnSoon(number, mayBeStored, isRowGone)
     const wait = async (): Promise<Settlement> => {
-      // Let the read of the number's row finish first. It may hold the pool's last connection, and the pool would then
-      // look exhausted.
+      // Wait for the query that checks whether the number's row is gone from the database. That query may hold the last
+      // connection of the pool, and the pool would then wrongly look exhausted.
       await isGone
       return reportIfPending(await this.waitUnlessStalled(queued, () => 'pending'))
     }

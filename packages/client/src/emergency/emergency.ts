@@ -251,7 +251,7 @@ export class Emergency {
   keep(grant: EmergencyAwareGrant): EmergencyAwareGrant {
     this.grants.add(grant)
     grant.signal.addEventListener('abort', () => this.grants.delete(grant), { once: true })
-    // The cluster's answer can arrive after `close` has ended the other grants.
+    // A license grant can arrive from the cluster after `close` has ended all other grants. End such a late grant too.
     if (this.#closed.signal.aborted) grant.end(this.#closed.signal.reason)
     return grant
   }

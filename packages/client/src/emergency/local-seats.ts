@@ -4,12 +4,15 @@ import type { JournalEvent } from './journal.ts'
 
 type SeatFields = Omit<RequestOf<'seat.release'>, 'op'>
 
-/** The limit on the seats that one process grants in one emergency. */
+/**
+ * The limit on the license seats that one process may grant by itself in emergency mode (while the cluster is down).
+ */
 const SEATS_MAX = 100_000
 
 /**
- * The seats that one process has granted without the cluster. Each seat is written to the journal once, however often
- * it is acquired. It counts as used until this process releases it or the emergency ends.
+ * The license seats that one process has granted by itself in emergency mode (while the cluster is down). Each seat is
+ * written to the emergency journal once, however often it is acquired. A seat counts as used until this process
+ * releases it or the emergency ends.
  */
 export class LocalSeats {
   readonly #owners = new Map<string, { readonly wanted: string; readonly user: string | undefined }>()

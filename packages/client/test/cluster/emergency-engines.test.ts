@@ -172,7 +172,8 @@ for (const [server, level] of [
     await t.rejects(post({ stored }), RangeError)
     await post()
     t.strictSame(await invoices(), upTo(53), 'an open emergency number is not settled as used')
-    // The open number can hold up the reports of the other counters, which then go on in the background.
+    // An emergency number whose transaction is still open can delay the reports of the other counters to the cluster.
+    // Those reports then finish in the background, so wait for them.
     await until('the report of all emergency numbers', async () => (await unsettled()) === 0)
   })
 }

@@ -51,7 +51,8 @@ async function run(command: string, ...words: string[]): Promise<string> {
 }
 
 await t.test('the program prints what the pages say', async (t) => {
-  // The examples of two other pages continue the guide's program, before its last block closes the connections.
+  // Build one program from the code samples of the manual. The samples of two other pages are inserted before the last
+  // block of the guide, which closes the connections.
   const guide = blocksOf('connect-an-erp.md', 'js')
   const [ownTransaction] = blocksOf('other-calls.md', 'js')
   const further = [...blocksOf('concepts.md', 'js'), ownTransaction]

@@ -1,5 +1,6 @@
 // Needs: postgres, curl
-// The shop of the folder example, on two servers and three members: first as its README shows it, then with 200 users.
+// Tests the shop in the folder `example` with two web servers and a cluster of three members: first as its README
+// shows it, then with 200 users.
 import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -151,7 +152,8 @@ await t.test('no request fails during a rolling deploy and the loss of the leade
   const end = new AbortController()
   const visit = async (user: User) => {
     await user.buy(user.id % 10 === 0 ? SCARCE.product : undefined)
-    // A quarter of the users stay signed in without further requests, so nothing would take their seats again.
+    // A quarter of the users stay signed in and send no more requests. If the cluster lost their license seats, no
+    // request would take those seats again and hide the loss.
     if (user.id % 4 === 0) return
     while (!end.signal.aborted) {
       await user.signOutWhileBuying()
@@ -183,7 +185,8 @@ await t.test('the units in use equal the users who are signed in', async (t) => 
 })
 
 await t.test('no order has two invoices, and no number is missing', async (t) => {
-  // The last purchases may have been rolled back. Their numbers go to the next invoices, so some more are needed.
+  // The last purchases may have been rolled back, which leaves their invoice numbers free. Make one more purchase for
+  // each free number, so that the invoices have no gap.
   const { free } = await settledCounter()
   for (let count = 0; count < free; count += 1) await signedIn()[0]!.buy()
   const invoices = await postgres.query<{ number: string; order_id: number; product: number }>(

@@ -1,4 +1,5 @@
-// npm run test:vendure: the recipes of docs/frameworks.md, as printed, in the real NestJS and Vendure. ../vendure has the servers.
+// This test (`npm run test:vendure`) runs the code samples of docs/frameworks.md, unchanged, in the real NestJS and
+// Vendure frameworks. The servers for it are in ../vendure.
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'

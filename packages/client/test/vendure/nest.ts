@@ -1,4 +1,5 @@
-// A NestJS server with the service of the recipe. ../cluster/vendure.ts compiles it, and puts the recipe's call at its mark.
+// A NestJS server that uses the numbering service from docs/frameworks.md. ../cluster/vendure.ts inserts that page's
+// sample call in place of the comment in `create`, and compiles this file.
 import { Controller, Module, Post } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { TypeOrmModule } from '@nestjs/typeorm'

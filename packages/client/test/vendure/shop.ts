@@ -1,4 +1,5 @@
-// A Vendure server with the plugin of the recipe. The header `x-plan` of a request says what happens after its order was stored.
+// A Vendure server that uses the plugin from docs/frameworks.md. The header `x-plan` of a request says what the server
+// does after it has stored the request's order.
 import type { INestApplication } from '@nestjs/common'
 import * as vendure from '@vendure/core'
 import { OrderCodesPlugin } from './order-codes.plugin'
