@@ -1,4 +1,4 @@
-"""The calls and options that only a connector has, against a cluster (TRANCA_ADDRESSES)."""
+"""Tests the calls and options that only a connector has, against the cluster at TRANCA_ADDRESSES."""
 
 from __future__ import annotations
 
@@ -222,7 +222,8 @@ class Locks(Case):
             self.assertLess(time.monotonic(), deadline, f"nobody waits for {name}")
 
     def threads(self) -> ThreadPoolExecutor:
-        """Call it before `blocking`: the connector is then closed first, which ends the waits of the threads."""
+        """Returns a thread pool that is shut down after the test. Call this before `blocking` creates the connector. Cleanups
+        run in reverse order, so the connector is then closed first, which ends the waits of the threads."""
         threads = ThreadPoolExecutor(10)
         self.addCleanup(threads.shutdown)
         return threads

@@ -1,4 +1,4 @@
-"""The client under freezegun, against a cluster (TRANCA_ADDRESSES)."""
+"""Tests the client while the library freezegun has frozen the time, against the cluster at TRANCA_ADDRESSES."""
 
 from __future__ import annotations
 

@@ -71,7 +71,8 @@ class Handles(unittest.IsolatedAsyncioTestCase):
 
     @contextmanager
     def in_one_batch(self) -> Iterator[None]:
-        """Blocks the session's thread, so that it sends all requests of the block before it reads an answer."""
+        """Pauses the session's thread during the `with` block, so that it sends all the block's requests before it reads an
+        answer."""
         is_blocked, may_go_on = threading.Event(), threading.Event()
         self.client._session._post(lambda: (is_blocked.set(), may_go_on.wait()))
         is_blocked.wait()

@@ -172,7 +172,8 @@ class GatewaySession:
             return
         if holding is not None and operation == "license.checkout":
             self._grants[holding] = (fields["owner"], result["grant"])
-            # The gateway's answer can arrive after the end of the session has ended the other licenses.
+            # A license can arrive from the gateway after the session has ended with all its licenses. End such a late one
+            # too.
             if isinstance(end := self._ended.error, TrancaError):
                 self._end(end)
         elif holding is not None:

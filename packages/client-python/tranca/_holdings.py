@@ -31,8 +31,8 @@ class Holding:
         self.token: int | None = None
         # A lock that re-entrant calls of its owner do not enter.
         self.is_alone = False
-        # The thread that took this re-entrant lock with a blocking call, and the monotonic time of the grant. None once the lock's
-        # `with` block has begun, and for any other holding.
+        # For a re-entrant lock that a blocking call took and no `with` statement has entered yet: the thread that took the
+        # lock, and the monotonic time of the grant. None in all other cases.
         self.unentered: tuple[object, float] | None = None
         # When a reservation was asked for, and its seconds.
         self.lifetime: tuple[Moment, float] | None = None
@@ -48,7 +48,8 @@ class Holdings:
     """The table of what a session holds. Only the session's thread uses it, but any thread may call `of_owner`, `lose_all` and `expire`."""
 
     def __init__(self, on_change: Callable[[Key], None]) -> None:
-        """`on_change` is called when a key gets its first holding, and when its last holding goes."""
+        """Creates an empty table. `on_change` is called with a key (a kind, an owner and a name) when the session begins to
+        hold something under that key, and when it no longer holds anything under it."""
         # It grows with everything that may have taken a grant away before its answer has come.
         self.changes = 0
         self._on_change = on_change

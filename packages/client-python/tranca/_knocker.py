@@ -1,8 +1,9 @@
-"""Finds out when a running member is at the virtual address again, while the leader there is silent.
+"""Finds out when a running member has the cluster's virtual IP address again, while the leader there is unresponsive.
 
-The machine of a frozen leader still accepts connections. An ordinary attempt would wait there for its whole timeout, although
-the address has moved meanwhile, and repeated attempts would pile TLS handshakes on a leader that is only slow. So the client
-sends knocks. A knock is a TCP connection that ends without a byte, and a running member answers it by closing its own side.
+The machine of a frozen leader still accepts connections. An ordinary connection attempt would wait there for its whole
+timeout, although the address has moved meanwhile, and repeated attempts would load a leader that is only slow with TLS
+handshakes. So the client sends knocks. A knock is a TCP connection that ends without a byte, and a running member answers it
+by closing its own side.
 """
 
 from __future__ import annotations
@@ -18,7 +19,8 @@ from ._threads import start_own
 
 
 class Knocker:
-    """A thread that knocks at the address of `silent` for MOVE_S. The first answer ends it, and calls `answered`."""
+    """A thread that sends knocks (empty TCP connections) to the address of the unresponsive connection `silent`, for at most
+    MOVE_S seconds. At the first answer, the thread calls `answered` and ends."""
 
     def __init__(self, silent: Line, answered: Callable[[Knocker], None]) -> None:
         self._stopped = threading.Event()

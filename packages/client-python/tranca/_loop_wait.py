@@ -31,7 +31,8 @@ async def wait_in_loop(future: Future, seconds: float | None) -> None:
 
 
 async def _wait_with_thread(future: Future, seconds: float) -> None:
-    """Lets a thread measure the time limit, because the timers of the loop stand still while a test freezes the clock."""
+    """Waits for the future for at most `seconds`. A thread measures that time, because the timers of the event loop stand
+    still while a test freezes the clock."""
     over = Future()
 
     def measure() -> None:

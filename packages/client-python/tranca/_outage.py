@@ -12,24 +12,29 @@ from .errors import SessionLost
 
 # The interval at which a session with waiting calls checks that the cluster still answers.
 PROBE_S = 0.5
-# The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience.
+# The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover takes less
+# time, so it does not count as an outage even if the connector's `patience_ms` is short.
 PROBE_WAIT_MIN_S = 3.0
-# The longest normal time between two checks for an answer. A longer gap counts as a pause of the process.
+# The longest normal time between two checks of whether the cluster has answered. A longer gap means that this process was
+# paused, and is not counted toward an outage.
 GAP_MAX_S = 2 * PROBE_S
 
 
 class OutageDetector:
-    """The cluster is down while the opening of one session, or a probe in it, has had no answer for the whole patience. The time that
-    a call itself waits does not count, because the call may be waiting for a busy lock. Any thread may use a detector."""
+    """Decides for one session whether the cluster is known to be down. The cluster counts as down once the opening of the
+    session, or a probe (a test read), has had no answer for `patience_s` seconds. The time that a call itself waits does not
+    count, because the call may be waiting for a busy lock. Any thread may use a detector."""
 
     def __init__(self, patience_s: float, opened: Future, before: OutageDetector | None) -> None:
-        """`before` is the detector of the previous session, whose outage continues until this session opens."""
+        """`before` is the detector of the previous session. An outage that it has detected lasts until the new session
+        opens."""
         self._patience_s = patience_s
         self._opened = opened
-        # The awaited answer, and the time from which its absence is an outage.
+        # The future of the cluster's next answer, and the time from which the cluster counts as down if that answer has not
+        # come.
         self._awaited = (opened, math.inf if before is None else before._down_at)
         self._next_probe_at = 0.0
-        # The time of the latest check for the awaited answer.
+        # The time of the latest check of whether the cluster has answered.
         self._checked_at = 0.0
 
     @property
@@ -44,7 +49,8 @@ class OutageDetector:
         return max(0.0, down_at - now)
 
     def maybe_probe(self, probe: Callable[[], Future]) -> None:
-        """`probe` sends a read that only a leader with a majority answers."""
+        """Tests the cluster by calling `probe`, unless a test is in flight or was sent a moment ago. `probe` must send a read
+        that only a leader with a majority answers."""
         now = time.monotonic()
         if self._down_at == math.inf and now >= self._next_probe_at:
             self._next_probe_at, self._checked_at = now + PROBE_S, now
@@ -54,16 +60,17 @@ class OutageDetector:
     def _down_at(self) -> float:
         checked_at, now = self._checked_at, time.monotonic()
         answer, down_at = self._awaited
-        # A pause of the process extends the wait for a probe, because the answer may still be unread in the socket.
+        # Extend the wait for a probe (a test read) by the time for which this process was paused. After a pause, the answer
+        # may have arrived and still be unread in the socket.
         if answer is not self._opened and not answer.is_done and checked_at < down_at and now - checked_at > GAP_MAX_S:
             down_at += now - checked_at
             self._awaited = (answer, down_at)
         self._checked_at = now
-        # A refusal also ends the outage, because it shows that the cluster answers.
+        # Any answer of the cluster ends the outage, even a refusal, because it shows that the cluster is up.
         return math.inf if answer.is_done and not isinstance(answer.error, SessionLost) else down_at
 
 
 def may_fail_fast(operation: str) -> bool:
-    """False for an operation that gives back something of the session. The session may outlive the outage, so such a request must
-    still be delivered."""
+    """Returns True if a call of this operation may fail at once while the cluster is down. An operation that releases
+    something that the session holds may not: the session may outlive the outage, so the request must still be delivered."""
     return operation == "seat.release" or operation not in ALWAYS_FIT

@@ -47,7 +47,8 @@ class Pending(Future):
         # `Holdings.changes` at that moment.
         self.changes = 0
         self.reissues = 0
-        # The number of answers to a lock request that showed a grant of its owner which the client did not have yet.
+        # For a lock request: how often the cluster's answer has shown that the owner already holds one of the locks, although
+        # this client had no record of that grant.
         self.unknown_grants = 0
         self.abandoned = False
         # The requests that give back what the answer has granted.

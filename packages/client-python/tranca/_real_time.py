@@ -1,6 +1,7 @@
-"""The system's clocks, also while a test of the application has replaced those of the module `time`.
+"""The system's real clocks, which keep working while a test of the application has replaced those of the module `time`.
 
-freezegun replaces each attribute of each module that is one of these functions. It does not search other objects.
+The test library freezegun replaces the clock functions wherever they are attributes of a module. It does not search other
+objects, so the functions are stored in an object here.
 """
 
 from __future__ import annotations

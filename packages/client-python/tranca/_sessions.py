@@ -80,7 +80,8 @@ class Sessions:
         return client._patience_s if outage is None else outage.begin_opening_wait()
 
     def unreachable(self, others: dict[str, str] | None = None) -> Unreachable:
-        """`others` has the last answers of further addresses."""
+        """Returns the error for a call that found no leader. `others` maps further addresses, such as that of the emergency
+        gateway, to their last answers, which the error lists too."""
         return self._latest._session.unreachable(others)
 
     def with_namespace(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]:

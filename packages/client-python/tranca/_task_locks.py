@@ -1,7 +1,7 @@
-"""The locks that each thread or task holds.
+"""Records the locks that each thread or task holds.
 
-The cluster knows owners, and not their tasks. To tell a deadlock from two tasks that take one lock each, it needs to know inside
-which locks a request waits.
+The cluster knows only owners, and several tasks may share one owner. So each lock request lists the locks that its task
+holds. With that list, the cluster can tell a deadlock from two tasks that each take one lock.
 """
 
 from __future__ import annotations
@@ -18,7 +18,8 @@ if TYPE_CHECKING:
 
 WITHIN_MAX = 64
 INSIDE_MAX = 1_000
-# The limit on the characters of all names of a request that has `inside`. With more, the request might not fit into a frame.
+# The limit on the total length of the lock names in a request, counting those that the field `inside` lists as already held.
+# Above the limit, that field is left out, because the request might not fit into a frame.
 NAMES_LENGTH_MAX = 160_000
 # The time within which a thread must enter the `with` block of a new lock. After it, the lock counts as taken without `with`.
 WITHOUT_BLOCK_S = 1.0
@@ -30,11 +31,13 @@ class _Taken(NamedTuple):
     holding: Holding
 
 
-# True while `async with` awaits a call, whose result is then certainly used as a block.
+# True while an `async with` statement awaits a lock call. The lock is then known to be held for exactly that statement's
+# body.
 is_entering: ContextVar[bool] = ContextVar("tranca_is_entering", default=False)
-# The locks that are not re-entrant, with the innermost last. A new task of asyncio gets a copy, so each entry names its task.
+# The non-reentrant locks that the running code has taken, with the innermost last. A new asyncio task inherits a copy of this
+# variable, so each entry names the task that holds the lock.
 _taken: ContextVar[tuple[_Taken, ...]] = ContextVar("tranca_task_locks", default=())
-# The lock names of all blocks around the running code, each with a future that is done when its block has ended.
+# The lock names of all `with` blocks around the running code. Each block also has a future that is done when the block ends.
 _blocks: ContextVar[tuple[tuple[Future, list[str]], ...]] = ContextVar("tranca_lock_blocks", default=())
 # The locks of asyncio that no `async with` has entered, each with its owner. `wait_for` and `gather` hide which task holds them.
 _plain: dict[Holding, str] = {}
@@ -73,19 +76,20 @@ def within_of(task: object, owner: str, is_of_task: bool) -> list[int | None] | 
 
 
 def inside_of(wanted: list[str]) -> list[str] | None:
-    """Returns the field `inside` of a request for the `wanted` names, or None if the request has no space for the field."""
+    """Returns the names of the locks whose `with` blocks enclose the running code, for the field `inside` of a request for
+    the `wanted` locks. Returns None if the request would become too large with that field."""
     inside = list(dict.fromkeys(name for end, names in _blocks.get() if not end.is_done for name in names))[-INSIDE_MAX:]
     return inside if sum(map(len, [*wanted, *inside])) <= NAMES_LENGTH_MAX else None
 
 
 def has_lock_without_block(session: Session, owner: str, thread: object) -> bool:
-    """Returns True if a thread has taken a re-entrant lock for the owner without `with`. Any thread may continue the work under such a
-    lock, so no request of the owner can say inside which locks it waits."""
+    """Returns True if a thread has taken a re-entrant lock for the owner without `with`. Any thread may continue the work
+    under such a lock, so the client cannot list which locks stay held while a request of that owner waits."""
     for holding in session._holdings.of_owner(owner):
         if (unentered := holding.unentered) is None or holding.end.is_done:
             continue
         taker, since = unentered
-        # Another thread that has just got its lock may be about to enter the block.
+        # A lock that another thread has only just got does not count yet, because that thread may be about to enter `with`.
         if taker == thread or time.monotonic() - since >= WITHOUT_BLOCK_S:
             return True
     return False

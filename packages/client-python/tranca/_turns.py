@@ -16,9 +16,11 @@ from ._real_time import time
 from .errors import Refused
 
 REENTRANT, ALONE, CHAIN = "reentrant", "alone", "chain"
-# The interval at which a waiting call that holds other locks checks whether it may pass the calls ahead of it.
+# The interval at which a queued lock call whose task already holds locks checks whether it may overtake the calls ahead of
+# it.
 PASS_S = 1.0
-# The number of such checks after which a queue that has not moved is taken to be stuck.
+# The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has not
+# moved. A call whose task holds locks may then overtake an older call for several names.
 STILL_CHECKS_MAX = 3
 OWN_LOCK = ": the same owner holds or awaits this lock, in this task or another, and one of the calls is not re-entrant"
 
@@ -33,9 +35,11 @@ class Turns:
         self._changed: dict[Key, None] = {}
         self._lists: set[Pending] = set()
         self._next_deadline = math.inf
-        # The time of the next check of each call that holds other locks, with the earliest first.
+        # For each queued lock call whose task already holds locks: when it next checks whether it may overtake the calls
+        # ahead of it. The earliest time comes first.
         self._checks: dict[Pending, float] = {}
-        # For each such call: the number of older calls of its owner, and the number of checks at which that has stayed the same.
+        # For each queued lock call that tries to overtake others: the number of older calls of its owner at the last check,
+        # and the number of consecutive checks at which that number has stayed the same.
         self._progress: dict[Pending, tuple[int, int]] = {}
 
     def add(self, pending: Pending) -> None:
@@ -125,8 +129,9 @@ class Turns:
                 yield pending
 
     def _late_passers(self, now: float) -> Iterator[Pending]:
-        """Returns the calls that hold other locks, and after `PASS_S` still wait only for calls ahead of them. Those calls may wait
-        in the cluster for one of these other locks."""
+        """Yields the queued lock calls that may now overtake the calls ahead of them. Such a call's task already holds locks,
+        and after `PASS_S` seconds only the calls ahead still block it. Those calls may be waiting in the cluster for one of
+        the task's locks."""
         for pending in list(takewhile(lambda one: self._checks[one] <= now, self._checks)):
             if pending.identity is None and (self._stays_behind_list(pending) or self._holders(pending)):
                 self._check_later(pending)
@@ -136,8 +141,9 @@ class Turns:
                 yield pending
 
     def _stays_behind_list(self, pending: Pending) -> bool:
-        """Counts one check of the call, and returns True if the call must stay behind an older call for several names that has not
-        been sent yet. It stays there until no older call of its owner has ended for `STILL_CHECKS_MAX` checks."""
+        """Returns True if this lock call may not yet overtake an older, unsent call for several locks, which include one of
+        its own. It may overtake when the queue is stuck: no older call of the owner has ended during `STILL_CHECKS_MAX`
+        checks. Each call of this method counts as one check."""
         older = [one for one in takewhile(lambda one: one is not pending, self._deadlines) if one.fields["owner"] == pending.fields["owner"]]
         older_count, still_checks = self._progress.get(pending, (-1, 0))
         still_checks = still_checks + 1 if older_count == len(older) else 0
@@ -155,8 +161,9 @@ class Turns:
         return [holding for holding in held if holding.is_alone or pending.form != REENTRANT]
 
     def _take_changed(self) -> dict[Pending, None]:
-        """Returns the requests at the front of the queues that have changed, each once. If the owner holds a name re-entrantly, it
-        returns the whole queue, because re-entrant requests then pass the others."""
+        """Returns the lock requests that may have become ready: those at the front of each local queue that has changed, each
+        once. If the owner holds a queue's lock re-entrantly, the whole queue is returned, because re-entrant requests may
+        then overtake the others."""
         found: dict[Pending, None] = {}
         while self._changed:
             key = self._changed.popitem()[0]

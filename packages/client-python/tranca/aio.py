@@ -99,7 +99,8 @@ def connect(addresses: str | Iterable[str], namespace: str, **options: Any) -> C
 
 
 class Connector(BaseConnector):
-    """As `tranca.Connector`: each call is awaited, except `owner`, `seat`, `lock_lease` and `numbers`. `lock` needs `async with`."""
+    """The asyncio form of `tranca.Connector`. Await each call, except `owner`, `seat`, `lock_lease` and `numbers`. Use `lock`
+    with `async with`."""
 
     _runner = _Asyncio()
 

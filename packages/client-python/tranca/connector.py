@@ -36,7 +36,7 @@ class BaseConnector(Block):
     def __init__(
         self, addresses: str | Iterable[str], namespace: str, *, emergency_gateway: str | None = None, fail_fast: bool = False, **options: Any
     ) -> None:
-        """Has the arguments of `connect`. While no session is open, a call waits for `patience_ms`, and then raises Unreachable.
+        """Takes the arguments of `connect`. While no session is open, a call waits for `patience_ms`, and then raises Unreachable.
         `on_lost` is called for each lost session.
 
         `emergency_gateway`: the URL of a gateway that grants licenses while no member answers (docs/emergency.md).
@@ -72,11 +72,11 @@ class BaseConnector(Block):
         company: str | None = None,
         branch: str | None = None,
     ) -> TaskLock:
-        """A lock for the block of `with` or `async with`. The call alone takes nothing.
+        """Returns a lock for use in `with` or `async with`. Nothing is locked until the block is entered.
 
-        The block excludes every other thread and task, also in this process. Only blocks that are nested in it get its names again,
-        including those of asyncio tasks that it starts, until it ends. `user` is shown in the monitor. The other arguments are
-        those of `Owner.lock`."""
+        The block excludes every other thread and task, also in this process. Only blocks that are nested in it can take the
+        same names again while it runs. That includes the blocks of asyncio tasks that it starts. `user` is shown as the
+        holder in the monitor. The other arguments are those of `Owner.lock`."""
         return TaskLock(self, full_names(names, company, branch), user, mode, wait_ms, priority)
 
     def seat(
@@ -90,7 +90,8 @@ class BaseConnector(Block):
         module: int | None = None,
         about: dict[str, Any] | None = None,
     ) -> Seat:
-        """Names the license of a user for a product (its number), a feature (text) or a `module`. The object alone takes nothing.
+        """Returns a handle for a user's license seat of a product (given by its number), a feature (by its name) or a
+        `module`. Creating the handle acquires nothing.
 
         All arguments but `about` identify the seat, so the sign-out needs the same values as the sign-in."""
         wanted = {"product" if isinstance(what, int) else "feature": what, "module": module}
@@ -185,7 +186,7 @@ class _Process:
         self.lock = threading.RLock()
         self.link: _Link | None = None
         self.tables: dict[Any, Table] = {}
-        # The numbers in the names of the owners that `lock` makes.
+        # The counter that gives a unique name to the owner that is created for each outermost `Connector.lock` block.
         self.tasks = itertools.count(1)
 
 
@@ -203,7 +204,8 @@ class _Link:
         if gateway is None:
             return (yield from ask((yield from sessions.live())._session))
         if sessions.is_connected:
-            # The request is safe to repeat: a license has ended with the lost session, and a seat is never taken twice.
+            # If the session is lost, the request is sent again below. That is safe: a license from the first attempt has
+            # ended with the session, and a repeated request for a seat never takes a second seat.
             with suppress(SessionLost):
                 yield from gateway.end_abandoned(sessions.current()._session)
                 return (yield from ask((yield from sessions.live())._session))

@@ -89,9 +89,9 @@ class Numbers:
 
     @contextmanager
     def transaction(self, connection: Connection | None = None) -> Iterator[Transaction]:
-        """Takes a connection, unless it is given one. Commits at the end of the block, or rolls back after an error. Then it
-        settles the numbers that the block drew. With a connection of its own, a busy client leaves their confirmations to its
-        next draw.
+        """Runs the `with` block in a database transaction, on `connection` or else on a connection that this method takes. It
+        commits at the end of the block, or rolls back after an error. Then it settles (confirms or returns) the numbers that the
+        block drew. If no `connection` was given, a busy client may send the confirmations together with its next draw.
 
         with numbers.transaction() as tx:
             number = tx.draw("invoice")
@@ -358,7 +358,8 @@ class Numbers:
         return numbers
 
     def _request_numbers(self, sequence: Sequence, fields: dict[str, Any]) -> Any:
-        """Sends the default definition only for a missing sequence, because an existing one may have another."""
+        """Reserves numbers of the sequence. If the sequence is missing and may be created, a second request adds the default
+        definition. The first request omits it, because an existing sequence may have another definition."""
         try:
             return self._session.request("sequence.reserve", fields)
         except Refused as error:
@@ -369,7 +370,7 @@ class Numbers:
         except Refused as error:
             if error.code != "definitionDiffers":
                 raise
-        # Another process has defined the sequence between the two requests.
+        # Another process has defined the sequence after this client found it missing, so use that process's definition.
         return self._session.request("sequence.reserve", fields)
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:

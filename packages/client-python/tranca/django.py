@@ -1,10 +1,11 @@
-"""Numbers inside Django's transactions.
+"""Draws gapless numbers inside Django's transactions.
 
     with transaction.atomic():
         number = tranca.django.draw(client, "invoice")
         Invoice.objects.create(number=number.text)
 
-The outermost block verifies its numbers before COMMIT, and confirms them after it. The others return when the transaction ends.
+The outermost `atomic` block verifies the numbers before COMMIT, and confirms them after it. Numbers that are not committed go
+back to their sequence when the transaction ends.
 """
 
 from __future__ import annotations
@@ -33,8 +34,8 @@ _T = TypeVar("_T")
 def draw(
     client: Client | BaseConnector, sequence: Sequence | str, after: str | None = None, using: str = DEFAULT_DB_ALIAS, **options: Any
 ) -> DrawnNumber:
-    """Call it inside `atomic`. `using` is the alias of the database that stores the document. The other arguments are those of
-    `Numbers.draw`."""
+    """Draws the next number of a sequence. Call this inside `transaction.atomic`. `using` is the alias of the database that
+    stores the document. The other arguments are those of `Numbers.draw`."""
     connection = connections[using]
     number = open_numbers(client, using).draw(connection, sequence, after, **options)
     _keep(connection, [number])

@@ -141,7 +141,8 @@ class LockLease:
         beat = None
         while True:
             if operation == "lock.lease":
-                # An outage must not end this wait, because the error could hide a lease of hours.
+                # Keep waiting even in an outage. Otherwise the caller would get an error although the lock may have been
+                # leased for hours.
                 yield answer, HEARTBEAT_S
             else:
                 yield from carrier.wait_for(answer, HEARTBEAT_S)

@@ -30,12 +30,13 @@ class SeatGrant:
 
     @property
     def is_emergency(self) -> bool:
-        """True if the emergency gateway has granted the seat without the cluster, and so without counting it."""
+        """True if the emergency gateway has granted the seat without the cluster, and so without counting license units."""
         return self.grant == 0
 
 
 class Seat:
-    """The result of `Connector.seat`. Objects with the same arguments are the same seat, in every process."""
+    """A handle for a user's license seat, from `Connector.seat`. Handles with the same arguments mean the same seat, in every
+    process."""
 
     def __init__(self, ask: Callable[[str, Fields], Steps[Fields]], runner: Runner, identity: Fields, about: Fields | None) -> None:
         self._ask = ask

@@ -6,7 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-# The owner of the numbers that are drawn by the name of their sequence. All clients use the same one.
+# The owner name for numbers that are drawn with only a sequence name, and no owner. The clients of all languages use this
+# name.
 NUMBERS_OWNER = "tranca.numbers"
 _OPTIONS = ("company", "branch", "period", "spec", "seed", "has_document")
 
@@ -47,7 +48,8 @@ class Sequence:
 
 
 def sequence_of(given: Sequence | str, options: dict[str, Any]) -> Sequence:
-    """Returns the counter that the arguments of a draw name. `options` are those of `Owner.sequence`, and need a name."""
+    """Returns the `Sequence` to draw a number from. `given` is either that object or the name of the sequence. `options` are
+    those of `Owner.sequence`, and are allowed only with a name."""
     if isinstance(given, Sequence):
         if options:
             raise TypeError(f"{', '.join(options)}: given with a Sequence, expected in the call of owner.sequence")

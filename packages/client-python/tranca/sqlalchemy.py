@@ -1,4 +1,4 @@
-"""Numbers inside SQLAlchemy's transactions.
+"""Draws gapless numbers inside SQLAlchemy's transactions.
 
     with Session(engine) as session, session.begin():
         number = tranca.sqlalchemy.draw(client, session, "invoice")
@@ -6,7 +6,8 @@
 
 With an AsyncSession, await `draw_async`.
 
-The numbers are verified before COMMIT, and confirmed after it. The others return when the transaction ends.
+The numbers are verified before COMMIT, and confirmed after it. Numbers that are not committed go back to their
+sequence when the transaction ends.
 """
 
 from __future__ import annotations
@@ -31,7 +32,8 @@ _Drawn = TypeVar("_Drawn", DrawnNumber, DrawnNumbers)
 
 
 def draw(client: Client | BaseConnector, session: Any, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
-    """`session` is the Session or the Connection that stores the document. The other arguments are those of `Numbers.draw`."""
+    """Draws the next number of a sequence in the transaction of `session`, which is the Session or the Connection that stores
+    the document. The other arguments are those of `Numbers.draw`."""
     return _draw_in(client, session, lambda numbers, connection: numbers.draw(connection, sequence, after, **options))
 
 

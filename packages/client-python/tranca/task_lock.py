@@ -1,6 +1,6 @@
 """The lock of a connector, which needs no owner. It excludes every other thread and task, also those of the same process.
 
-Each outermost block gets a new owner. A nested block uses the same owner, and shares the grants of the blocks around it.
+Each outermost `with` block gets a new owner. A nested block uses the same owner, and shares the locks of the blocks around it.
 """
 
 from __future__ import annotations
@@ -17,12 +17,14 @@ from .held import Lock
 
 USER_BYTES_MAX = 200
 
-# The blocks around the running code, with the innermost last. A new task of asyncio inherits them, and a new thread does not.
+# The `with` blocks of `Connector.lock` that enclose the running code, with the innermost last. A new asyncio task inherits
+# them, and a new thread does not.
 _around: ContextVar[tuple[HeldLock, ...]] = ContextVar("tranca_connector_locks", default=())
 
 
 class _Grant:
-    """One lock at the cluster, with the blocks that use it. The last of these blocks releases it."""
+    """One lock at the cluster, with the nested `with` blocks that use it. The last of these blocks to end releases the
+    lock."""
 
     def __init__(self, lock: Lock, is_exclusive: bool) -> None:
         self.lock = lock
@@ -37,7 +39,8 @@ class _Grant:
 
 
 class HeldLock:
-    """What the block of `Connector.lock` gets: its `names`, its fencing `token`, and the signs of a loss that any lock has."""
+    """The value that `with connector.lock(...) as lock` binds. It has the locked `names`, the fencing `token`, and the same
+    ways to learn of a lost lock as `Lock` has."""
 
     def __init__(self, runner: Runner, scope: object, owner: Any, names: list[str]) -> None:
         self.names = names
@@ -47,31 +50,34 @@ class HeldLock:
         self._owner = owner
         self._task = runner.caller()
         self._grants: list[_Grant] = []
-        # Done when the block has ended.
+        # A future that is done when the lock's `with` block has ended.
         self._left = Future()
-        # Done when a lock is lost or the block ends. Its result is the reason of the loss, or None if there was no loss.
+        # A future that is done when one of the locks is lost or the `with` block ends. Its result is the reason for the loss,
+        # or None if no lock was lost.
         self._end = Future()
 
     @property
     def is_held(self) -> bool:
-        """True while the block runs, no name is lost, and the session is guaranteed."""
+        """True while the `with` block runs, none of its locks is lost, and the session is known to be alive."""
         return not self._end.is_done and all(grant.lock.is_held for grant in self._grants)
 
     @property
     def loss_reason(self) -> str | None:
-        """None, or one of the reasons of `Lock.loss_reason`."""
+        """The reason why one of the locks was lost, with the values of `Lock.loss_reason`. None if no lock was lost."""
         self._note_loss()
         reason: str | None = self._end.result
         return reason
 
     def on_lost(self, callback: Callable[[str], object]) -> None:
-        """Runs `callback(reason)` once after a loss: on a new thread, or with `tranca.aio` in the caller's loop."""
+        """Runs `callback(reason)` once if one of the locks is lost: on a new thread, or with `tranca.aio` in the caller's
+        loop."""
         end, callback = self._end, self._runner.listener(callback)
         end.listen(lambda: None if end.result is None else call_back(callback, end.result))
 
     @call
     def wait_lost(self, timeout: float | None = None) -> Steps[bool]:
-        """Returns True after a loss, and False if the block has ended or `timeout` seconds are over."""
+        """Waits until one of the locks is lost, and returns True. Returns False if the `with` block ends or `timeout` seconds
+        pass first."""
         yield self._end, timeout
         return self.loss_reason is not None
 
@@ -87,7 +93,8 @@ class HeldLock:
         grant.lock._holding.end.listen(self._note_loss)
 
     def _leave(self) -> list[Lock]:
-        """Ends the block, and returns the locks that no block uses any more."""
+        """Marks this `with` block as ended, and returns those of its locks that no other block uses, for the caller to
+        release."""
         self._left.settle()
         self._end.settle(None)
         for grant in self._grants:
@@ -97,7 +104,8 @@ class HeldLock:
 
 
 class TaskLock(Block):
-    """The result of `Connector.lock`. It takes nothing until `with` or `async with` enters it, and any number of tasks may do so."""
+    """The context manager that `Connector.lock` returns. It locks nothing until `with` or `async with` enters it. Any number
+    of tasks may enter the same object."""
 
     def __init__(self, connector: Any, names: list[str], user: str, mode: str, wait_ms: float, priority: int) -> None:
         if not all(isinstance(name, str) for name in names):
@@ -129,8 +137,9 @@ class TaskLock(Block):
         return held
 
     def _share(self) -> tuple[HeldLock, list[HeldLock]]:
-        """Returns a new block, which uses each enclosing grant that has one of its names, and the open blocks around it."""
-        # The child of a fork has another object, and so is outside of its parent's blocks.
+        """Returns the record of a new `with` block, and the records of the running blocks that enclose it. The new block
+        shares each lock that an enclosing block holds for one of its names."""
+        # `process` is a different object in a forked child, so the child does not count as inside its parent's `with` blocks.
         process = self._connector._process()
         while True:
             around = [block for block in _around.get() if block._scope is process and not block._left.is_done]
@@ -139,13 +148,14 @@ class TaskLock(Block):
             for grant in _grants_of(around):
                 if not grant.names.isdisjoint(self._names):
                     held._use(grant)
-            # Another thread may have ended an enclosing block meanwhile, and released its grants.
+            # Start again if another thread has ended an enclosing `with` block meanwhile, because its locks may have been
+            # released.
             if not any(block._left.is_done for block in around):
                 return held, around
             _abandon(held._leave())
 
     def _take_rest(self, held: HeldLock, around: list[HeldLock]) -> Steps[None]:
-        """Asks the cluster for the names that no enclosing block has."""
+        """Asks the cluster for those of the wanted locks that no enclosing `with` block holds already."""
         rest = self._names
         for grant in held._grants:
             grant.raise_if_lost("lock.acquire")
@@ -159,7 +169,8 @@ class TaskLock(Block):
             grant.raise_if_lost("lock.acquire")
 
     def _exit(self, has_failed: bool) -> Steps[None]:
-        # A framework may end a block on another thread than the one that began it.
+        # Find the calling task's innermost `with` block. If it has none, take the latest block, because a framework may end a
+        # block on another thread than the one that began it.
         blocks, task = self._open.copy(), self._caller()
         held = next((block for block in reversed(blocks) if block._task == task), blocks[-1])
         self._open.remove(held)

@@ -1,4 +1,4 @@
-"""For the tests of an application:
+"""Gives the tests of an application a new, empty namespace on a real Tranca server:
 
     tranca = Connector(*empty_namespace())
 
@@ -22,16 +22,17 @@ from .errors import TrancaError
 
 __all__ = ["EmptyNamespace", "empty_namespace"]
 
-# The limit on open members that each serve one test.
+# The limit on the separate members (server processes) that may run at one time, each for a single test namespace.
 OWN_MEMBERS_MAX = 8
 CLOSE_TIMEOUT_S = 60.0
 
 
 class _Member:
-    """One run of `tranca dev --temporary`. It ends when its standard input is closed, so at the latest with this process."""
+    """A child process that runs `tranca dev --temporary`. It ends when its standard input is closed, so at the latest with
+    this process."""
 
     def __init__(self) -> None:
-        # On Windows, the command is a script for the shell.
+        # On Windows, the command `tranca` is a batch script, so it must be started through the shell.
         self._child = subprocess.Popen("tranca dev --temporary", shell=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self._lock = threading.Lock()
         greeting = self._read()
@@ -39,7 +40,8 @@ class _Member:
             self.close()
             cure = "expected the command tranca on the PATH. If it is there, it has printed the reason"
             raise TrancaError("unreachable", f"tranca dev --temporary did not start: {cure}")
-        # The object must live until the end, because Python would close the input with it.
+        # Keep the child's object alive until this process exits. If it were garbage-collected, Python would close the child's
+        # standard input, and the child would end.
         atexit.register(self._child.poll)
         self.addresses = ",".join(greeting["addresses"])
         self._has_settings = "settings" in greeting
@@ -77,11 +79,12 @@ _own: set[_Member] = set()
 class EmptyNamespace(tuple[str, str]):
     """The address of a member and the name of a namespace: the first two arguments of `Connector`."""
 
-    # None on the member that all tests without options share.
+    # The separate member (server process) of this namespace. None if the namespace is on the member that tests share.
     _own_member: _Member | None = None
 
     def set_date(self, date: str | datetime.date) -> None:
-        """Sets the date from which the periods of sequences are taken. Timeouts, leases and seats keep real time."""
+        """Sets the date by which sequences choose their period (such as the year). Timeouts, leases and seats still follow
+        the real time."""
         if self._own_member is None:
             raise TrancaError("invalid", "set_date: the member is shared, expected a namespace of empty_namespace(date=...)")
         self._own_member.configure({"date": str(date)})
@@ -100,12 +103,13 @@ class EmptyNamespace(tuple[str, str]):
 
 
 def empty_namespace(*, products: Mapping[int, int] | None = None, date: str | datetime.date | None = None) -> EmptyNamespace:
-    """The address of a real member with a sample license for the product 4000, and a new namespace on it.
+    """Returns the address of a real member with a sample license for the product 4000, and the name of a new namespace on it.
 
     The first call runs `tranca dev --temporary` from the PATH. That member ends with this process.
 
-    With an option, the call starts a member for this namespace alone, which `close` ends. `products` has the units of each
-    product, and replaces the sample. `date`, such as "2026-12-31", is the date from which the periods of sequences are taken.
+    With an option, the call starts a member for this namespace alone, which `close` ends. `products` has the number of
+    license units of each product, and replaces the sample. `date`, such as "2026-12-31", is the date by which sequences
+    choose their period.
     """
     given = {"products": products, "date": None if date is None else str(date)}
     settings = {name: dict(value) if isinstance(value, Mapping) else value for name, value in given.items() if value is not None}

@@ -70,7 +70,8 @@ class CopiesTest(unittest.TestCase):
 
     def test_a_clone_that_is_neutralized_without_the_modules_files_counts_alone_and_can_be_ticked(self) -> None:
         copy_by_postgres("clone")
-        # A clone of the whole machine has the location that its parameters record.
+        # Record the copy's location as the current one, to imitate a clone of the whole machine, whose location looks
+        # unchanged.
         press("clone", "action_tranca_moved")
         with db_connect("clone").cursor() as cr, patch.object(neutralize, "get_installed_modules", return_value=["base"]):
             neutralize.neutralize_database(cr)

@@ -42,7 +42,8 @@ def accept_location(env: Environment) -> None:
 def record_identity(env: Environment) -> None:
     parameters = env["ir.config_parameter"].sudo()
     parameters.set_param(settings.NAMESPACE, env.cr.dbname)
-    # The UUID needs a new row, because `settings.read` compares the row's id with that of Odoo's neutralization flag.
+    # Delete the stored UUID first, so that it is written as a new row. `settings.read` compares the id of that row with the
+    # id of Odoo's flag `database.is_neutralized` to tell which of the two is newer.
     parameters.set_param(settings.UUID, False)
     parameters.set_param(settings.UUID, parameters.search([("key", "=", "database.uuid")]).value)
     _record_location(env)

@@ -12,7 +12,8 @@ NAMESPACE = "tranca_sequence.namespace"
 # What the database was called, and where it was, when it got its identity.
 UUID = "tranca_sequence.database_uuid"
 LOCATION = "tranca_sequence.database_location"
-# Odoo inserts this parameter in each database that it neutralizes, even if it does not find the module's `neutralize.sql`.
+# The parameter that Odoo inserts in each database that it neutralizes (turns into a harmless test copy). Odoo inserts it even
+# if it does not find this module's `neutralize.sql`.
 _NEUTRALIZED = "database.is_neutralized"
 
 _locations: WeakKeyDictionary[Any, str] = WeakKeyDictionary()
@@ -45,8 +46,8 @@ def read(connection: Any) -> Settings:
         rows = cursor.fetchall()
     values = {key: value for key, value, _ in rows}
     row_ids = {key: row_id for key, _, row_id in rows}
-    # A newer row has a larger id. A neutralization counts only if it is newer than the recorded UUID, so that a neutralized
-    # database can get its own counters.
+    # Odoo's flag for a neutralized database (a test copy) counts only if its row is newer, and so has a larger id, than the
+    # row of the recorded UUID. A test copy can thus get counters of its own by recording its UUID again.
     is_newly_neutralized = row_ids.get(_NEUTRALIZED, 0) > row_ids.get(UUID, 0)
     return Settings(
         addresses=values.get(ADDRESSES, ""),

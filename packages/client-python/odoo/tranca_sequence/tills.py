@@ -4,7 +4,8 @@ from odoo.models import Model
 
 
 def is_used_by_till(sequence: Model) -> bool:
-    """Returns True for a sequence of a till's sessions, orders, order lines, devices or stock transfers."""
+    """Returns True if Odoo's point of sale uses this sequence: for sessions, orders, order lines, devices or stock
+    transfers."""
     if (sequence.code or "").startswith("pos."):
         return True
     tills = sequence.sudo().env.get("pos.config")

@@ -21,7 +21,8 @@ class IrSequence(models.Model):
         help="Users do not wait for each other, and the number of a failed document goes to the next one. "
         "So a newer document can have a smaller number.",
     )
-    # Odoo saves a tick in the list without calling `onchange`, so the list shows the warning about tills in a column.
+    # A warning for sequences that the point of sale uses. It is a field, so that the list view can show it in a column: Odoo
+    # saves a checkbox in that view without calling `onchange`, which would otherwise show the warning.
     tranca_warning = fields.Char("Warning", compute="_compute_tranca_warning")
     tranca_counter = fields.Char("Counter in Tranca", compute="_compute_tranca_details")
     tranca_report = fields.Text("Last Counter in Tranca", compute="_compute_tranca_details")
@@ -74,7 +75,8 @@ class IrSequence(models.Model):
             sequence.tranca_enabled = sequence._origin.id in enabled
 
     def _search_tranca(self, operator: str, value: Any) -> Any:
-        """Odoo reduces each condition on a boolean field to `in [True]` or `not in [True]`."""
+        """Returns the search domain for the sequences that are enabled for Tranca, or for the others. `value` is not needed,
+        because Odoo reduces each condition on a boolean field to `in [True]` or `not in [True]`."""
         return [("id", operator, counters.enabled_ids(self.env.cr))]
 
     @api.onchange("tranca_enabled")
