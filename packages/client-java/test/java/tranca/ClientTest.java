@@ -69,7 +69,7 @@ public final class ClientTest {
         owner.session.request("status", Map.of());
       }
     });
-    // A connector whose last session was lost reports that it is closed, and not that loss.
+    // Check that a closed connector whose last session was lost reports that it is closed, and does not report the loss.
     Sessions sessions = new Sessions(before -> (Session) owner.session, 0, false);
     sessions.close();
     assertThrows(ClosedException.class, () -> sessions.request("status", Map.of()));

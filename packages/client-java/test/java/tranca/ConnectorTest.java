@@ -172,7 +172,10 @@ public final class ConnectorTest {
     }
   }
 
-  /** Makes a call on an interrupted thread. Only a call that waits notices the interrupt, so no clock is needed. */
+  /**
+   * Returns true if a call of the connector waits for a session. The call is made on an interrupted thread: only a call that
+   * waits notices the interrupt, so the test needs no clock.
+   */
   private static boolean waitsForSession(Connector tranca) {
     Thread.currentThread().interrupt();
     String code = codeOf(() -> tranca.withLock("a", lock -> null));

@@ -152,7 +152,7 @@ public final class Programs {
     else clients.get(request.get("client")).withLock(locks.user((String) request.get("user")), work);
   }
 
-  /** Stores the handle that a `take` has got, and answers the `take`. */
+  /** Stores the handle that the test's command `take` has acquired, and answers that command with the token or the number. */
   private void grant(Map<String, Object> request, Holdable handle) {
     stopAsking(request);
     handles.put(request.get("handle"), handle);
@@ -160,7 +160,7 @@ public final class Programs {
     answer(request, "ok", isNumber ? Map.of("value", ((ReservedNumber) handle).value()) : Map.of("token", ((Held) handle).token()));
   }
 
-  /** Ends the time in which a `cancel` may interrupt the thread of this request. */
+  /** Marks the request as no longer waiting, so that the test's command `cancel` cannot interrupt its thread any more. */
   private void stopAsking(Map<String, Object> request) {
     synchronized (asking) {
       asking.remove(request.get("handle"));

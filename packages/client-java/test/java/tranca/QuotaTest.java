@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.Test;
 
-/** Tests the limits on a credential's sessions and leases. This class uses up those of the administrator, so it must run last. */
+/**
+ * Tests the limits on a credential's sessions and leases. The tests use up the administrator's quota, so they must run last.
+ */
 public final class QuotaTest {
   private static final int MAX = 10_000;
 

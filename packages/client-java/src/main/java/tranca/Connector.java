@@ -8,8 +8,9 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
- * The client of a server: it starts without the cluster, and opens a new session whenever one is lost. Its owners, mutexes and
- * numbers stay valid. A lock or a license ends with the session that took it, and {@link Holdable#whenLost} says so.
+ * The client for a long-running application, such as a web server. It can start while the cluster is down, and opens a new session
+ * whenever one is lost. Its owners, mutexes and {@link Numbers} objects stay valid across sessions. A lock or a license ends with the
+ * session that took it, and {@link Holdable#whenLost} reports that.
  *
  * <pre>{@code
  * Connector tranca = Tranca.at("10.0.0.10:5555").namespace("production").connector();
@@ -66,7 +67,7 @@ public final class Connector implements AutoCloseable {
 
   /**
    * Waits for the lock, runs `work` on this thread, releases the lock, and returns the result of `work`. The lock excludes every other
-   * thread, also in this process. Only calls of `withLock` that `work` makes on this thread enter the lock again.
+   * thread, also in this process. The lock is re-entrant only for calls of `withLock` that `work` makes on this thread.
    *
    * @throws TrancaException `notHolder` or `sessionLost` if the lock was lost before `work` had ended
    */

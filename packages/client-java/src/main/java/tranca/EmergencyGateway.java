@@ -47,7 +47,10 @@ final class EmergencyGateway {
     return route("license.checkout", asked, fromCluster, atGateway -> atGateway.checkOut(asked));
   }
 
-  /** Sends a command for a seat to the cluster or to the gateway, whichever grants licenses first. */
+  /**
+   * Sends a request for a license seat to the cluster. If no session is open, waits until either one opens or the emergency
+   * gateway begins to grant licenses, and sends the request there.
+   */
   Map<String, Object> request(String operation, Map<String, Object> asked) {
     return route(operation, asked, live -> live.request(operation, asked), atGateway -> atGateway.command(operation, asked));
   }
@@ -56,7 +59,8 @@ final class EmergencyGateway {
     try {
       if (sessions.isOpen()) return fromCluster.apply(withoutAbandoned(sessions.current()));
     } catch (SessionLostException error) {
-      // The request is safe to repeat: a license has ended with the lost session, and a seat is never taken twice.
+      // The session was lost, so send the request again below. That is safe: a license from the first attempt has ended with
+      // the session, and a repeated request for a seat never takes a second seat.
     }
     Session opening = sessions.current();
     // A wrong field is refused before the wait.

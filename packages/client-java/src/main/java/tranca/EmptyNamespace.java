@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * For the tests of an application: a new namespace on a real member, which has a sample license for the product 4000. The first one
+ * A new namespace for the tests of an application, on a real member with a sample license for the product 4000. The first instance
  * runs {@code tranca dev --temporary} from the PATH. That member ends with this process.
  *
  * <pre>{@code
@@ -46,15 +46,16 @@ public final class EmptyNamespace implements AutoCloseable {
     return separate("products", Map.copyOf(units));
   }
 
-  /** Starts a separate member with the sample license, which takes the periods of sequences from this date. */
+  /** Starts a separate member with the sample license. Its sequences choose their period (such as the year) by this date. */
   public static EmptyNamespace withDate(LocalDate date) {
     return separate("date", date.toString());
   }
 
   /**
-   * Sets the date from which the member takes the periods of sequences. Timeouts, leases, seats and the license keep real time.
+   * Sets the date by which sequences choose their period (such as the year). Timeouts, leases, seats and the license still
+   * follow the real time.
    *
-   * @throws TrancaException `invalid` if the namespace is on the shared member
+   * @throws TrancaException `invalid` if the namespace is on the member that all tests share
    */
   public void setDate(LocalDate date) {
     if (!isSeparate) {
@@ -78,7 +79,7 @@ public final class EmptyNamespace implements AutoCloseable {
     return Tranca.at(member.address).namespace(name);
   }
 
-  /** Stops the namespace's member if that is a separate one. Close the connectors of the namespace first. */
+  /** Stops the member (server process) if it was started for this namespace alone. Close the namespace's connectors first. */
   @Override
   public void close() {
     if (forget(member)) member.close();

@@ -47,7 +47,8 @@ final class GatewaySession {
     Map<String, Object> result = command("license.checkout", asked);
     GatewayLicense license = new GatewayLicense(this, Map.of("owner", asked.get("owner"), "grant", result.get("grant")), result);
     licenses.add(license);
-    // The gateway's answer can arrive after the end of the session has ended the other licenses.
+    // A license can arrive from the gateway after the session has ended with all its licenses. Mark such a late one as lost
+    // too.
     if (end != null) license.lose(end.get() instanceof ClosedException ? "closed" : "sessionLost");
     return license;
   }

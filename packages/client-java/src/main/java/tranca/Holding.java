@@ -25,9 +25,15 @@ final class Holding implements Holdable {
   volatile boolean isIntruder;
   /** By {@link Guarantee#elapsedNs}; null: it has no time to live. */
   volatile Long expiresNs;
-  /** True for a re-entrant lock of {@link Owner#withLock}. Requests list such a lock in `inside`, but not in `within`. */
+  /**
+   * True for a re-entrant lock of {@link Owner#withLock}, which several threads of one owner may hold together. A later lock
+   * request of the thread lists such a lock by name (in the field `inside`), but not by token (in the field `within`).
+   */
   boolean isSharedByThreads;
-  /** The names with which a lock was granted, for {@link ThreadLocks}. Only the thread that took the lock uses this list. */
+  /**
+   * The lock names that this grant had when it was taken. {@link ThreadLocks} reads them to list the locks that a thread
+   * holds. Only the thread that took the lock uses this list.
+   */
   List<String> grantedNames;
   /** The session that has the grant, or null for a lock without names. */
   final Session session;

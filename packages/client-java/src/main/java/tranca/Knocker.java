@@ -8,24 +8,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Finds out when a running member is at the virtual address again, while the leader there is silent.
+ * Finds out when a running member has the cluster's virtual IP address again, while the leader at that address is
+ * unresponsive.
  *
- * <p>The machine of a frozen leader still accepts connections. An ordinary attempt would wait there for its whole timeout,
- * although the address has moved meanwhile, and repeated attempts would pile TLS handshakes on a leader that is only slow. So the
- * client sends knocks. A knock is a TCP connection that ends without a byte, and a running member answers it by closing its own
- * side.
+ * <p>The machine of a frozen leader still accepts connections. An ordinary connection attempt would wait there for its whole
+ * timeout, although the address has moved meanwhile, and repeated attempts would load a leader that is only slow with TLS
+ * handshakes. So the client sends knocks. A knock is a TCP connection that ends without a byte, and a running member answers
+ * it by closing its own side.
  */
 final class Knocker {
   private final CountDownLatch stopped = new CountDownLatch(1);
 
-  /** Starts a thread that knocks at the address of `silent` for {@link Search#MOVE_NS}. The first answer ends it. */
+  /**
+   * Starts a thread that sends knocks (empty TCP connections) to the address of the unresponsive connection `silent`, for at
+   * most {@link Search#MOVE_NS}. At the first answer, the thread calls `answered` and ends.
+   */
   Knocker(Line silent, Consumer<Knocker> answered) {
     try {
       Threads.start("tranca-knock", () -> {
         if (awaitAnswer(silent.peer, Search.moveStepMs(silent))) answered.accept(this);
       });
     } catch (OutOfMemoryError error) {
-      // The system has no thread left. The session does not depend on this one.
+      // The system cannot start another thread. Ignore that, because this thread only speeds up the search for a new leader.
     }
   }
 

@@ -75,7 +75,7 @@ final class Line {
   final View view;
   /** How long the other machine needed to take the connection. */
   final long connectNs;
-  /** The IP address and the port of the other machine. */
+  /** The IP address and the port of the remote end of this connection. */
   final SocketAddress peer;
   /** Without TLS: to close it never waits for a peer that does not read. */
   private final Socket transport;

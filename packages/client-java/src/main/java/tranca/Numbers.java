@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /**
- * Gapless numbers that commit together with the application's rows. Whatever dies at whatever point, a committed number is
- * confirmed and an uncommitted one returns. All threads share one object for each database.
+ * Draws gapless numbers that commit together with the application's rows. Even after a crash at any point, a committed number is
+ * confirmed, and an uncommitted one goes back to its sequence. All threads share one object for each database.
  *
  * <pre>{@code
  * Numbers numbers = tranca.numbers(dataSource);
@@ -33,9 +33,14 @@ public final class Numbers implements AutoCloseable {
   private static final int SKIPS_MAX = 10_000;
   /** The connections that are inside {@link #transaction}, and each thread that is, with its pool. */
   private static final Set<Object> ENTERED = ConcurrentHashMap.newKeySet();
-  /** The owner for draws that name none. This owner has no session: its draws use the session of the `Numbers` object. */
+  /**
+   * The owner of the numbers that are drawn without an owner argument. It has no session of its own: its requests use the
+   * session of the `Numbers` object.
+   */
   private static final Owner DEFAULT_OWNER = new Owner(null, "tranca.numbers");
-  /** The number of digits of a sequence that a draw creates without a definition. */
+  /**
+   * The number of digits of a sequence that is created automatically, when a number is drawn from it without a definition.
+   */
   private static final int DEFAULT_WIDTH = 9;
 
   /** Draws numbers in the transaction of {@link #transaction}. */
@@ -234,7 +239,7 @@ public final class Numbers implements AutoCloseable {
     return drawMany(connection, DEFAULT_OWNER, sequence, count);
   }
 
-  /** As {@link #draw(Connection, Owner, Sequence)}, for up to 10,000 numbers: all or none. */
+  /** Draws up to 10,000 numbers, all or none, as {@link #draw(Connection, Owner, Sequence)} draws one. */
   public DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count) throws SQLException {
     List<DrawnNumber> reserved = new ArrayList<>();
     try {
@@ -399,7 +404,10 @@ public final class Numbers implements AutoCloseable {
     return numbers;
   }
 
-  /** Reserves from the sequence whatever its definition is. Only a sequence that does not exist gets the default definition. */
+  /**
+   * Reserves numbers from the sequence, whatever its definition is. A missing sequence is created with the default
+   * definition.
+   */
   private Map<String, Object> reserveOrCreate(Sequence sequence, Map<String, Object> asked) {
     try {
       return session.request("sequence.reserve", asked);
@@ -412,7 +420,7 @@ public final class Numbers implements AutoCloseable {
       return session.request("sequence.reserve", defining);
     } catch (RefusedException refusal) {
       if (!refusal.code().equals("definitionDiffers")) throw refusal;
-      // Another process has defined the sequence between the two requests.
+      // Another process has defined the sequence after this client found it missing, so use that process's definition.
       return session.request("sequence.reserve", asked);
     }
   }

@@ -8,29 +8,35 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Decides for one session of a connector with `failFast` whether the cluster is known to be down. That is so while the opening of the
- * session, or a probe, has had no answer for the whole patience. The time that a call itself waits does not count, because the call
- * may be waiting for a busy lock.
+ * Decides for one session of a connector with `failFast` whether the cluster is known to be down. The cluster counts as down
+ * once the opening of the session, or a probe (a test read), has had no answer for the connector's time limit `patience`. The
+ * time that a call itself waits does not count, because the call may be waiting for a busy lock.
  */
 final class OutageDetector {
   /** The interval at which a session with waiting calls checks that the cluster still answers. */
   static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  /** The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience. */
+  /**
+   * The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover takes
+   * less time, so it does not count as an outage even if the connector's time limit `patience` is short.
+   */
   private static final long PROBE_WAIT_MIN_NS = TimeUnit.SECONDS.toNanos(3);
-  /** The longest normal time between two checks for an answer. A longer gap counts as a pause of the process. */
+  /**
+   * The longest normal time between two checks of whether the cluster has answered. A longer gap means that this process was
+   * paused, and is not counted toward an outage.
+   */
   private static final long GAP_MAX_NS = 2 * PROBE_NS;
 
   private final LongSupplier clock;
   private final long patienceNs;
   private final CompletableFuture<?> opened;
-  /** The latest wait for an answer; null before the first one. */
+  /** The latest wait for the cluster to open the session or to answer a probe (a test read). Null before the first wait. */
   private final AtomicReference<Awaited> latest = new AtomicReference<>();
 
   private final class Awaited {
     final long sinceNs;
     volatile long limitNs;
     final CompletableFuture<?> answer;
-    /** The time from `sinceNs` to the latest check for the answer. */
+    /** The time from the start of this wait (`sinceNs`) to the latest check of whether the cluster has answered. */
     private long checkedNs;
 
     Awaited(CompletableFuture<?> answer, long sinceNs, long limitNs) {
@@ -39,20 +45,28 @@ final class OutageDetector {
       this.limitNs = limitNs;
     }
 
-    /** Extends the limit by a pause of the process, after which the answer may still be unread in the socket. */
+    /**
+     * Extends the time limit of this wait by the time for which the process was paused. After a pause, the cluster's answer
+     * may have arrived and still be unread in the socket.
+     */
     synchronized void skipPause() {
       long gapNs = clock.getAsLong() - sinceNs - checkedNs;
       if (gapNs > GAP_MAX_NS && checkedNs < limitNs) limitNs += gapNs;
       checkedNs += gapNs;
     }
 
-    /** Returns true if the cluster has answered. A refusal counts as an answer. */
+    /** Returns true if the cluster has answered. A refusal counts too, because it shows that the cluster is up. */
     boolean isAnswered() {
       return answer.isDone() && answer.handle((result, error) -> !(error instanceof SessionLostException)).join();
     }
   }
 
-  /** @param before the detector of the previous session, whose outage continues until this session opens; null: there is none */
+  /**
+   * Creates the outage detector of one session.
+   *
+   * @param before the detector of the previous session, or null. An outage that it has detected lasts until the new session
+   *   opens.
+   */
   OutageDetector(LongSupplier clock, long patienceNs, CompletableFuture<?> opened, OutageDetector before) {
     this.clock = clock;
     this.patienceNs = patienceNs;
@@ -61,14 +75,20 @@ final class OutageDetector {
     if (unanswered != null && !unanswered.isAnswered()) latest.set(new Awaited(opened, unanswered.sinceNs, unanswered.limitNs));
   }
 
-  /** Returns false for an operation that gives back something of the session, because the session may outlive the outage. */
+  /**
+   * Returns true if this request may fail at once while the cluster is down. A request that releases something that the
+   * session holds may not: the session may outlive the outage, so the request must still be delivered.
+   */
   static boolean mayFailFast(Pending pending) {
     return pending.operation.name.equals("seat.release") || !Undo.ALWAYS_FIT.contains(pending.operation.name);
   }
 
-  /** Returns true if the caller of a request that is on its way may leave without the answer. */
+  /**
+   * Returns true if an outage may end the caller's wait for this request, although the request may already have been sent.
+   */
   static boolean mayLeave(Pending pending) {
-    // The cluster may have granted the lease, and an error would leave it held for hours without its caller's knowledge.
+    // Never stop waiting for `lock.lease`. The cluster may have granted the lease, and an error would leave the lock held for
+    // hours without the caller's knowledge.
     if (pending.answeredAs.name.equals("lock.lease")) return false;
     return mayFailFast(pending) && (pending.isDetached || pending.operation.name.startsWith("seat.") || !Undo.isFinal(pending));
   }
@@ -84,7 +104,10 @@ final class OutageDetector {
     return Math.max(0, Math.min(patienceNs, leftNs()));
   }
 
-  /** Sends a read in `session`, unless one is on its way or was sent a moment ago. Only a leader with a majority answers a read. */
+  /**
+   * Sends a probe in `session`, unless one is in flight or was sent a moment ago. A probe is a read that tests the cluster:
+   * only a leader with a majority answers it.
+   */
   void maybeProbe(long session, Consumer<Pending> submit) {
     Awaited last = latest.get();
     long nowNs = clock.getAsLong();
@@ -93,7 +116,10 @@ final class OutageDetector {
     if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, Math.max(patienceNs, PROBE_WAIT_MIN_NS)))) submit.accept(probe);
   }
 
-  /** Returns the latest wait. If it is the wait for a probe, a pause of the process does not count. */
+  /**
+   * Returns the latest wait for an answer of the cluster, or null. If that answer belongs to a probe (a test read), first
+   * extends the wait's time limit by any pause of this process.
+   */
   private Awaited checkLatest() {
     Awaited awaited = latest.get();
     if (awaited != null && awaited.answer != opened) awaited.skipPause();

@@ -71,7 +71,10 @@ public final class Owner implements AutoCloseable {
 
   // -- locks, codes and semaphores -----------------------------------------------------------------------------
 
-  /** One lock or several, all or none; waits until they are free. A repeated name counts once, and no name locks nothing. */
+  /**
+   * Takes one lock or several, all or none, and waits until they are free. A repeated name counts once. A call without names
+   * locks nothing.
+   */
   public Lock lock(String... names) {
     return lock(FOREVER, names);
   }
@@ -158,7 +161,8 @@ public final class Owner implements AutoCloseable {
         try {
           lock = lockOf(request, mode, patience, names);
         } catch (RefusedException refusal) {
-          // Another thread of the owner got one of the names first, in shared mode. This call waits for that thread in the client.
+          // The cluster refused because another thread of the same owner got one of the locks first, in shared mode. Try
+          // again, so that this call waits for that thread in the client's local queue.
           if (turn.hasRival && turn.mayWait && List.of("upgrade", "held").contains(refusal.code())) continue;
           throw refusal;
         }
@@ -186,7 +190,8 @@ public final class Owner implements AutoCloseable {
     }
     Map<String, Object> asked = new HashMap<>(Map.of("owner", name, "locks", locks, "waitMs", waitMs));
     if (form != Turns.Form.REENTRANT) asked.put("ofTask", true);
-    // A re-entrant lock from `lock` may be handed to another thread, so the client cannot tell which thread holds it.
+    // A lock is scoped if the client knows which thread holds it. That is not known for a re-entrant lock from the method
+    // `lock`, because such a lock may be handed to another thread.
     boolean isScoped = form != Turns.Form.REENTRANT || isForBlock;
     if (isScoped) asked.put("scoped", true);
     List<Long> within = ThreadLocks.tokensOf(live, name);

@@ -147,7 +147,10 @@ final class Search {
     return moveStepMs(lost);
   }
 
-  /** The time between two attempts at the address of this connection, while that address may be moving. */
+  /**
+   * Returns the time between two connection attempts at the address of the lost connection, while that address may be moving
+   * to another machine (as a virtual IP address does in a failover).
+   */
   static int moveStepMs(Line lost) {
     long measuredMs = TimeUnit.NANOSECONDS.toMillis(CONNECT_SLACK * lost.connectNs);
     return (int) Math.min(Line.CONNECT_TIMEOUT_MS, Math.max(MOVE_STEP_MS, measuredMs));

@@ -36,7 +36,7 @@ public final class Seat {
       return (Long) result.get("product");
     }
 
-    /** Returns how the seat is counted, with the words of {@link License#status}. */
+    /** Returns how the seat counts against the license units. The values are those of {@link License#status}. */
     public String status() {
       return (String) result.get("status");
     }
@@ -52,7 +52,11 @@ public final class Seat {
   private final EmergencyGateway gateway;
   private final Map<String, Object> fields;
 
-  /** @param kind `product` or `feature`: the field of the request that gets the value `wanted` */
+  /**
+   * Creates the handle of a seat, without sending a request.
+   *
+   * @param kind `product` or `feature`: the field of the request that gets the value `wanted`
+   */
   Seat(Caller caller, EmergencyGateway gateway, String kind, Object wanted, Map<String, ?> fields) {
     this.caller = caller;
     this.gateway = gateway;

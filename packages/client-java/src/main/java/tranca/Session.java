@@ -33,7 +33,10 @@ final class Session implements Caller, Line.Receiver {
   private static final int OUTSTANDING_MAX = 32_768;
   private static final long SILENCE_PING_NS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final long SILENCE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(600);
-  /** After a move of the virtual address, the next machine resets the connection only when it gets a packet. */
+  /**
+   * The time without an answer after which the client pings a leader that it reaches only through the virtual IP address. It
+   * is short, because after the address has moved, the new machine resets the old connection only when it receives a packet.
+   */
   private static final long VIRTUAL_SILENCE_PING_NS = TimeUnit.MILLISECONDS.toNanos(100);
   /** Standby connections tell if another member leads, so dials can wait: handshakes would keep a busy leader busy. */
   private static final long STOOD_BY_SILENCE_MAX_NS = TimeUnit.SECONDS.toNanos(1);
@@ -112,7 +115,10 @@ final class Session implements Caller, Line.Receiver {
   private Long askedJumpNs;
   private Long awaitedNs;
   private Long pingedNs;
-  /** Set from the first knock until the leader speaks or is left, so that one silence causes only one more search. */
+  /**
+   * The sender of knocks (empty TCP connections) to an unresponsive leader's address, or null. It stays set until the leader
+   * answers or the client drops its connection, so that one period of silence restarts the search for a leader only once.
+   */
   private Knocker knocker;
   private int takeovers;
   /** How many connections in a row were given up without an answer to a request. */
@@ -155,7 +161,7 @@ final class Session implements Caller, Line.Receiver {
 
   // -- for callers ---------------------------------------------------------------------------------------------
 
-  /** Waits until the session is open. Returns false if the time is over; the search goes on. */
+  /** Waits until the session is open. Returns false if the wait times out; the search for a leader then continues. */
   boolean awaitOpen(Wait wait) {
     if (outage != null && outage.isDown() && !opened.answer.isDone()) return false;
     try {
@@ -171,17 +177,25 @@ final class Session implements Caller, Line.Receiver {
     }
   }
 
-  /** Lets calls fail while the cluster is known to be down. `before` is the connector's previous session, or null. */
+  /**
+   * Makes this session's calls fail at once while the cluster is known to be down. `before` is the connector's previous
+   * session, or null.
+   */
   void failFast(long patienceNs, Session before) {
     outage = new OutageDetector(System::nanoTime, patienceNs, opened.answer, before == null ? null : before.outage);
   }
 
-  /** Returns how long a call of a connector with this patience may wait for the session to open. */
+  /**
+   * Returns how many nanoseconds a call may wait for the session to open. `patienceNs` is the connector's limit on that wait.
+   */
   long beginOpeningWait(long patienceNs) {
     return outage == null ? patienceNs : outage.beginOpeningWait();
   }
 
-  /** With `failFast`, throws UnreachableException instead of a new request while the cluster is known to be down. */
+  /**
+   * Throws UnreachableException if the option `failFast` is set, the cluster is known to be down, and this new request may
+   * fail at once.
+   */
   void mustNotBeDown(Pending pending) {
     if (outage != null && end == null && OutageDetector.mayFailFast(pending) && outage.isDown()) throw unreachable(Map.of());
   }
@@ -558,7 +572,10 @@ final class Session implements Caller, Line.Receiver {
     if (awaitsFirstKnock() && now >= firstKnockNs()) knocker = new Knocker(line, source -> post(() -> onKnockAnswered(source)));
   }
 
-  /** True if the leader is connected at the virtual address, and no other member can report its successor. */
+  /**
+   * Returns true if the client reaches the leader through the virtual IP address, and has no standby connection to another
+   * member that could report a new leader.
+   */
   private boolean hasOnlyVirtual() {
     return line != null && line.view.isVirtual && standbys.isEmpty();
   }
@@ -571,7 +588,10 @@ final class Session implements Caller, Line.Receiver {
     return pingedNs + TimeUnit.MILLISECONDS.toNanos(Search.moveStepMs(line));
   }
 
-  /** A running member is at the virtual address. The search begins anew, because its attempt may wait at the old machine. */
+  /**
+   * Restarts the search for a leader, because a running member has answered a knock (an empty TCP connection) at the virtual
+   * IP address. The search's current connection attempt may be stuck at the old leader's machine.
+   */
   private void onKnockAnswered(Knocker source) {
     if (source != knocker) return;
     stopSearch();
@@ -724,7 +744,8 @@ final class Session implements Caller, Line.Receiver {
     } else if (holdings.passesCodeOn(pending, table.values())) {
       pending.answer.complete(Map.of("released", true));
     } else if (pending.returns != null && pending.returns.kind.equals("semaphore") && pending.returns.names.isEmpty()) {
-      // The permits were lost after the call began, so this request could only give back later permits.
+      // The semaphore permits that this request would release were lost after the call began. Refuse it here, because at the
+      // cluster it could only release permits that the owner has acquired since.
       pending.answer.completeExceptionally(new RefusedException(pending.operation.name, "notHolder", Map.of("reason", "unknown")));
     } else {
       enqueue(pending);
@@ -842,8 +863,9 @@ final class Session implements Caller, Line.Receiver {
   }
 
   /**
-   * Returns true for a request for permits or a code whose grant is ended by an `owner.release` that was sent after it. The release
-   * of permits or a code names no token, so it could give back a later grant.
+   * Returns true if this is a request for semaphore permits or a record code, and an `owner.release` that was sent after it
+   * ends its grant. Permits and codes are released without a token, so releasing them again could end a later grant of the
+   * same owner.
    */
   private boolean precedesOwnerRelease(long id, Pending pending) {
     boolean hasNoToken = pending.operation.name.equals("semaphore.acquire") || pending.operation.name.equals("code.reserve");
@@ -914,7 +936,10 @@ final class Session implements Caller, Line.Receiver {
     }
   }
 
-  /** Returns true for a `busy` that a retry cures. A credential's limit on sessions or leases gives `busy` too, but can last for hours. */
+  /**
+   * Returns true for a refusal with the cause `busy` that comes from a brief overload, so that a retry helps. A credential's
+   * limit on sessions or leases has the cause `busy` too, but can last for hours.
+   */
   private static boolean isBriefOverload(String cause, Map<String, Object> detail) {
     Object limit = detail.get("field");
     return cause.equals("busy") && !"sessions".equals(limit) && !"leases".equals(limit);

@@ -49,7 +49,8 @@ final class Sessions implements Caller {
   @Override
   public Session live(Wait wait) {
     Session session = current();
-    // A session that was lost just before `close` gets no successor, and would report its loss to every later call.
+    // If the session was lost just before `close`, no new session replaces it. Report the closing to later calls, and not
+    // that loss.
     if (isClosed && session.isLost()) throw new ClosedException();
     long leftNs = session.beginOpeningWait(patienceNs);
     if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, leftNs)))) return session;

@@ -16,11 +16,11 @@ final class TemporaryMember {
   final String address;
   private final Process process;
   private final BufferedReader output;
-  /** The names of the settings that the command accepts on its standard input. */
+  /** The names of the settings that the running `tranca dev --temporary` accepts on its standard input. */
   private final List<?> knownSettings;
 
   TemporaryMember() {
-    // On Windows, the command is a script for the shell.
+    // On Windows, the command `tranca` is a batch script, so it must be started through the shell.
     boolean isWindows = System.getProperty("os.name").startsWith("Windows");
     List<String> command = isWindows ? List.of("cmd", "/c", COMMAND) : List.of("sh", "-c", COMMAND);
     try {
@@ -55,11 +55,15 @@ final class TemporaryMember {
       process.getOutputStream().close();
       rest.transferTo(Writer.nullWriter());
     } catch (IOException error) {
-      // A broken pipe means that the command has ended already.
+      // A broken pipe means that the child process has ended already, so there is nothing left to stop.
     }
   }
 
-  /** @param problem the text for the error if the command's output has ended */
+  /**
+   * Reads the next line of JSON that the child process prints.
+   *
+   * @param problem the text for the error that is thrown if the output has ended
+   */
   private Map<String, Object> read(String problem) throws IOException {
     String line = output.readLine();
     if (line == null) throw new TrancaException("unreachable", COMMAND + " " + problem);

@@ -56,7 +56,7 @@ final class ThreadLocker {
     LockView reentered = new LockView(List.copyOf(used));
     reentered.mustNotBeLost();
     try (Lock lock = task.owner.lock(request.mode, request.waitLimit, Wait.INTERRUPTIBLE, missing.toArray(new String[0]))) {
-      // An outer lock may have been lost during the wait for the new names.
+      // A lock of an enclosing `withLock` call may have been lost while this call waited for its additional locks.
       reentered.mustNotBeLost();
       used.add(lock);
       for (String name : missing) task.locksByName.put(name, lock);

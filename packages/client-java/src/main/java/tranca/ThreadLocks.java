@@ -6,13 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The mutexes, non-reentrant locks and locks of `withLock` that each thread holds. The cluster knows owners, and not their threads. To
- * tell a deadlock from two threads that take one lock each, it needs to know inside which locks a request waits.
+ * Records the mutexes, non-reentrant locks and locks of `withLock` that each thread holds. The cluster knows only owners, and
+ * several threads may share one owner. So each lock request lists the locks that its thread holds. With that list, the
+ * cluster can tell a deadlock from two threads that each take one lock.
  */
 final class ThreadLocks {
   private static final int WITHIN_MAX = 64;
   private static final int INSIDE_MAX = 1_000;
-  /** An upper bound on the bytes that a name needs in a request beside its text: the headers of MessagePack, and the mode. */
+  /**
+   * An upper bound on the bytes that a lock name needs in a request besides its text: the MessagePack headers and the lock
+   * mode.
+   */
   private static final int NAME_OVERHEAD = 8;
   /** The bytes of a lock request that may be filled with names. The other fields fit into the rest of a frame. */
   private static final int NAMES_SIZE_MAX = 780_000;

@@ -18,7 +18,10 @@ import java.util.function.Predicate;
  */
 final class Turns {
   private static final int OF_OWNER_MAX = 10_000;
-  /** The number of checks, one a second, after which a queue that has not moved is taken to be stuck. */
+  /**
+   * The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has not
+   * moved. A call whose thread holds locks may then overtake an older call for several names.
+   */
   private static final int STILL_CHECKS_MAX = 3;
   private static final String OWN_LOCK =
       ": the same owner holds or awaits this lock, in this thread or another, and one of the calls is not re-entrant";
@@ -45,9 +48,11 @@ final class Turns {
     volatile CompletableFuture<Map<String, Object>> ready;
     /** What a refusal says; null: it has not had to wait. */
     volatile Map<String, Object> obstacle;
-    /** The number of older calls of the same owner at the last check in {@link Turns#overtake}. */
+    /**
+     * The number of older lock calls of the same owner that were queued when {@link Turns#overtake} last checked this call.
+     */
     private int olderCount = -1;
-    /** The number of checks in a row at which `olderCount` has stayed the same. */
+    /** The number of consecutive checks at which the number of older queued calls (`olderCount`) has stayed the same. */
     private int stillChecks;
 
     Turn(String owner, List<String> names, Form form, boolean mayWait, List<Long> within, boolean holdsLocks) {
@@ -131,9 +136,12 @@ final class Turns {
   }
 
   /**
-   * Lets a queued call send its request if no grant of its owner blocks the call. The calls ahead may wait in the cluster for a lock
-   * that the calling thread holds, and only the cluster can resolve that. The call overtakes an older call for several names that
-   * has not been sent yet only if no older call of its owner has ended for `STILL_CHECKS_MAX` checks.
+   * Lets a lock call in the client's local queue send its request ahead of older calls, unless a lock that its owner holds
+   * blocks it. The older calls may be waiting in the cluster for a lock that the calling thread holds, and only the cluster
+   * can resolve that.
+   *
+   * <p>An older, unsent call for several locks, which include one of this call's, is overtaken only when the queue is stuck:
+   * no older call of the owner has ended during `STILL_CHECKS_MAX` checks.
    */
   void overtake(Turn turn) {
     if (turn.ready.isDone()) return;

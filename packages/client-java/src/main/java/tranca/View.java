@@ -8,7 +8,10 @@ import java.util.Objects;
 final class View {
   final Object cluster;
   final Long node;
-  /** True: the connection goes to the virtual address. A member then names an address of the leader that is no member's own. */
+  /**
+   * True if the connection goes through the cluster's virtual IP address. The client can tell from the server's greeting: the
+   * leader's address in it is not in the list of the members' own addresses.
+   */
   final boolean isVirtual;
   List<?> members;
   private final Object incarnation;
