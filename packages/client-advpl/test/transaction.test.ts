@@ -16,7 +16,7 @@ import { source } from './source.ts'
 t.setTimeout(800_000)
 
 const { cluster, gateway, installKey } = await startCluster(t)
-// The example of the README takes a license.
+// Install a license key, because the example in the README takes a license.
 await installKey()
 
 await t.test('the dialects are up to date: npm run contract -w @tranca/client-advpl', async (t) => {

@@ -45,7 +45,9 @@ namespace Tranca
 
         internal string Session { get; set; }
 
-        /// <summary>Only the session of a connector with <see cref="ClientOptions.FailFast"/> has a detector.</summary>
+        /// <summary>
+        /// The detector of cluster outages. Null unless the connector has <see cref="ClientOptions.FailFast"/>.
+        /// </summary>
         internal OutageDetector Outage { get; set; }
 
         /// <summary>Called once. It must not wait.</summary>
@@ -97,7 +99,10 @@ namespace Tranca
             return SendAsync(request, false, cancellation);
         }
 
-        /// <summary>Sends a request that may be canceled. With <see cref="ClientOptions.FailFast"/>, an outage ends it too.</summary>
+        /// <summary>
+        /// Sends a request that may be canceled. With <see cref="ClientOptions.FailFast"/>, the call also fails when the
+        /// cluster turns out to be down.
+        /// </summary>
         internal async Task<JObject> SendUnlessDownAsync(Request request, CancellationToken cancellation)
         {
             if (Outage == null) return await SendAsync(request, cancellation).ConfigureAwait(false);

@@ -37,7 +37,10 @@ namespace Tranca
         /// <summary>A session is open, and its gateway is in no emergency.</summary>
         public bool IsConnected => sessions.Open?.Caller.IsAlone == false;
 
-        /// <summary>Returns the seat of a user: a license that belongs to the user's name for a time. The object alone takes nothing.</summary>
+        /// <summary>
+        /// Returns a handle for the seat of a user: a license that belongs to the user's name for a time. Creating the handle
+        /// acquires nothing.
+        /// </summary>
         public Seat Seat(int product, string user, string group = "", string company = "")
         {
             return Seat(new { product, user, group, company });
@@ -66,7 +69,7 @@ namespace Tranca
             return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken);
         }
 
-        /// <summary>Runs work without a result under a lock.</summary>
+        /// <summary>Runs a function that returns no result while holding a lock.</summary>
         public Task WithLockAsync(
             string name, Func<LockScope, Task> work, string user = null, TimeSpan? wait = null, bool shared = false,
             CancellationToken cancellationToken = default(CancellationToken))
@@ -82,7 +85,7 @@ namespace Tranca
             return RunLockedAsync(names, work, user, wait, shared, cancellationToken);
         }
 
-        /// <summary>Runs work without a result under several locks.</summary>
+        /// <summary>Runs a function that returns no result while holding several locks.</summary>
         public Task WithLockAsync(
             IEnumerable<string> names, Func<LockScope, Task> work, string user = null, TimeSpan? wait = null, bool shared = false,
             CancellationToken cancellationToken = default(CancellationToken))
@@ -168,7 +171,8 @@ namespace Tranca
             }
             catch (TrancaException error) when (error.Code == "unreachable" && !hasBegun && sessions.IsEmergency)
             {
-                // Emergency mode has begun during the wait for the lock.
+                // The gateway has entered emergency mode during the wait for the lock, so the call is refused with
+                // `emergencyOnly` below.
             }
             throw RefusedException.Local("emergencyOnly", "No member answers: the gateway grants only licenses and seats.");
         }

@@ -17,7 +17,10 @@ namespace Tranca
     {
         private const int OwnMembersMax = 8;
         private static readonly Lazy<TemporaryMember> Shared = new Lazy<TemporaryMember>(() => new TemporaryMember());
-        /// <summary>The running members that belong to one namespace each. The list keeps them from the garbage collector.</summary>
+        /// <summary>
+        /// The running members (server processes) that each serve a single test namespace. The list keeps their objects from
+        /// being garbage-collected, which would end the processes.
+        /// </summary>
         private static readonly List<TemporaryMember> OwnMembers = new List<TemporaryMember>();
 
         /// <summary>The member that belongs to this namespace alone; null if the namespace is on the shared member.</summary>
@@ -39,7 +42,7 @@ namespace Tranca
         /// member, which takes a few seconds. <see cref="Dispose"/> ends that member, and at most eight may run at once.
         /// </summary>
         /// <param name="products">The units of each product id, in place of the sample product.</param>
-        /// <param name="date">The day from which sequences take their periods. Timeouts, leases and seats keep real time.</param>
+        /// <param name="date">The date by which sequences choose their period. Timeouts, leases and seats follow the real time.</param>
         /// <exception cref="TrancaException"><c>invalid</c>; <c>levelTooLow</c> if the command <c>tranca</c> is too old.</exception>
         public EmptyNamespace(IDictionary<int, int> products = null, DateTime? date = null)
         {
@@ -70,7 +73,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>Moves the day from which sequences take their periods, in either direction.</summary>
+        /// <summary>Sets the date by which sequences choose their period (such as the year). The date may also move back.</summary>
         /// <exception cref="InvalidOperationException">The namespace was made without products and without a date.</exception>
         public void SetDate(DateTime date)
         {
@@ -78,7 +81,10 @@ namespace Tranca
             own.Apply(new JObject { ["date"] = DayOf(date) });
         }
 
-        /// <summary>Ends the member of a namespace with settings. The shared member keeps running.</summary>
+        /// <summary>
+        /// Stops the separate member of a namespace that was made with products or a date. The member that all other tests
+        /// share keeps running.
+        /// </summary>
         public void Dispose()
         {
             lock (OwnMembers)

@@ -123,7 +123,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Waits until the task has ended. It throws only for a cancellation or an outage.</summary>
+        /// <summary>
+        /// Waits until the task has ended, and ignores an error of the task. This method throws only if the wait is canceled
+        /// or the cluster is down.
+        /// </summary>
         private async Task WaitAsync(Task task, CancellationToken cancellation)
         {
             var ends = EndsBeforeAsync(task, cancellation);

@@ -11,7 +11,10 @@ namespace Tranca
     public sealed partial class Held : IDisposable
     {
         private readonly Owner owner;
-        /// <summary>Null for the lock of an empty list of names, which needs no session.</summary>
+        /// <summary>
+        /// The session's object that releases this grant. Null for the lock of an empty list of names, which needs no
+        /// session.
+        /// </summary>
         private readonly Grants grants;
         private readonly Holding holding;
         private readonly string operation;
@@ -117,7 +120,7 @@ namespace Tranca
             return holding.Entries.ContainsKey(name);
         }
 
-        /// <summary>Throws the error that a release would throw if the lock is lost.</summary>
+        /// <summary>Throws if the lock has been lost. The error is the one that a release of the lock would throw.</summary>
         internal void ThrowIfLost()
         {
             if (LossReason == null) return;

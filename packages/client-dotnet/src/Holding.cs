@@ -14,9 +14,13 @@ namespace Tranca
         internal long Token;
         /// <summary>A lock that re-entrant calls of its owner do not enter.</summary>
         internal bool IsAlone;
-        /// <summary>True for a lock that a re-entrant call has returned to its caller.</summary>
+        /// <summary>
+        /// True if this lock was taken by a re-entrant lock call, and that call has accepted the grant as its result.
+        /// </summary>
         internal bool IsReentrant;
-        /// <summary>True for permits that were granted while their owner had no others of that semaphore.</summary>
+        /// <summary>
+        /// True for semaphore permits that were granted while their owner had no other permits of the same semaphore.
+        /// </summary>
         internal bool IsFirstPermits;
         /// <summary>By <see cref="Deadline.ElapsedMs"/>.</summary>
         internal long ExpiresMs = long.MaxValue;

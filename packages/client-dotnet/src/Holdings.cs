@@ -22,13 +22,24 @@ namespace Tranca
         internal LockForm Form;
         /// <summary>The tokens of the locks that its task holds; null: it does not wait.</summary>
         internal long[] Within;
-        /// <summary>True if the call was sent before, and collided with another call of its owner.</summary>
+        /// <summary>
+        /// True if this lock call was sent before, collided with another call of its owner, and is now queued again.
+        /// </summary>
         internal bool IsRepeated;
-        /// <summary>True if another grant or call of the owner, for one of these names, has ended since this turn began.</summary>
+        /// <summary>
+        /// True if another lock grant or sent lock call of the same owner, for one of the same names, has ended since this
+        /// call was allowed to send its request.
+        /// </summary>
         internal bool HasOutlivedRival;
-        /// <summary>The number of older calls of the same owner at the last check in <see cref="Holdings.CheckNested"/>.</summary>
+        /// <summary>
+        /// The number of older lock calls of the same owner that were queued when <see cref="Holdings.CheckNested"/> last
+        /// checked this call.
+        /// </summary>
         internal int OlderCount = -1;
-        /// <summary>The number of checks in a row at which <see cref="OlderCount"/> has stayed the same.</summary>
+        /// <summary>
+        /// The number of consecutive checks at which the number of older queued calls (<see cref="OlderCount"/>) has stayed
+        /// the same.
+        /// </summary>
         internal int StillChecks;
         internal readonly TaskCompletionSource<bool> Begun = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
     }
@@ -36,7 +47,10 @@ namespace Tranca
     /// <summary>Everything that the objects of this client hold, by kind, owner and name; and the tasks that wait for their turn.</summary>
     internal sealed class Holdings
     {
-        /// <summary>The number of checks, one a second, after which a queue that has not moved is taken to be stuck.</summary>
+        /// <summary>
+        /// The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has
+        /// not moved. A call whose task holds locks may then overtake an older call for several names.
+        /// </summary>
         private const int StillChecksMax = 3;
 
         private readonly Caller caller;
@@ -99,7 +113,8 @@ namespace Tranca
                     foreach (var older in same.Where(one => one.Token < holding.Token).ToList()) Lose(older, "unknown", name);
                     holding.IsFirstPermits = holding.Kind == "semaphore";
                 }
-                // The answer with older permits can arrive after the grant that proves their loss.
+                // Answers can arrive out of order. If a newer grant has already shown that the owner had no other permits of
+                // this semaphore, these older permits have been released, and are marked as lost.
                 var rivals = holding.Entries.Keys.SelectMany(name => table[Tuple.Create(holding.Kind, holding.Owner, name)]);
                 if (rivals.Any(one => one.IsFirstPermits && one.Token > holding.Token)) Lose(holding, "unknown");
                 if (EndError != null) Lose(holding, EndError.Code);
@@ -226,7 +241,10 @@ namespace Tranca
             return turn;
         }
 
-        /// <summary>Replaces the turn of a call that must wait again. A re-entrant call queues last, and any other call first.</summary>
+        /// <summary>
+        /// Puts a lock call that must wait again back into its owner's local queue, and returns the new queue entry. A
+        /// re-entrant call goes to the end of the queue, and any other call to the front.
+        /// </summary>
         internal Turn Repeat(Turn before)
         {
             var turn = new Turn { Owner = before.Owner, Names = before.Names, Form = before.Form, Within = before.Within, IsRepeated = true };
@@ -241,9 +259,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Begins the turn of a call whose task holds a lock, unless a grant of its owner blocks the call. The call overtakes an
-        /// older call for several names that has not been sent yet only if no older call of its owner has ended for
-        /// <see cref="StillChecksMax"/> checks.
+        /// Lets a queued lock call whose task already holds a lock send its request ahead of older calls, unless a lock that
+        /// its owner holds blocks it. An older, unsent call for several locks, which include one of this call's, is overtaken
+        /// only when the queue is stuck: no older call of the owner has ended during <see cref="StillChecksMax"/> checks.
         /// </summary>
         internal void CheckNested(Turn turn)
         {
@@ -259,8 +277,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Returns true if another call of this client may have had one of the turn's names while the turn's request was in flight.
-        /// <paramref name="own"/> is the grant that the request got, or null.
+        /// Returns true if another lock call of the same owner may have held one of this call's names while this call's
+        /// request was in flight. <paramref name="turn"/> is this call's entry in the local queue, and <paramref name="own"/>
+        /// is the grant that its request got, or null.
         /// </summary>
         internal bool HadRival(Turn turn, Holding own)
         {
@@ -274,7 +293,8 @@ namespace Tranca
             {
                 var isHeld = table.TryGetValue(Tuple.Create("lock", owner, name), out var same);
                 if (isHeld && same.Any(one => one.IsAlone)) return true;
-                // The call may come from the task that holds the name re-entrantly, and would then wait for itself.
+                // Let the call proceed if its owner holds this lock re-entrantly. The call may come from the task that holds
+                // the lock, and would otherwise wait for itself.
                 if (isHeld && same.Any(one => one.IsReentrant && one.IsOpen)) return false;
                 if (!turns.TryGetValue(owner, out var queue)) return false;
                 Func<Turn, bool> bars = one => one.Form == LockForm.Alone && one.Names.Contains(name);
@@ -284,8 +304,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Marks a new grant as accepted, unless it is shared with a task that must be excluded. <paramref name="reentered"/> has the
-        /// names that the owner already held. Call this before the turn is left; a re-entrant call may have no turn.
+        /// Accepts a new lock grant. Returns false instead if the grant is shared with another task of the owner that must be
+        /// excluded. <paramref name="reentered"/> has the names that the owner already held. <paramref name="turn"/> is the
+        /// call's entry in the local queue, and must not have left the queue yet. It may be null for a re-entrant call.
         /// </summary>
         internal bool TryKeep(Holding holding, IEnumerable<string> reentered, Turn turn)
         {
@@ -295,7 +316,8 @@ namespace Tranca
                 if (reentered.Any(name => form != LockForm.Reentrant || BarsReentry(holding.Owner, name, turn))) return false;
                 holding.IsReentrant = form == LockForm.Reentrant;
                 if (form == LockForm.Alone) KeepAlone(turn, holding.Token);
-                // Re-entrant calls that wait behind other calls may now pass them.
+                // The owner now holds the lock re-entrantly, so its queued re-entrant calls may overtake the calls ahead of
+                // them.
                 if (holding.IsReentrant) BeginTurns(holding.Owner);
                 return true;
             }
@@ -332,12 +354,15 @@ namespace Tranca
             foreach (var name in turn.Names)
             {
                 if (!table.TryGetValue(Tuple.Create("lock", turn.Owner, name), out var same)) continue;
-                // A re-entrant grant that came in between has the same token. It is being given back.
+                // Mark all grants with this token as non-reentrant. That includes a grant that a concurrent re-entrant call
+                // of the owner has got for the same lock, which that call is about to release.
                 foreach (var holding in same.Where(one => one.Token == token)) holding.IsAlone = true;
             }
         }
 
-        /// <summary>Returns true if another call of the owner has been sent for one of the turn's names.</summary>
+        /// <summary>
+        /// Returns true if another lock call of the same owner has been sent for one of the names of this queued call.
+        /// </summary>
         private bool HasSentRival(Turn turn)
         {
             return turns[turn.Owner].Any(other => other != turn && other.Begun.Task.IsCompleted && other.Names.Overlaps(turn.Names));

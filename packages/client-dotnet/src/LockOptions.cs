@@ -12,7 +12,10 @@ namespace Tranca
         /// <summary>False: other tasks of the same owner wait too, and each gets a token of its own.</summary>
         public bool Reentrant { get; set; } = true;
 
-        /// <summary>If true, others may share the lock at the same time, and nobody has it exclusively.</summary>
+        /// <summary>
+        /// If true, the lock is taken in shared mode: other shared holders may have it at the same time, but no exclusive
+        /// holder.
+        /// </summary>
         public bool Shared { get; set; }
 
         internal string Mode => Shared ? "shared" : "exclusive";

@@ -22,7 +22,10 @@ namespace Tranca
         /// <summary>The fencing token: store it with the protected data, and refuse smaller tokens there. 0 for an empty list of names.</summary>
         public long Token => locks.Max(held => held.Token);
 
-        /// <summary>False once a lock is released or lost, and while the session is not sure, as after a sleep of the machine.</summary>
+        /// <summary>
+        /// True while all the locks are held. False once one is released or lost, and also while the client cannot be sure
+        /// that its session is alive, as after the machine has slept.
+        /// </summary>
         public bool IsHeld => locks.All(held => held.IsHeld);
 
         /// <summary>A token that is canceled as soon as one of the locks is lost during the work.</summary>

@@ -13,8 +13,8 @@ namespace Tranca
     public delegate Task<DrawnNumber> Draw(Owner owner, string sequence, int width, string company = "", string branch = "");
 
     /// <summary>
-    /// Gapless numbers that commit together with the application's rows. Whatever dies at whatever point, a committed number is
-    /// confirmed and an uncommitted one returns. All threads share one object for each database.
+    /// Draws gapless numbers that commit together with the application's rows. Even after a crash at any point, a committed number
+    /// is confirmed, and an uncommitted one goes back to its sequence. All threads share one object for each database.
     /// </summary>
     /// <example><code>
     /// var numbers = await tranca.NumbersAsync(SqlClientFactory.Instance, settings);
@@ -102,8 +102,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Draws a number without an owner, for any period and any definition. A <see cref="Sequence.Spec"/> may leave out <c>kind</c>
-        /// and <c>width</c>, which are then gapless and 9.
+        /// Draws a number without naming an owner, from a sequence that may have a period or its own definition. A
+        /// <see cref="Sequence.Spec"/> may leave out <c>kind</c> and <c>width</c>, which default to gapless and 9.
         /// </summary>
         public Task<DrawnNumber> DrawAsync(
             DbTransaction transaction, Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))

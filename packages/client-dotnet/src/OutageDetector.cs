@@ -7,32 +7,45 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// Decides for one session of a connector with <see cref="ClientOptions.FailFast"/> whether the cluster is known to be down. That
-    /// is so while the opening of the session, or a probe, has had no answer for the whole patience. The time that a call itself waits
-    /// does not count, because the call may be waiting for a busy lock.
+    /// Decides for one session of a connector with <see cref="ClientOptions.FailFast"/> whether the cluster is known to be
+    /// down. The cluster counts as down once the opening of the session, or a probe (a test read), has had no answer for the
+    /// time limit <see cref="ClientOptions.Patience"/>. The time that a call itself waits does not count, because the call
+    /// may be waiting for a busy lock.
     /// </summary>
     internal sealed class OutageDetector
     {
         /// <summary>The interval at which a session with waiting calls checks that the cluster still answers.</summary>
         private const int ProbeMs = 500;
-        /// <summary>The shortest wait for the answer to a probe. A failover takes less, so it is no outage even with a short patience.</summary>
+        /// <summary>
+        /// The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover
+        /// takes less time, so it does not count as an outage even if <see cref="ClientOptions.Patience"/> is short.
+        /// </summary>
         private const int ProbeWaitMinMs = 3000;
-        /// <summary>The longest normal time between two checks for an answer. A longer gap counts as a pause of the process.</summary>
+        /// <summary>
+        /// The longest normal time between two checks of whether the cluster has answered. A longer gap means that this
+        /// process was paused, and is not counted toward an outage.
+        /// </summary>
         private const int GapMaxMs = 2 * ProbeMs;
         private const long Never = long.MaxValue;
         private static readonly Stopwatch Clock = Stopwatch.StartNew();
 
         private readonly long patienceMs;
         private readonly object guard = new object();
-        /// <summary>The awaited answer: the opening of the session, or the latest probe.</summary>
+        /// <summary>
+        /// The request whose answer would show that the cluster is up: the opening of the session, or the latest probe (a
+        /// test read).
+        /// </summary>
         private Task awaited;
         /// <summary>The time from which the cluster counts as down if <see cref="awaited"/> has no answer.</summary>
         private long downAtMs;
         private long nextProbeAtMs;
-        /// <summary>The time of the latest check for the answer to a probe.</summary>
+        /// <summary>The time of the latest check of whether the cluster has answered a probe (a test read).</summary>
         private long checkedAtMs = Never;
 
-        /// <summary>The outage of the previous session's detector <paramref name="before"/> continues until this session opens.</summary>
+        /// <summary>
+        /// Creates the outage detector of one session. <paramref name="before"/> is the detector of the previous session, or
+        /// null. An outage that it has detected lasts until the new session opens.
+        /// </summary>
         internal OutageDetector(TimeSpan patience, Task opened, OutageDetector before)
         {
             patienceMs = (long)patience.TotalMilliseconds;
@@ -46,10 +59,11 @@ namespace Tranca
             {
                 lock (guard)
                 {
-                    // A refusal also ends the outage, because it shows that the cluster answers.
+                    // Any answer of the cluster ends the outage, even a refusal, because it shows that the cluster is up.
                     if (awaited.IsCompleted && !(awaited.Exception?.InnerException is SessionLostException)) return Never;
                     if (checkedAtMs >= downAtMs) return downAtMs;
-                    // A pause of the process extends the wait for a probe, because the answer may still be unread in the socket.
+                    // Extend the wait for a probe (a test read) by the time for which this process was paused. After a pause,
+                    // the answer may have arrived and still be unread in the socket.
                     var gapMs = Clock.ElapsedMilliseconds - checkedAtMs;
                     checkedAtMs += gapMs;
                     if (gapMs > GapMaxMs) downAtMs += gapMs;
@@ -88,7 +102,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Sends a read, unless one is on its way or was sent a moment ago. Only a leader with a majority answers a read.</summary>
+        /// <summary>
+        /// Sends a probe, unless one is in flight or was sent a moment ago. A probe is a read that tests the cluster: only a
+        /// leader with a majority answers it.
+        /// </summary>
         private void MaybeProbe(Caller caller)
         {
             lock (guard)

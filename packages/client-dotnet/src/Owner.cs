@@ -35,13 +35,19 @@ namespace Tranca
             Name = name;
         }
 
-        /// <summary>True for the owner of one <see cref="Connector"/> lock and its nested calls, which has no re-entrant locks.</summary>
+        /// <summary>
+        /// True if this owner was created for one call of <c>Connector.WithLockAsync</c> and the calls nested in it. Such an
+        /// owner has no re-entrant locks.
+        /// </summary>
         internal bool IsOfOneTask { get; set; }
 
         /// <summary>For requests that any session may send.</summary>
         private ICaller AnySession => (ICaller)sessions ?? caller;
 
-        /// <summary>One lock or several, all or none; waits until they are free. A repeated name counts once. An empty list locks nothing.</summary>
+        /// <summary>
+        /// Takes one lock or several, all or none, and waits until they are free. A repeated name counts once. An empty list
+        /// locks nothing.
+        /// </summary>
         public Task<Held> LockAsync(params string[] names)
         {
             return LockAsync(Timeout.InfiniteTimeSpan, names);
@@ -81,9 +87,10 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Runs the work while it holds the lock. The request tells the cluster which task holds the lock, so the wait of
-        /// another task of this owner is not taken for a deadlock. For a re-entrant lock, that needs feature level 9. Such a
-        /// wait may still be refused with <c>deadlock</c> once it has lasted for 10 seconds or has reached its time limit.
+        /// Runs the work while holding the lock. The request tells the cluster which task holds the lock, so the cluster does
+        /// not mistake the wait of another task of this owner for a deadlock. For a re-entrant lock, that needs feature level
+        /// 9. The other task's wait may still be refused with <c>deadlock</c> once it has lasted for 10 seconds or has
+        /// reached its time limit.
         /// </summary>
         public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {
@@ -139,7 +146,8 @@ namespace Tranca
             var inside = TaskLocks.Names(names.Length);
             if (!isScoped && inside.Length == 0) return fields;
             fields["inside"] = new JArray(inside);
-            // The list `inside` may be incomplete: the calling task may be a worker for which a holder of this owner waits.
+            // Tell the cluster that `inside`, the list of the locks that this task holds, may be incomplete. Another task of
+            // this owner may hold a lock while it waits for this task, as it would for a worker of a pool.
             if (!IsOfOneTask) fields["unsure"] = true;
             return fields;
         }
@@ -235,7 +243,8 @@ namespace Tranca
             var answer = Undo.Exists(operation)
                 ? grants.TakeAsync(request, granted => Undo.Of(operation, Name, asked, granted), cancellation, onAbandon)
                 : caller.SendAsync(request);
-            // The caller of a command that cannot be undone must wait for its answer. Still probe, so that later calls fail fast.
+            // A command that cannot be undone always waits for its answer, even in an outage. Let the outage detector watch
+            // that answer anyway, so that later calls can fail fast.
             if (!Undo.Exists(operation)) _ = Grants.Quietly(caller.Outage?.WatchAsync(caller, answer) ?? Task.CompletedTask);
             return await answer.ConfigureAwait(false);
         }

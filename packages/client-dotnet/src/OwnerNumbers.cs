@@ -206,7 +206,8 @@ namespace Tranca
                 }
                 catch (RefusedException refusal) when (refusal.Code == "definitionDiffers" && sequence.IsCreatedByDefault)
                 {
-                    // Another program has defined the sequence between the two requests, so use that definition.
+                    // Another program has defined the sequence after this client found it missing, so retry without a
+                    // definition.
                     if (!asked.Remove("spec")) throw;
                 }
                 catch (RefusedException refusal) when (refusal.Code == "definitionDiffers" && sequence.Spec == null)

@@ -11,7 +11,10 @@ namespace Tranca
     {
         /// <summary>So often the owner may have the lock without an object, as after <c>RequestAsync</c>. Nothing tells its end.</summary>
         private const int StrangersMax = 3;
-        /// <summary>The interval at which a waiting task that holds locks tries to pass the other calls of its owner.</summary>
+        /// <summary>
+        /// The interval at which a queued lock call whose task already holds locks tries to overtake the older calls of its
+        /// owner.
+        /// </summary>
         private const int PassMs = 1000;
 
         /// <summary>Takes a lock for a block of work. The calling method must run that work, and release the lock.</summary>
@@ -88,13 +91,19 @@ namespace Tranca
             }
         }
 
-        /// <summary>Accepts a grant. Returns false if the grant is shared with another task of this owner that must be excluded.</summary>
+        /// <summary>
+        /// Accepts a new lock grant. Returns false instead if the grant is shared with another task of this owner that must
+        /// be excluded.
+        /// </summary>
         private bool TryKeep(Held held, string[] names, Turn turn)
         {
             return holdings.TryKeep(held.Holding, names.Where((name, at) => (int)held.Result["counts"][at] > 1), turn);
         }
 
-        /// <summary>Returns true if another call of this owner, which got the name first, explains the refusal.</summary>
+        /// <summary>
+        /// Returns true if the cluster may have refused the lock only because another call of this owner got one of its names
+        /// first.
+        /// </summary>
         private bool IsDueToRival(RefusedException refusal, Turn turn)
         {
             return (refusal.Code == "upgrade" || refusal.Code == "held") && holdings.HadRival(turn, null);
@@ -115,7 +124,8 @@ namespace Tranca
                 }
                 cancellation.ThrowIfCancellationRequested();
                 if (!turn.Begun.Task.IsCompleted && stepMs == ms) throw holdings.Refusal("timeout", turn);
-                // The calls ahead may be waiting, through the cluster's queue, for a lock that this task holds.
+                // If this task already holds locks, try to overtake the calls ahead in the local queue. They may be waiting,
+                // directly or through other owners, for one of those locks.
                 if (holdsLocks) holdings.CheckNested(turn);
             }
             await turn.Begun.Task.ConfigureAwait(false);

@@ -49,7 +49,8 @@ namespace Tranca
 
         private async Task<JObject> SendAsync(string operation, JObject asked, CancellationToken cancellation)
         {
-            // Any open session will do, because a gateway in emergency mode grants seats too.
+            // Use any open session, even one at a gateway in emergency mode (without the cluster), because such a gateway
+            // grants seats too.
             var client = await sessions.LiveAsync(cancellation).ConfigureAwait(false);
             try
             {
@@ -73,7 +74,9 @@ namespace Tranca
         /// <summary>True if this call took the seat, and false if the call only renewed the seat.</summary>
         public bool IsNew => (bool)Result["isNew"];
 
-        /// <summary>True if a gateway in emergency mode granted the seat, without the cluster and without counting.</summary>
+        /// <summary>
+        /// True if a gateway in emergency mode granted the seat, without the cluster and so without counting license units.
+        /// </summary>
         public bool IsEmergency => (long)Result["grant"] == 0;
 
         /// <summary>The whole answer of the cluster, with <c>grant</c>, <c>product</c>, <c>status</c> and <c>units</c>.</summary>

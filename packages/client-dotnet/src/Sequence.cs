@@ -33,9 +33,9 @@ namespace Tranca
         public int? Width { get; set; }
 
         /// <summary>
-        /// In place of <see cref="Width"/>, a whole definition of docs/protocol.md:
-        /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. Without both, the sequence must exist, except in a draw
-        /// without an owner, which creates a gapless sequence of nine digits.
+        /// The whole definition of the sequence, as docs/protocol.md describes it, for use in place of <see cref="Width"/>:
+        /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. If neither property is set, the sequence must exist.
+        /// The exception is a draw without an owner, which creates a gapless sequence of nine digits.
         /// </summary>
         public object Spec { get; set; }
 
@@ -54,13 +54,19 @@ namespace Tranca
         /// <summary>True if a missing sequence is created with <see cref="DefaultSpec"/>.</summary>
         internal bool IsCreatedByDefault { get; private set; }
 
-        /// <summary>Returns the default definition. The gateway adds decimal digits and the start at 1.</summary>
+        /// <summary>
+        /// Returns the default definition of a sequence: gapless, with nine digits. The gateway fills in the other fields, so
+        /// that the sequence is decimal and starts at 1.
+        /// </summary>
         internal static JObject DefaultSpec()
         {
             return new JObject { ["kind"] = "gapless", ["width"] = 9 };
         }
 
-        /// <summary>Returns a copy for a draw without an owner, in which the default definition fills in what the caller left out.</summary>
+        /// <summary>
+        /// Returns a copy of the sequence for a draw without an owner. In the copy, the default definition fills in the
+        /// fields that the caller left out.
+        /// </summary>
         internal static Sequence WithDefaults(Sequence sequence)
         {
             var copy = (Sequence)(sequence ?? throw new ArgumentNullException(nameof(sequence))).MemberwiseClone();

@@ -28,7 +28,10 @@ namespace Tranca
         private readonly object guard = new object();
         /// <summary>It fails only if the cluster refuses the session, or the connector is closed.</summary>
         private TaskCompletionSource<Client> opened;
-        /// <summary>The detector for the session of <see cref="opened"/>. Null without <see cref="ClientOptions.FailFast"/>.</summary>
+        /// <summary>
+        /// The outage detector of the current session, which may still be opening. Null without
+        /// <see cref="ClientOptions.FailFast"/>.
+        /// </summary>
         private OutageDetector outage;
         /// <summary>Of the latest attempt. It knows what each address has answered.</summary>
         private volatile Caller searching;
@@ -49,7 +52,7 @@ namespace Tranca
 
         public bool HasEnded => closed.IsCancellationRequested;
 
-        /// <summary>True while the open session's gateway works without the cluster.</summary>
+        /// <summary>True while the gateway of the open session is in emergency mode, and so works without the cluster.</summary>
         internal bool IsEmergency => Open?.Caller.IsAlone == true;
 
         /// <summary>Null: no session is open.</summary>
@@ -107,7 +110,8 @@ namespace Tranca
         {
             if (request.IsConfirmation) return await ConfirmAsync(request).ConfigureAwait(false);
             var client = await WithClusterAsync(cancellation, request.PatienceMs).ConfigureAwait(false);
-            // An outage must not end lock.lease, because the error could hide a lease of hours.
+            // Decide whether an outage may end the wait for this request. It never ends `lock.lease`, because the caller
+            // would get an error although the lock may have been leased for hours.
             var mayLeave = request.Method == HttpMethod.Get || (request.IsDetached && request.Path != "/v1/ops/lock.lease");
             var answer = mayLeave ? client.Caller.SendUnlessDownAsync(request, cancellation) : client.Caller.SendAsync(request, cancellation);
             return await answer.ConfigureAwait(false);
@@ -176,7 +180,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>Makes further calls wait for the next session. The caller holds <see cref="guard"/>.</summary>
+        /// <summary>Makes further calls wait for the next session. The caller must hold the mutex <see cref="guard"/>.</summary>
         private void ExpectSession()
         {
             opened = NewSource();

@@ -17,23 +17,29 @@ namespace Tranca
         private const int UserSizeMax = 200;
 
         private readonly Sessions sessions;
-        /// <summary>The innermost block that encloses the current task.</summary>
+        /// <summary>The innermost call of <c>WithLockAsync</c> inside whose work the current task runs.</summary>
         private readonly AsyncLocal<Block> current = new AsyncLocal<Block>();
         /// <summary>The mutex for <see cref="Block.IsOpen"/> and <see cref="Grant.Users"/>.</summary>
         private readonly object guard = new object();
         private long taskCount;
 
-        /// <summary>One call's work, with the grants that protect it.</summary>
+        /// <summary>One call of <c>WithLockAsync</c>, with the lock grants that protect its work.</summary>
         private sealed class Block
         {
             internal Block Outer;
             internal Owner Owner;
             internal List<Grant> Grants;
-            /// <summary>True until the work ends. A task that outlives the work no longer counts as nested in the block.</summary>
+            /// <summary>
+            /// True until the work of this <c>WithLockAsync</c> call ends. A task that outlives the work no longer counts as
+            /// nested in the call.
+            /// </summary>
             internal bool IsOpen = true;
         }
 
-        /// <summary>A lock that one or several blocks use. The last of these blocks releases the lock.</summary>
+        /// <summary>
+        /// A lock that one or several nested calls of <c>WithLockAsync</c> use. The last of these calls to end releases the
+        /// lock.
+        /// </summary>
         private sealed class Grant
         {
             internal Held Held;
@@ -83,7 +89,7 @@ namespace Tranca
             }
             catch
             {
-                // The caller must see the first error, and not an error of the release.
+                // Release the locks and ignore a failure of the release, so that the caller sees the original error.
                 await Grants.Quietly(CloseAsync(block)).ConfigureAwait(false);
                 throw;
             }
@@ -91,7 +97,10 @@ namespace Tranca
             return result;
         }
 
-        /// <summary>Returns a new block, which shares those grants of the open enclosing blocks that have a wanted name.</summary>
+        /// <summary>
+        /// Returns the record of a new <c>WithLockAsync</c> call. The new call shares each lock that a running enclosing call
+        /// holds for one of the wanted names.
+        /// </summary>
         private Block Open(string[] wanted, string user)
         {
             lock (guard)

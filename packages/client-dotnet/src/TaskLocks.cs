@@ -7,18 +7,23 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// The locks that the current flow of calls has asked for. The cluster knows owners, and not their tasks. To tell a deadlock from
-    /// two tasks that take one lock each, the cluster needs to know inside which locks a request waits.
+    /// Records the locks that the current async task has asked for. The cluster knows only owners, and several tasks may
+    /// share one owner. So each lock request lists the locks that its task holds. With that list, the cluster can tell a
+    /// deadlock from two tasks that each take one lock.
     /// </summary>
     internal static class TaskLocks
     {
         private const int WithinMax = 64;
-        /// <summary>The limit on the names of one request, counting the requested names and those in <c>inside</c>.</summary>
+        /// <summary>
+        /// The limit on the lock names in one request: the requested names plus those listed as already held (<c>inside</c>).
+        /// </summary>
         private const int NamesMax = 2000;
 
-        /// <summary>The locks that are not re-entrant. The innermost lock is the first.</summary>
+        /// <summary>The current task's calls for locks that are not re-entrant, with the innermost lock first.</summary>
         private static readonly AsyncLocal<Task<Held>[]> Asked = new AsyncLocal<Task<Held>[]>();
-        /// <summary>The re-entrant locks of <c>WithLockAsync</c>. The innermost lock is the first.</summary>
+        /// <summary>
+        /// The current task's calls of <c>WithLockAsync</c> for re-entrant locks, with the innermost lock first.
+        /// </summary>
         private static readonly AsyncLocal<Task<Held>[]> Reentrant = new AsyncLocal<Task<Held>[]>();
 
         /// <summary>No async method may stand between the task and this call: it would take the change back when it returns.</summary>
@@ -27,7 +32,10 @@ namespace Tranca
             Add(Asked, call, WithinMax);
         }
 
-        /// <summary>Records a re-entrant lock of this task. An async method that calls this loses the record when it returns.</summary>
+        /// <summary>
+        /// Records that the current task has asked for a re-entrant lock. The record is in an <c>AsyncLocal</c>, so it is
+        /// dropped when the calling async method returns.
+        /// </summary>
         internal static void RememberReentrant(Task<Held> call)
         {
             Add(Reentrant, call, NamesMax);
@@ -39,10 +47,14 @@ namespace Tranca
             return HeldIn(Asked).Where(one => one.IsOf(owner)).Select(one => one.Token).ToArray();
         }
 
-        /// <summary>Returns the field <c>inside</c> of a request of this task: the names that the task holds, by any owner.</summary>
+        /// <summary>
+        /// Returns the names of the locks that the current task holds through any owner, for the field <c>inside</c> of a
+        /// lock request.
+        /// </summary>
         internal static string[] Names(int requestedCount)
         {
-            // The re-entrant names come first, because the cluster's search for deadlocks depends on them.
+            // Put the re-entrant locks first, so that they stay if the list is cut short. The cluster's deadlock search needs
+            // their names.
             var names = HeldIn(Reentrant).Concat(HeldIn(Asked)).SelectMany(one => one.Names);
             return names.Distinct().Take(Math.Max(1, NamesMax - requestedCount)).ToArray();
         }

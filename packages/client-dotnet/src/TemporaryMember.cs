@@ -6,8 +6,8 @@ using Newtonsoft.Json.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// A process of <c>tranca dev --temporary</c>. The process runs while its standard input is open, so this object must not be
-    /// collected.
+    /// A child process that runs <c>tranca dev --temporary</c>. The process ends when its standard input is closed, so this
+    /// object must not be garbage-collected while the process is needed.
     /// </summary>
     internal sealed class TemporaryMember
     {
@@ -20,7 +20,7 @@ namespace Tranca
 
         internal TemporaryMember()
         {
-            // On Windows, the command is a script for the shell.
+            // On Windows, the command `tranca` is a batch script, so it must be started through the shell.
             var start = Environment.OSVersion.Platform == PlatformID.Win32NT
                 ? new ProcessStartInfo("cmd", "/c " + Command)
                 : new ProcessStartInfo("sh", "-c \"" + Command + "\"");
@@ -32,7 +32,10 @@ namespace Tranca
             takesSettings = started["settings"] != null;
         }
 
-        /// <summary>Sends products or a date, and waits until they are in force. The command checks the values, and limits the wait.</summary>
+        /// <summary>
+        /// Sends products or a date to the child process, and waits until they are in force. The child process checks the
+        /// values, and has its own time limit for applying them.
+        /// </summary>
         internal void Apply(JObject settings)
         {
             if (!takesSettings) throw new TrancaException("levelTooLow", "The command tranca on the PATH is too old for products and a date.");

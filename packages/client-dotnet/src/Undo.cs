@@ -13,7 +13,10 @@ namespace Tranca
             "semaphore.release", "sequence.confirm", "sequence.link", "sequence.rollback", "sequence.settle",
         };
 
-        /// <summary>Returns true for an operation that gives back something of the session. It must be sent even in an outage.</summary>
+        /// <summary>
+        /// Returns true for an operation that releases or settles something that the session holds. Such a request must be
+        /// sent even in an outage.
+        /// </summary>
         internal static bool GivesBack(string operation)
         {
             return System.Array.IndexOf(Returns, operation) >= 0;

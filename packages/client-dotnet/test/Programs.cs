@@ -173,7 +173,10 @@ internal sealed class Programs
         }
     }
 
-    /// <summary>Runs the work in a block of the request's owner, or of the connector if there is no owner. The work gets the fencing token.</summary>
+    /// <summary>
+    /// Runs the work under the locks that the test's request names. It uses <c>WithLockAsync</c> of the request's owner, or
+    /// that of the connector if the request names no owner. The work gets the fencing token.
+    /// </summary>
     private Task WithLockAsync(JObject request, CancellationToken cancellation, Func<long, Task> work)
     {
         var names = Texts(request["names"]);

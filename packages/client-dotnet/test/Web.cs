@@ -9,7 +9,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using Tranca;
 
-/// <summary>The calls of a web application with two servers. The test compares every line that this program prints.</summary>
+/// <summary>
+/// A test program that makes the calls of a web application with two servers. The test compares every line that it prints.
+/// </summary>
 internal static class Web
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -17,11 +19,17 @@ internal static class Web
     private static Connector one;
     private static Connector two;
 
-    /// <summary>A handler that answers a request itself, unless <see cref="Answer"/> returns null.</summary>
+    /// <summary>
+    /// An HTTP handler between the client and the gateway. It answers a request itself if <see cref="Answer"/> returns a
+    /// response, and otherwise forwards the request.
+    /// </summary>
     private sealed class Between : DelegatingHandler
     {
         internal volatile Func<string, string, HttpResponseMessage> Answer;
-        /// <summary>Gets the path of each request that the gateway has answered. The client gets the answer when the task has ended.</summary>
+        /// <summary>
+        /// A callback that delays responses. It gets the path of each request that the gateway has answered, and the client
+        /// gets the response only when the returned task has ended.
+        /// </summary>
         internal volatile Func<string, Task> Delay = path => Task.CompletedTask;
 
         internal Between() : base(new HttpClientHandler())
@@ -39,7 +47,7 @@ internal static class Web
         }
     }
 
-    /// <summary>Arguments: gateway, namespace, database.</summary>
+    /// <summary>Runs the program. The arguments are the gateway's URL, the namespace and the database.</summary>
     private static async Task Main(string[] args)
     {
         Func<ClientOptions, Connector> open = options => new Connector(args[0], args[1], options);
@@ -120,7 +128,10 @@ internal static class Web
         Print("the work throws", await CodeAsync(one.WithLockAsync("d", scope => Task.FromException(new ArgumentException()))), await TryAsync(two, "d"));
     }
 
-    /// <summary>Each server has one owner. One task of that owner holds a lock, and another task waits for the other server's lock.</summary>
+    /// <summary>
+    /// Tests a wait that looks like a deadlock and is none. Each of two servers has one owner. One task of that owner holds a
+    /// lock, and another task waits for the other server's lock.
+    /// </summary>
     private static async Task CrossedLocksAsync()
     {
         var mayEnd = NewSignal();
@@ -130,7 +141,8 @@ internal static class Web
         await UntilAsync(async () => await HoldersAsync("x") + await HoldersAsync("y") == 2);
         tasks.AddRange(new[] { hold(one, "y"), hold(two, "x") });
         await UntilAsync(async () => tasks.Any(task => task.IsCompleted) || await QueuedAsync("x") + await QueuedAsync("y") == 2);
-        // The cluster cannot tell this task from a worker for which the holder of y waits.
+        // Send one more lock request with a short time limit. The cluster cannot tell its task from a worker for which the
+        // holder of the lock "y" waits.
         var brief = new LockOptions { Wait = TimeSpan.FromMilliseconds(50) };
         var ofWorker = await CodeAsync(two.Owner("app").WithLockAsync(brief, held => Task.CompletedTask, CancellationToken.None, "x"));
         mayEnd.SetResult(true);
@@ -138,7 +150,10 @@ internal static class Web
         Print("a worker's time limit", ofWorker);
     }
 
-    /// <summary>Ana's first task needs a free lock, for which her second task waits behind Bia's list, which waits for the first task.</summary>
+    /// <summary>
+    /// Tests that a task that holds a lock may overtake queued requests. Ana's first task holds A. Bia waits for A and B, and
+    /// Ana's second task waits for B behind Bia. The first task then asks for B, and must get it first.
+    /// </summary>
     private static async Task QueuedLocksAsync()
     {
         var alone = new LockOptions { Reentrant = false, Wait = TimeSpan.FromMinutes(1) };
@@ -159,14 +174,17 @@ internal static class Web
         Print("a fixed order", await CodeAsync(Task.WhenAll(first, list, second)));
     }
 
-    /// <summary>Ana's third call waits in the client behind her second one, which is not re-entrant, until her first call gets the lock.</summary>
+    /// <summary>
+    /// Tests that a re-entrant call leaves the client's local queue once its owner has the lock. Ana's third call waits there
+    /// behind her second one, which is not re-entrant, only until her first call gets the lock.
+    /// </summary>
     private static async Task ReentrantCallAsync()
     {
         var ana = one.Owner("ana");
         var other = await one.Owner("bia").LockAsync("C");
         _ = ana.LockAsync("C");
         await UntilAsync(async () => await QueuedAsync("C") == 1);
-        // The second call also needs the name D, so it keeps waiting in the cluster.
+        // Eva takes the lock D, so that Ana's next call, which needs C and D, keeps waiting in the cluster.
         await one.Owner("eva").LockAsync("D");
         var second = ana.LockAsync(new LockOptions { Reentrant = false }, "C", "D");
         await UntilAsync(async () => await QueuedAsync("D") == 1);
@@ -177,7 +195,10 @@ internal static class Web
         await Task.WhenAny(second);
     }
 
-    /// <summary>The answer with Ana's first permits arrives only after her release, and after her next permits.</summary>
+    /// <summary>
+    /// Tests a late answer. The answer that grants Ana's first semaphore permit arrives only after she has released
+    /// everything and acquired a new permit.
+    /// </summary>
     private static async Task LatePermitsAsync(Func<ClientOptions, Connector> open)
     {
         var isGranted = NewSignal();
@@ -218,7 +239,7 @@ internal static class Web
                 Print("an outage", waited, next.IsCompleted ? "at once" : "waits", await CodeAsync(next));
             }
 
-            // An older gateway knows neither seats nor the field inside.
+            // Imitate an older gateway, which knows neither license seats nor the field `inside` of a lock request.
             between.Answer = (path, body) =>
                 path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"inside\"") ? Problem(400, "invalid", "inside") : null;
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
@@ -232,7 +253,9 @@ internal static class Web
         }
     }
 
-    /// <summary>The cluster stops answering while the session lives, and comes back.</summary>
+    /// <summary>
+    /// Tests an outage in which the cluster stops answering while the session is alive, and later answers again.
+    /// </summary>
     private static async Task OutageAsync(Func<ClientOptions, Connector> open)
     {
         var between = new Between();
@@ -241,7 +264,7 @@ internal static class Web
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
             var held = await fast.Owner("ana").LockAsync("g");
             var busy = await CodeAsync(fast.WithLockAsync("g", Nothing, wait: TimeSpan.FromSeconds(4.2)));
-            // The outage begins when the cluster has given a lease its duration, and the answer to that request is lost.
+            // Begin the outage right after the cluster has executed `lock.lease`, and drop the answer to that request.
             var isDown = NewSignal();
             between.Delay = path =>
             {
@@ -322,7 +345,7 @@ internal static class Web
 /// <summary>A program that holds a lock, and returns from Main at the end of its input without closing its client.</summary>
 internal static class LeftOpen
 {
-    /// <summary>Arguments: gateway, namespace.</summary>
+    /// <summary>Runs the program. The arguments are the gateway's URL and the namespace.</summary>
     private static void Main(string[] args)
     {
         new Connector(args[0], args[1]).Owner("ana").LockAsync("a").Wait();
@@ -330,7 +353,9 @@ internal static class LeftOpen
     }
 }
 
-/// <summary>A test of an application, which has its own products and moves the date.</summary>
+/// <summary>
+/// A program that acts as the test of an application: it starts a member with its own products, and changes the date.
+/// </summary>
 internal static class NewYear
 {
     private static async Task Main()
