@@ -90,7 +90,10 @@ export const bundle: SessionCommand<'bundle'> = {
   },
 }
 
-/** Records the users of the license check-outs in a bundle that was refused before its parts were checked. */
+/**
+ * Records in the history the users of the license check-outs in a bundle (several requests that succeed or fail
+ * together), when the bundle was refused before its parts were checked.
+ */
 export function noteRefusedBundle(
   { licenses }: State,
   session: Session,

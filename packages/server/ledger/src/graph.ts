@@ -548,8 +548,8 @@ export abstract class Waiter implements Row, Timed {
   readonly priority: number
   /**
    * The cluster time at which the wait times out, or Infinity if it has no timer. A wait without a time limit may also
-   * have a deadline. It does not end then, but is searched for deadlocks again with a stricter rule (see
-   * `wait/overdue.ts`). While `laterMs` is set, this is the time of the next periodic check instead.
+   * have a deadline. Such a wait does not end at its deadline, but is checked for deadlocks again with a stricter rule
+   * (see `wait/overdue.ts`). While `laterMs` is set, this field is the time of the next periodic check instead.
    */
   deadlineMs: number
   /**
@@ -575,8 +575,8 @@ export abstract class Waiter implements Row, Timed {
   /** The names of the locks that the requesting task holds while this request waits, or undefined if they are unknown. */
   readonly inside: ReadonlySet<string> | undefined
   /**
-   * True if the list `inside` may be incomplete. The request may come from a worker thread for which the holder of a
-   * re-entrant lock waits. See `wait/overdue.ts`.
+   * True if `inside`, the request's list of the locks that stay held while it waits, may be incomplete. For example,
+   * the request may come from a worker thread for which the holder of a re-entrant lock waits. See `wait/overdue.ts`.
    */
   readonly isUnsure: boolean
   readonly claims: Claim[] = []
@@ -620,7 +620,7 @@ export abstract class Waiter implements Row, Timed {
     this.request = fields.request ?? ''
   }
 
-  /** True if the client has listed in `inside` every lock that stays held while this request waits. */
+  /** True if the request's field `inside` is a complete list of the locks that stay held while the request waits. */
   get knowsItsLocks(): boolean {
     return this.inside !== undefined && !this.isUnsure
   }

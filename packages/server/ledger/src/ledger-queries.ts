@@ -282,12 +282,14 @@ export abstract class LedgerQueries {
     return this.#refused.note(session, command, refusal) || isNewUser
   }
 
-  /** Counts the users of production who were refused a license since the last grant. It changes no row. */
+  /**
+   * Counts the users of production systems who were refused a license since the last grant. It changes no stored data.
+   */
   refusedUsers(wallMs: number): RefusedUsersReport | undefined {
     return this.#refusedUsers.report(wallMs)
   }
 
-  /** Returns the kinds of work that the cluster refuses until a person intervenes. It changes no row. */
+  /** Returns the kinds of work that the cluster refuses until a person intervenes. It changes no stored data. */
   stops(wallMs: number): Stop[] {
     return stopsOf(this.#state, this.#refused.lasting(wallMs), wallMs)
   }

@@ -410,7 +410,10 @@ export const JUMP_LEVEL = 3
 /** The lowest feature level at which the Raft log can store whether the vendor's terms of use require usage reports. */
 export const USAGE_TERMS_LEVEL = 4
 
-/** The lowest feature level at which the ledger stores which units of the customer's contract are not distributed. */
+/**
+ * The lowest feature level at which the ledger stores how many license units of the customer's contract have not been
+ * assigned to any installation.
+ */
 export const UNDISTRIBUTED_LEVEL = 9
 
 /** The lowest feature level at which the ledger can store the URL and public keys of the vendor's service. */
@@ -440,7 +443,10 @@ export const SUCCESSION_LEVEL = 5
  */
 export const LEASES_APART_LEVEL = 9
 
-/** From this feature level on, the default limit on record codes counts for each owner, and not for the whole session. */
+/**
+ * From this feature level on, the default limit on reserved record codes applies to each owner separately, and not to
+ * the whole session.
+ */
 export const CODES_BY_OWNER_LEVEL = 9
 
 /**

@@ -151,7 +151,7 @@ export const TTL_MS_MIN: Wire['ttlMinMs'] = 2_000
 export const TTL_MS_MAX: Wire['ttlMaxMs'] = 600_000
 export const LOCK_DELAY_MS_MAX: Wire['lockDelayMaxMs'] = 60_000
 export const CODES_MAX_MAX: Wire['codesMax'] = 100_000
-/** The `codesMax` that the protocol and all clients use if a program sets none. */
+/** The default for `codesMax`, the limit on reserved record codes. The protocol and all clients use this value. */
 export const CODES_MAX_DEFAULT = 20
 export const WAIT_MS_MAX: Wire['waitMaxMs'] = 86_400_000
 export const PERMITS_MAX: Wire['permitsMax'] = 1_000_000_000

@@ -1,4 +1,4 @@
-// Seats: licenses that belong to a user's name for a time.
+// Tests timed grants, which the API calls seats: licenses that belong to a user's name for a time.
 import t from 'tap'
 import { type Client, granted, outcome, refused } from './kit.ts'
 import { keyBody, LicenseWorld, type Product, rules, take } from './license-kit.ts'

@@ -38,7 +38,9 @@ export const rowBytes = {
    */
   line: 8,
   waiter: 600,
-  /** The estimated bytes, without its characters, of each name that a waiting lock request lists as held by its task. */
+  /**
+   * The estimated bytes for each lock name that a waiting request lists as already held, not counting the name's text.
+   */
   heldName: 60,
   claim: 500,
   holding: 350,
@@ -93,7 +95,9 @@ export class Namespace {
    */
   reportedBytes = 0
   sessionCount = 0
-  /** The number of sessions, among `sessionCount`, that hold a lock lease or seats and belong to no program. */
+  /**
+   * The number of sessions that exist only to hold a lock lease or license seats. They are included in `sessionCount`.
+   */
   leaseCount = 0
   /**
    * The number of open number reservations in this namespace that are bound to an application's database. That database

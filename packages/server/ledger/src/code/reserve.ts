@@ -41,8 +41,9 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
 }
 
 /**
- * Returns the limit that forbids one more code for an owner, or undefined if there is none. A session often serves all
- * users of a server, so the default limit counts for each owner. Any other `codesMax` counts for the whole session.
+ * Returns the limit that keeps an owner from reserving one more record code, or undefined if the owner may reserve one.
+ * A session often serves all users of a server, so from feature level 9 on the default `codesMax` applies to each owner
+ * separately. Any other `codesMax` applies to the whole session.
  */
 function reachedLimit(
   level: number,

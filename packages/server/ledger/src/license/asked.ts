@@ -48,7 +48,10 @@ export class LicenseRequest implements Found {
    * itself.
    */
   readonly isLease: boolean
-  /** True if the request is for a timed grant, which belongs to a user's name and not to the requesting session. */
+  /**
+   * True if the request is for a seat: a license grant that belongs to a user's name for a time, and not to the
+   * session.
+   */
   readonly isTimed: boolean
   /**
    * The pools in which the same user may already have a unit for the same business group. The request can share such a
@@ -140,7 +143,8 @@ export class LicenseRequest implements Found {
     let key = ''
     for (const part of consumerKey) {
       if (key !== '' || part !== consumerKey[0]) key += '\0'
-      // A timed grant (a seat) belongs to no program, so a product that counts sessions or owners counts each one.
+      // A timed grant (a seat) belongs to no program's session. So if the product counts its use by session or by
+      // owner, each seat counts as a separate consumer.
       if (this.isTimed && (part === 'session' || part === 'owner'))
         key += `seat/${this.session.namespace.length}/${this.session.namespace}/${this.owner}`
       else if (part === 'session') key += this.session.id

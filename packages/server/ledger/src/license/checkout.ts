@@ -47,9 +47,9 @@ export const licenseCheckout: SessionCommand<'license.checkout', LicenseRequest>
 }
 
 /**
- * Decides a check-out, and grants nothing.
+ * Decides whether a license check-out would be accepted, without granting anything.
  *
- * @param isTimed true if the grant will be a timed grant, which belongs to a user's name and not to `session`
+ * @param isTimed true if the grant will be a timed grant (a seat), which belongs to a user's name and not to `session`
  */
 export function lookAtCheckout(
   licenses: Licenses,
@@ -95,8 +95,8 @@ function refusal(
 }
 
 /**
- * Records the user of a refused check-out in the history, and returns the refusal. It is for the refusals that are not
- * built by `deny`, which records its users itself.
+ * Records the user of a refused license check-out in the history, and returns the refusal. Do not call this for a
+ * refusal from `deny`, because that function records its users itself.
  */
 export function noteRefusal(
   licenses: Licenses,

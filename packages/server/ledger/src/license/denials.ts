@@ -34,7 +34,7 @@ const ticketLevel = 3
 export class DenialLog {
   /** The callback that runs when a user is refused because a product has too few units. */
   onShortage: (session: Session, product: string, user: string) => void = () => {}
-  /** The callback that runs when a user is refused for any other cause than too few units. */
+  /** The callback that runs when a user is refused a license for any cause other than a lack of free units. */
   onRefusal: (session: Session, cause: string, user: string) => void = () => {}
   readonly #core: Core
   readonly #keeping: UsageRetention

@@ -16,12 +16,18 @@ import type { Grant } from './grant.ts'
 
 type SeatFields = Omit<RequestOf<'seat.release'>, 'op'>
 
-/** The place at which the ledger stores, or would store, the timed grant that a request names. */
+/**
+ * The result of looking up the seat (a timed license grant) that a request names: the owner name under which the seat
+ * is or would be stored, with its session and its grant if they exist.
+ */
 interface Located extends Found {
   readonly owner: string
-  /** The ledger's own session in which the owner has a lease. Undefined if the owner has none. */
+  /** The ledger's internal session in which the seat's owner has a lease. Undefined if the owner has no lease. */
   readonly keeper: Session | undefined
-  /** The user's current grant. An administrator or a rule may have ended the grant while its lease still runs. */
+  /**
+   * The user's current license grant. It may be undefined while the seat's lease still runs, because an administrator
+   * or a rule may have ended the grant.
+   */
   readonly grant: Grant | undefined
 }
 
@@ -37,7 +43,8 @@ export const seatAcquire: SessionCommand<'seat.acquire', Acquirable> = {
       return invalid('durationMs', durationMs, expect('range', { min: SEAT_MS_MIN, max: SEAT_MS_MAX }))
     const found = locate(state, session, request)
     if (!found.ok || found.grant !== undefined) return found
-    // Decide the check-out in the caller's session, so that the record of a refusal names the program that asked.
+    // Evaluate the license check-out in the caller's session, and not in the internal session that will hold the seat.
+    // The record of a refusal then names the program that asked.
     const asked = lookAtCheckout(state.licenses, session, checkoutOfSeat(request, found.owner), true)
     return asked.ok ? { ...found, asked } : asked
   },
@@ -64,7 +71,7 @@ export const seatRelease: SessionCommand<'seat.release', Located> = {
   },
 }
 
-/** Returns the check-out of one unit, without waiting, that a request for a seat stands for. */
+/** Converts a request for a seat to the equivalent license check-out, which asks for one unit and does not wait. */
 export function checkoutOfSeat(
   { feature, product, module, user, group, company, host, about }: SeatFields & Pick<Checkout, 'about'>,
   owner = 'seat',

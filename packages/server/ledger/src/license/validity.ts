@@ -68,8 +68,8 @@ export class Validity implements Row {
    */
   #usageTerms = ''
   /**
-   * The contract's units that no installation had when the vendor sent the license key with this serial number. The
-   * list is outdated once another key is in force.
+   * The license units of the contract that were not assigned to any installation when the vendor sent a license key,
+   * together with that key's serial number. The list is outdated once another key is in force.
    */
   #undistributed: ValidityRow['undistributed'] = undefined
   /** The reason why the last online validation of the license key failed. Undefined if it did not fail. */

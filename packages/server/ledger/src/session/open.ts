@@ -25,7 +25,10 @@ export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) =>
   return 'ok' in found ? found : openedAnswer(found)
 }
 
-/** The number of lease sessions for which a namespace may open one session of a program despite a memory limit. */
+/**
+ * A namespace at its memory limit may still open a session for a program if it has more than this number of lock-lease
+ * sessions for each session of a program. Leases alone then cannot keep all programs from connecting.
+ */
 const LEASES_PER_EXEMPT_PROGRAM = 10
 
 type Opening = Omit<RequestOf<'session.open'>, 'op'>
@@ -54,7 +57,8 @@ export function findOrOpen(
   const isLease = isLeaseSession({ detached, client })
   const count = core.level < CAPACITY_LEVEL ? sessions.table.size : isLease ? leases : programs
   if (count >= sessionsMax) return refuse('sessionsExceeded', { max: sessionsMax })
-  // A memory limit on sessions does not refuse a program while nearly all of the namespace's sessions are lock leases.
+  // Exempt a program's session from the memory limit while nearly all of the namespace's sessions are lock leases.
+  // Otherwise leases alone could keep all programs from connecting.
   const isExempt = !isLease && programs * LEASES_PER_EXEMPT_PROGRAM < leases
   const full = isExempt ? undefined : core.namespaces.check(namespace, 'sessions')
   if (full !== undefined) return full

@@ -10,7 +10,7 @@ type Figures = NonNullable<NonNullable<ResultOf<'status'>['status']['service']>[
 
 export interface RefusedUsersReport {
   readonly figures: Figures
-  /** The names of the first programs that asked for the refused users. */
+  /** The names of the client programs through which the refused users asked for a license, at most `NAMED_MAX`. */
   readonly programs: readonly string[]
 }
 
@@ -29,8 +29,9 @@ const GRANTS_SCANNED_MAX = 10_000
 const RETENTION_MS = 15 * 60_000
 
 /**
- * The users of production whom this leader has refused a license since it last granted one. The health rules decide
- * from these facts whether everybody is refused. Refusals for a full product are left out. This state is not replicated.
+ * Tracks the users of production systems who were refused a license at this leader since it last granted one. The
+ * health rules use this data to decide whether all users are being refused. Refusals for lack of free units are left
+ * out. This state is not replicated.
  */
 export class RefusedUsers {
   readonly #state: State
@@ -60,8 +61,8 @@ export class RefusedUsers {
   }
 
   /**
-   * Counts the stored users who would be refused again now, and forgets the others. Returns undefined if no user
-   * remains.
+   * Counts the stored users whose license request would be refused again now, and forgets the other users. Returns
+   * undefined if no user remains.
    */
   report(wallMs: number): RefusedUsersReport | undefined {
     const byCause = new Map<string, RefusedUser[]>()
@@ -97,7 +98,7 @@ export class RefusedUsers {
     if (this.#all.size > 0) this.#all.clear()
   }
 
-  /** Returns one program name for each user who holds a license and was not refused. */
+  /** Returns the name of the client program of each user who holds a license and is not among the refused users. */
   #programsOfHolders(): string[] {
     const programs = new Map<string, string>()
     let scanned = 0
@@ -111,8 +112,8 @@ export class RefusedUsers {
   }
 
   /**
-   * Returns true if the grant shows that a user of production works. A query, a lease of a block of units and the
-   * processor cores of a server do not show that.
+   * Returns true if this license grant belongs to a working user of a production system. That excludes grants for
+   * tests, for a mere query, for a leased block of units, and for the processor cores of a server.
    */
   #isOfUser({ owner: { session }, pool, status, taken }: Grant): boolean {
     if (status === 'query' || taken !== undefined || pool.spec.nature === 'processing') return false
@@ -120,7 +121,7 @@ export class RefusedUsers {
   }
 }
 
-/** Returns the key that tells users apart. A request may lack the user's name, and its host and owner then replace it. */
+/** Returns the key that tells users apart: the user's name, or the host and the owner if the request names no user. */
 function userKeyOf({ user, host }: { readonly user: string; readonly host: string }, owner: string): string {
   return user || `${host}\0${owner}`
 }

@@ -40,7 +40,7 @@ const jump: Completion = (_, { random, member }) =>
 
 const oneNumber: Completion = ({ from }, { random }) => (random.chance(0.5) ? { to: from } : {})
 
-/** A check-out or a seat names one of a feature, a product and a module. */
+/** Completes a random request for a license or a seat, so that it names exactly one feature, product or module. */
 const oneWanted: Completion = ({ feature, product, module }, { random, word }) => {
   const none = { feature: undefined, product: undefined, module: undefined }
   if (module !== undefined && random.chance(0.1)) return { ...none, module }
