@@ -22,7 +22,7 @@ class Network {
   readonly urls: string[] = []
   /** The service is that of the release before confirmations. */
   isOld = false
-  /** What the service answers to the question for more units; undefined: it does not know the question. */
+  /** The fake vendor's answer to whether it has more license units. Undefined imitates a service that does not say. */
   hasMoreUnits: boolean | undefined
   unitQuestions = 0
   /** Changes an answer on its way; undefined: it is lost. */

@@ -30,7 +30,7 @@ for (const make of [proposed, received]) {
   for (const size of [50, 3_000, 7_500, 20_000]) {
     t.test(`${make.name} entries of ${size} bytes keep no other traffic alive`, async (t) => {
       const log = Array.from({ length: ENTRIES }, (_, index) => {
-        // Requests and responses take their memory from Node's pool between two entries.
+        // Allocate from Node's buffer pool between two Raft entries, as requests and responses do in a real member.
         Buffer.allocUnsafe(4_000)
         return make(size, index % 256)
       })

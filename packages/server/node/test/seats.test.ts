@@ -1,5 +1,5 @@
 // Needs: cluster
-// Seats and lock leases against a real member, under one credential.
+// Tests license seats and lock leases against a real member, with one credential for all clients.
 import { createHash } from 'node:crypto'
 import { cpSync } from 'node:fs'
 import { Connector, openAdmin } from '@tranca/client'

@@ -175,7 +175,7 @@ await t.test(
   async (t) => {
     const logged: string[] = []
     const logger = pino({}, { write: (line) => void logged.push(line) })
-    // A knock begins no handshake, so no certificate is needed.
+    // The test opens only empty TCP connections (knocks), which begin no TLS handshake, so no certificate is needed.
     const credentials = { options: {}, version: 0, refresh: () => ({ version: 0 }) }
     for (const transport of [tcpTransport, tlsTransport(credentials as never, { mutual: true, logger })]) {
       let knocks = 0

@@ -121,8 +121,8 @@ export class ActivationHandler {
   }
 
   /**
-   * Asks the vendor's service whether a refresh would bring more units. The request repeats the confirmation of the
-   * installed license key, so it writes nothing to the Raft log. Returns undefined if the service does not say.
+   * Asks the vendor's service whether a refresh of the license key would bring more units. The request only confirms
+   * the installed key again, so nothing is written to the Raft log. Returns undefined if the service does not say.
    */
   async hasMoreUnits(): Promise<boolean | undefined> {
     const choice = this.#vendor()

@@ -150,10 +150,13 @@ export class Activation implements Part {
       })
   }
 
-  /** Returns true while users are refused for lack of units, and the last refresh has not failed. */
+  /**
+   * Returns true if the leader should ask the vendor for more license units: users are refused for lack of units, the
+   * last refresh of the license key has not failed, and the configuration allows reports of usage.
+   */
   #wantsUnits(): boolean {
     const { config, environment, ledger } = this.#context
-    // Asking for units tells the vendor that users are refused, which is a fact about usage.
+    // Do not ask if reports of usage are turned off, because the question would tell the vendor that users are refused.
     if (config.license?.validation?.sendUsage === false) return false
     if (this.#validity().failure !== undefined) return false
     return ledger().shortNamespaces(environment.clock.wallMs()).size > 0

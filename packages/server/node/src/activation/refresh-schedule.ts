@@ -13,8 +13,8 @@ const RETRY_MS = [5 * MINUTE_MS, 15 * MINUTE_MS, HOUR_MS]
  */
 const FAILURES_OF_FIRST_URL = 3
 /**
- * The pauses before the leader asks again whether the vendor has more units, by the last response. An older service
- * gives no response to this question.
+ * The pause before the leader asks the vendor again for more license units, for each outcome of the last question: the
+ * vendor has none, has more, or did not say. An older version of the vendor's service never says.
  */
 const UNITS_PAUSE_MS = { none: MINUTE_MS, more: 5 * MINUTE_MS, unanswered: 15 * MINUTE_MS }
 /** How often the leader checks for users who were refused a license. Each check reads the whole log of refusals. */
@@ -71,14 +71,20 @@ export class RefreshSchedule {
     return (times.refreshedMs < due || this.#hasMoreUnits) && nowMs >= this.#retryMs
   }
 
-  /** Returns true if it is time to look for refused users, and to ask the vendor for units if there are any. */
+  /**
+   * Returns true if it is time to check whether users are refused for lack of license units, and then schedules the
+   * next check. If users are refused, the caller asks the vendor for more units.
+   */
   beginUnitsCheck(nowMs: number): boolean {
     if (nowMs < this.#askUnitsMs) return false
     this.#askUnitsMs = nowMs + UNITS_CHECK_INTERVAL_MS
     return true
   }
 
-  /** Records the vendor's response. More units make a refresh of the license key due. `hasMore` is undefined without a response. */
+  /**
+   * Records the vendor's answer to the question whether it has more license units. If it has, a refresh of the license
+   * key becomes due. `hasMore` is undefined if the vendor did not say.
+   */
   askedForUnits(hasMore: boolean | undefined, nowMs: number): void {
     this.#hasMoreUnits = hasMore === true
     this.#askUnitsMs =

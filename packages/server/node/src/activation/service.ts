@@ -45,7 +45,7 @@ export interface AskOptions {
   readonly vendor: Vendor
   /** The cluster's private key, which signs the request to the vendor. */
   readonly privateKeyPem: string
-  /** True if a confirmation also asks whether a refresh would bring more units. */
+  /** True if the request that confirms a license key also asks the vendor whether a new key would have more units. */
   readonly asksMoreUnits?: boolean
 }
 

@@ -88,8 +88,9 @@ export class Address implements Part, FollowsLeader {
     const { config, environment, logger, members, storage } = this.#context
     const { address, prefix, interface: device } = addressPlace(this.#config)
     const times = addressTimes(this.#config, config.timing)
-    // An administrator who has raised the election timeout or set a lifetime wants the cluster to tolerate longer
-    // delays, so the address then has no short lease.
+    // Use a short lease on the virtual IP address, which speeds up a failover, only if the ordinary lease is at its
+    // minimum. An administrator who has raised the election timeout or set a lifetime for the address wants the cluster
+    // to tolerate longer delays.
     const hasShortLease = times.leaseMs === limits.addressLeaseMsMin
     this.#address = new VirtualAddress({
       self: config.id,

@@ -52,11 +52,12 @@ export function decodeAddressMessage(bytes: Uint8Array): AddressMessage {
 }
 
 /**
- * Removes `knockAt`, the port to which the helper connects to extend a short lease, from a member's answer unless this
- * machine reaches that member directly, quickly and over one network path. The leader then names no short lease.
+ * Removes `knockAt` from a member's answer, unless this machine reaches that member directly, quickly and over one
+ * network path. `knockAt` is where the leader's helper process connects to extend a short lease on the virtual IP
+ * address. Without it, the leader uses no short lease.
  *
- * A proxy could acknowledge a connection that the member never saw, and the reply of a distant member would come too late. A
- * switch to a second network path can take longer than what is left of a short lease.
+ * A proxy could acknowledge a connection that the member never saw, and the reply of a distant member would come too
+ * late. A switch to a second network path can take longer than what is left of a short lease.
  */
 export function checkKnockAt(message: AddressMessage, sender: PeerMachine | undefined): AddressMessage {
   if (message.kind !== 'answer' || message.knockAt === undefined) return message

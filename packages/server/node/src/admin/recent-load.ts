@@ -5,12 +5,12 @@ import type { Part } from '../parts/part.ts'
 
 type Sample = NonNullable<ResultOf<'node.examine'>['examination']['load']>[number]
 
-/** The values of the member's counters at one moment. A sample is the difference between two of them. */
+/** The member's running totals at one moment. A sample of the load is the difference between two such records. */
 interface Totals {
   readonly nowMs: number
-  /** The commands that this member has applied. */
+  /** The number of commands that this member has applied. */
   readonly applied: number
-  /** The commands that this member has answered as the leader. `delayMs` is the sum of their delays. */
+  /** The number of commands that this member has answered as the leader. `delayMs` is the sum of their delays. */
   readonly answered: number
   readonly delayMs: number
 }
@@ -36,7 +36,7 @@ export class RecentLoad implements Part {
 
   tick(): void {
     const { environment, ledger, replica } = this.#context
-    // Samples are dated by multiples of `STEP_MS`, so that the monitor can merge those of several members.
+    // Round the sample's time down to a multiple of `STEP_MS`, so that the monitor can merge several members' samples.
     const atMs = Math.floor(environment.clock.wallMs() / STEP_MS) * STEP_MS
     if (atMs === this.#stepMs) return
     this.#stepMs = atMs
@@ -66,7 +66,7 @@ export class RecentLoad implements Part {
       nowMs: this.#context.environment.clock.nowMs(),
       applied: this.#appliedCommands(),
       answered: commands,
-      // The stage `log` is left out, because it runs at the same time as `replicate`.
+      // The time of the stage `log` (the write to the leader's disk) is left out, because it overlaps with `replicate`.
       delayMs: totalMs.queue + totalMs.replicate + totalMs.apply + totalMs.answer,
     }
   }

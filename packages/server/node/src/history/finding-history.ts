@@ -108,7 +108,8 @@ export class FindingHistory implements Part {
 }
 
 function isOfSetup({ code, values }: RoundFinding, { findings }: FindingRound): boolean {
-  // Between the first join and the second, the cluster has two voters and cannot spare one, although both run.
+  // While a new cluster is set up, the finding `votesNone` (no voter may fail) is normal: after the first member has
+  // joined, there are only two voters. It counts as part of the setup if all voters run and a member has yet to join.
   if (code === 'votesNone')
     return values.there === values.all && findings.some((one) => one.code === 'memberNotJoined')
   return SETUP.codes.includes(code)
