@@ -19,6 +19,7 @@ import time
 import unittest
 import warnings
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 from importlib import import_module
@@ -689,15 +690,26 @@ class SQLite(Cases):
         others = "SELECT counter FROM tranca_numbers WHERE aborted > 0 OR SUBSTR(counter, 1, 1) = '#' ORDER BY counter"
         self.assertEqual(self.column(others), ["#catalog", "#database"])
 
-    def test_a_transaction_begins_in_the_mode_of_its_connection(self) -> None:
+    def test_a_transaction_locks_the_file_at_its_first_write_in_every_mode(self) -> None:
         with closing(sqlite3.connect(self.path, timeout=0, isolation_level=None)) as other:
+            for level in ("DEFERRED", "IMMEDIATE", "EXCLUSIVE"):
+                with self.client.numbers(partial(sqlite3.connect, self.path, isolation_level=level)).transaction() as tx:
+                    query(tx.connection, "SELECT COUNT(*) FROM invoice")
+                    other.executescript("BEGIN IMMEDIATE; ROLLBACK")
+                    tx.connection.execute("UPDATE invoice SET number = number WHERE 0")
+                    self.assertRaisesRegex(sqlite3.OperationalError, "database is locked", other.execute, "BEGIN IMMEDIATE")
+
+    def test_threads_can_read_before_they_draw_if_they_begin_with_an_empty_update(self) -> None:
+        def invoice(_: int) -> str:
             with self.numbers.transaction() as tx:
+                tx.connection.execute("UPDATE invoice SET number = number WHERE 0")
                 query(tx.connection, "SELECT COUNT(*) FROM invoice")
-                other.executescript("BEGIN IMMEDIATE; ROLLBACK")
-            with self.client.numbers(lambda: sqlite3.connect(self.path, isolation_level="IMMEDIATE")).transaction() as tx:
-                query(tx.connection, "SELECT COUNT(*) FROM invoice")
-                self.assertRaisesRegex(sqlite3.OperationalError, "database is locked", other.execute, "BEGIN IMMEDIATE")
-                self.assertEqual(tx.draw(self.nf).text, "000001")
+                text = tx.draw(self.nf).text
+                tx.connection.execute("INSERT INTO invoice VALUES (?)", (text,))
+                return text
+
+        with ThreadPoolExecutor(8) as threads:
+            self.assertEqual(sorted(threads.map(invoice, range(24))), [f"{at:06}" for at in range(1, 25)])
 
     def test_neither_opening_nor_a_rollback_locks_django_out(self) -> None:
         alias = self.open_django()

@@ -124,13 +124,6 @@ def is_always_in_transaction(connection: Connection, engine: str) -> bool:
     return engine == "sqlserver" and not is_autocommit(connection)
 
 
-def sqlite_begin(connection: Connection) -> str:
-    """The BEGIN statement for the `isolation_level` of a sqlite3 connection. IMMEDIATE waits for other writers at the start. After a
-    plain BEGIN and a read, a write cannot wait for them, and fails with "database is locked"."""
-    level = str(getattr(driver_of(connection), "isolation_level", "")).upper()
-    return f"BEGIN {level}" if level in ("IMMEDIATE", "EXCLUSIVE") else "BEGIN"
-
-
 def has_transaction_blocks(connection: Connection) -> bool:
     """In psycopg 3, `connection.transaction()` sets a savepoint only if a transaction has begun. Otherwise it commits."""
     return hasattr(driver_of(connection), "pgconn")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ._dbapi import Connection, discard, has_begun, has_transaction_blocks, query, short_transaction, sqlite_begin
+from ._dbapi import Connection, discard, has_begun, has_transaction_blocks, query, short_transaction
 from ._mistakes import transaction_failed, transaction_lost
 from ._table import Outcome, Row, Table, groups_of
 
@@ -113,7 +113,7 @@ class Attempt:
         dialect = self._table.dialect
         # SQLite would take the savepoint for the transaction, and commit at its release.
         if self._is_sqlite and not has_begun(self.connection):
-            query(self.connection, sqlite_begin(self.connection))
+            query(self.connection, dialect.begin)
         if dialect.mark:
             query(self.connection, dialect.mark)
             self._is_marked = True
