@@ -8,7 +8,7 @@ import { releaseAtEnd } from './disposal.ts'
 import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import type { LockForm } from './holding/lock-queue.ts'
-import { isScoped, namesAround, runWithin, tokensAround } from './holding/task-locks.ts'
+import { isOfOneTask, isScoped, namesAround, runWithin, tokensAround } from './holding/task-locks.ts'
 import { checkoutOf, Grant, Lease, type LicenseOptions, type Wanted } from './license.ts'
 import { Lock, type LockOptions } from './lock.ts'
 import { listOfNames, scopedName } from './scoped-name.ts'
@@ -54,6 +54,9 @@ export class Owner {
     const within = tokensAround(this.name)
     const inside = namesAround(this.name, list)
     const scoped = form === 'chain' || isScoped in options
+    // The list `inside` may be incomplete. The caller may be the worker of a job queue, and the work of another
+    // `withLock` of this owner may be waiting for it.
+    const unsure = !(isOfOneTask in options)
     const request = {
       op: 'lock.acquire',
       owner: this.name,
@@ -63,7 +66,7 @@ export class Owner {
       ...(form !== 'reentrant' && { ofTask: true }),
       ...(within && { within }),
       ...(scoped && { scoped }),
-      ...(inside && (scoped || inside.length > 0) && { inside }),
+      ...(inside && (scoped || inside.length > 0) && { inside, ...(unsure && { unsure }) }),
     } as const
     return inSession(this.#caller, request.op, options, (session, rest) => {
       if (form === 'reentrant') return takeLock(session, request, rest, form)

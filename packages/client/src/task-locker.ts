@@ -3,7 +3,7 @@ import { anySignal } from './any-signal.ts'
 import { checkCallOptions } from './call-options.ts'
 import type { Caller } from './caller.ts'
 import { AbortedError, InvalidRequestError, RefusedError } from './errors.ts'
-import { isScoped, runWithin } from './holding/task-locks.ts'
+import { isOfOneTask, isScoped, runWithin } from './holding/task-locks.ts'
 import type { Lock, LockOptions } from './lock.ts'
 import { Owner } from './owner.ts'
 import { listOfNames, scopedName } from './scoped-name.ts'
@@ -88,7 +88,14 @@ export class TaskLocker {
     }
     return whileHeld({ release }, async () => {
       if (newNames.length === 0) return run()
-      const ofTask = { ...options, company: undefined, branch: undefined, reentrant: false, [isScoped]: true }
+      const ofTask = {
+        ...options,
+        company: undefined,
+        branch: undefined,
+        reentrant: false,
+        [isScoped]: true,
+        [isOfOneTask]: true,
+      }
       const taken = { lock: await owner.lock(newNames, ofTask), isShared, calls: 1 }
       used.push(taken)
       for (const name of newNames) locks.set(name, taken)

@@ -31,6 +31,12 @@ let enclosingLocks: AsyncLocalStorage<readonly Enclosing[]> | undefined
 export const isScoped = Symbol('isScoped')
 
 /**
+ * An option key that marks a lock call whose owner has no re-entrant lock, and is used only by one task and its nested
+ * calls. The owners of `Connector.withLock` are such owners.
+ */
+export const isOfOneTask = Symbol('isOfOneTask')
+
+/**
  * Runs `work` in an async context that records `lock` as held. Lock requests that begin inside `work` then count as
  * waits of the task that holds `lock`, for deadlock detection.
  */

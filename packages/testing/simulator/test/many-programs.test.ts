@@ -10,10 +10,13 @@ await t.test('generated programs get their locks, licenses and numbers right', a
   t.equal(await searchOnSimulator(t.testdir(), { seed: testSeed(), runs: programCount(150) }), undefined)
 })
 
-await t.test('programs that lock in one fixed order never get a deadlock, and always end', async (t) => {
-  const runs = Math.ceil(programCount(150) / 5)
-  t.equal(await searchFixedOrderOnSimulator(t.testdir(), { seed: testSeed(), runs }), undefined)
-})
+await t.test(
+  'programs that lock in one fixed order always end, and get no deadlock within 10 s',
+  async (t) => {
+    const runs = Math.ceil(programCount(150) / 5)
+    t.equal(await searchFixedOrderOnSimulator(t.testdir(), { seed: testSeed(), runs }), undefined)
+  },
+)
 
 await t.test(
   'the search finds that overlapping locks go wrong at level 7, and shrinks the program',

@@ -1,4 +1,4 @@
-import { Connector, type TrancaError } from '@tranca/client'
+import { Connector, type Owner, type TrancaError } from '@tranca/client'
 import t, { type Test } from 'tap'
 import { NAMESPACE, Outage, TTL_MS } from './scene/outage.ts'
 
@@ -119,16 +119,72 @@ await t.test('an outage ends the lock, and emergency mode grants only an empty l
   t.strictSame(await codes(...calls), ['emergencyOnly', 'ok', 'ok'])
 })
 
-await t.test('tasks of two owners with one re-entrant lock each wait crosswise', async (t) => {
-  const { tranca, after, codes } = await start(t)
-  const [one, two] = [tranca.owner('one'), tranca.owner('two')]
+await t.test(
+  'tasks with one lock each wait crosswise: for 9 s as owners, for any time otherwise',
+  async (t) => {
+    const { tranca, after, codes } = await start(t)
+    const [one, two] = [tranca.owner('one'), tranca.owner('two')]
+    for (const [first, second, holdMs, options] of [
+      [one, two, 9_000, {}],
+      [one, two, 30_000, alone],
+      [tranca, tranca, 30_000, {}],
+    ] as const) {
+      const ends = await codes(
+        first.withLock('X', () => after(holdMs, nothing), options),
+        second.withLock('Y', () => after(holdMs, nothing), options),
+        after(700, () => first.withLock('Y', nothing, options)),
+        after(700, () => second.withLock('X', nothing, options)),
+      )
+      t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
+    }
+  },
+)
+
+// In these tests, the worker's call begins outside of the work that waits for it, as in a job queue that was started earlier.
+const sequenceLock = 'sequence ft@01/'
+const workerCalls: Record<string, (owner: Owner) => Promise<unknown>> = {
+  withLock: (owner) => owner.withLock(sequenceLock, nothing),
+  'withLock with a time limit': (owner) => owner.withLock(sequenceLock, nothing, { waitMs: 3_000 }),
+  'withLock that is not re-entrant': (owner) => owner.withLock(sequenceLock, nothing, alone),
+  chain: (owner) => owner.chain('ft', { company: '01' }, async () => 'hash'),
+  lock: (owner) => owner.lock(sequenceLock),
+  'lock inside another withLock': (owner) => owner.withLock('queue', () => owner.lock(sequenceLock)),
+}
+for (const [title, call] of Object.entries(workerCalls)) {
+  await t.test(`a cycle through a worker's ${title} is refused`, async (t) => {
+    const { tranca, after, codes } = await start(t)
+    const [ana, bia] = [(await tranca.session()).owner('ana'), tranca.owner('bia')]
+    const job = after(1_000, () => call(ana))
+    const ends = await codes(
+      ana.withLock('A', () => job),
+      bia.withLock(sequenceLock, () => after(500, () => bia.withLock('A', nothing))),
+    )
+    t.strictSame(ends, ['deadlock', 'ok'])
+  })
+}
+
+await t.test('a cycle through the worker of an owner that knows emergencies is refused', async (t) => {
+  const { scene, after, codes } = await start(t)
+  const session = await scene.awaits('a second session', scene.program(scene.world.addHost('till')))
+  const [ana, bia] = [session.owner('ana'), session.owner('bia')]
+  const job = after(1_000, () => ana.withLock('B', nothing))
   const ends = await codes(
-    one.withLock('X', () => after(15_000, nothing)),
-    two.withLock('Y', () => after(15_000, nothing)),
-    after(700, () => one.withLock('Y', nothing)),
-    after(700, () => two.withLock('X', nothing)),
+    ana.withLock('A', () => job),
+    bia.withLock('B', () => after(500, () => bia.withLock('A', nothing))),
   )
-  t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
+  t.strictSame(ends, ['deadlock', 'ok'])
+})
+
+await t.test("a worker passes a list that waits for its owner's lock without delay", async (t) => {
+  const { tranca, after, codes } = await start(t)
+  const [ana, bia, caio] = [tranca.owner('ana'), tranca.owner('bia'), tranca.owner('caio')]
+  const job = after(500, () => ana.withLock('B', nothing, { deadlineMs: 2_000 }))
+  const ends = await codes(
+    ana.withLock('A', () => job),
+    caio.withLock('B', () => after(1_000, nothing)),
+    after(200, () => bia.withLock(['A', 'B'], nothing)),
+  )
+  t.strictSame(ends, ['ok', 'ok', 'ok'])
 })
 
 await t.test('a task that holds a lock is not kept by a request of its owner that only waits', async (t) => {

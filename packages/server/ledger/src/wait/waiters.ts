@@ -67,7 +67,23 @@ export class Waiters {
     this.enqueue(waiter)
     this.#core.rows.mark(waiter)
     this.#applying = waiter
-    if (this.#search.canClose(waiter.owner)) this.#breakCycles(waiter.owner, waiter)
+    if (!this.#search.canClose(waiter.owner)) return
+    this.#breakCycles(waiter.owner, waiter)
+    if (this.#core.level >= INSIDE_LEVEL) this.#passInAssumedCycles(waiter)
+  }
+
+  /**
+   * Lets requests overtake their queues if that breaks a cycle that the given request may have closed through an `unsure`
+   * request. A refusal in such a cycle must wait for `OVERDUE_MS`, but overtaking makes no request fail, and need not wait.
+   */
+  #passInAssumedCycles(waiter: Waiter): void {
+    const keeps = assumedKeeps(() => true)
+    while (!waiter.gone) {
+      const passer = this.#search.find(waiter.owner, waiter, keeps)?.passer
+      if (passer === undefined) return
+      this.#letPass(passer)
+      this.#grantAll()
+    }
   }
 
   /**

@@ -1,24 +1,15 @@
 import { describeOutcome } from '../driver.ts'
+import { type Entered, excludes, isInAssumedCycle } from './assumed-cycle.ts'
 import { type Block, type FixedOrderProgram, lockNames } from './fixed-order.ts'
 import { ProgramFailure, type ProgramStage } from './play.ts'
 import { clientOf, type OwnerName } from './program.ts'
-
-/** A block that a task of the program has begun. */
-interface Entered extends Pick<Block, 'call' | 'mode'> {
-  readonly owner: OwnerName
-  readonly text: string
-  /** The names that the block takes, without those that it re-enters. */
-  readonly names: readonly string[]
-  /** The lock names that the fixed order allows inside the block. */
-  readonly allowed: readonly string[]
-}
 
 const clients = [...new Set(Object.values(clientOf))]
 const checkEveryMs = 500
 
 /**
- * Plays a program that takes its locks in one fixed order. The rule has no exceptions: no call gets `deadlock`, and the
- * program ends. Does nothing if the driver does not announce `fixedOrder`.
+ * Plays a program that takes its locks in one fixed order. The program must end, and no call may get `deadlock`,
+ * except as `assumed-cycle.ts` allows. Does nothing if the driver does not announce `fixedOrder`.
  *
  * @throws ProgramFailure
  */
@@ -29,6 +20,7 @@ export function playFixedOrder(program: FixedOrderProgram, stage: ProgramStage):
 class FixedOrderPlayer {
   readonly #stage: ProgramStage
   readonly #lines: string[] = []
+  readonly #entered: Entered[] = []
   readonly #waiting = new Set<Entered>()
   readonly #holding = new Set<Entered>()
   #canFork = false
@@ -90,6 +82,8 @@ class FixedOrderPlayer {
       mode,
       owner,
       names,
+      outer,
+      askedMs: this.#stage.nowMs(),
       text: `${task}: ${mode} [${asked.join(', ')}] (${call})`,
       allowed: allowed.filter((later) => names.every((name) => name < later)),
     }
@@ -103,6 +97,7 @@ class FixedOrderPlayer {
       for (const inner of block.inner) await this.#enter(inner, owner, task, entered)
     }
     this.#holding.delete(entered)
+    entered.leftMs = this.#stage.nowMs()
     this.#lines.push(`${entered.text} is left`)
     await this.#ask('leave', { task, throws: false })
   }
@@ -116,9 +111,16 @@ class FixedOrderPlayer {
     // A re-entrant lock belongs to the whole owner. If another task of the owner shares a name, an exclusive request
     // is an upgrade, which is refused instead of waiting.
     const refusals = call === 'reentrant' && mode === 'exclusive' ? ['upgrade', 'held'] : []
+    const isAllowed = (code: string) =>
+      code === 'deadlock'
+        ? isInAssumedCycle(entered, this.#entered, this.#stage.nowMs())
+        : refusals.includes(code)
     this.#lines.push(`${text} is asked for`)
+    this.#entered.push(entered)
     this.#waiting.add(entered)
-    const isGranted = await this.#ask('take', fields, text, refusals)
+    const isGranted = await this.#ask('take', fields, text, isAllowed)
+    entered.answeredMs = this.#stage.nowMs()
+    entered.isRefused = !isGranted
     this.#waiting.delete(entered)
     this.#lines.push(`${text} is ${isGranted ? 'granted' : 'refused'}`)
     if (!isGranted) return false
@@ -128,13 +130,13 @@ class FixedOrderPlayer {
     return true
   }
 
-  /** Sends a request to the driver, and returns true if it succeeds. An error that is not in `refusals` fails the program. */
-  async #ask(op: string, fields: object, text = op, refusals: readonly string[] = []): Promise<boolean> {
+  /** Sends a request to the driver, and returns true if it succeeds. An error that is not allowed fails the program. */
+  async #ask(op: string, fields: object, text = op, isAllowed = (_code: string) => false): Promise<boolean> {
     const outcome = await this.#stage.ask(op, fields)
     this.#lastAnswerMs = this.#stage.nowMs()
     if (outcome.kind === 'ok') return true
     const code = outcome.kind === 'failed' ? outcome.reason : describeOutcome(outcome)
-    if (!refusals.includes(code)) this.#complaint ??= `${text} fails with ${code}`
+    if (!isAllowed(code)) this.#complaint ??= `${text} fails with ${code}`
     return false
   }
 
@@ -145,10 +147,4 @@ class FixedOrderPlayer {
 
 function canReenter({ call, mode }: Block, outer: Entered): boolean {
   return call === outer.call && call !== 'alone' && (mode === 'shared' || outer.mode === 'exclusive')
-}
-
-function excludes(one: Entered, other: Entered): boolean {
-  if (one.mode === 'shared' && other.mode === 'shared') return false
-  if (one.owner === other.owner && one.call === 'reentrant' && other.call === 'reentrant') return false
-  return one.names.some((name) => other.names.includes(name))
 }
