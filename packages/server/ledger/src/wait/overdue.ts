@@ -1,15 +1,16 @@
 import { type Owner, ResourceHold, type Waiter } from '../graph.ts'
 
-// The time after which the deadlock search uses a stricter rule for a lock request that has no time limit.
+// `OVERDUE_MS` is the wait after which the deadlock search uses stricter rules for two kinds of lock request.
 //
 // Each request lists the locks that its task holds (`within`). A client cannot always detect which task holds a lock,
-// so the list may be incomplete, and a deadlock could remain undetected forever. So after this time, the search assumes
-// that the request's task holds every lock that the owner took before the request. Locks whose task the client tracks
-// exactly are excepted.
+// so the list may be incomplete, and a deadlock could remain undetected forever. So if a request has no time limit, the
+// search assumes after this wait that its task holds every lock that the owner took before the request. Locks whose
+// task the client tracks exactly are excepted.
 //
 // A request that is `unsure` may come from a worker thread for which the holder of a re-entrant lock waits. Once such a
 // request has waited for the same time, the search assumes that it keeps held each re-entrant lock that its owner has
-// had for that long. When a request's time limit ends, the search assumes this regardless of age.
+// had for that long. When a request's time limit ends, the search assumes this regardless of age. To let a
+// request overtake a queue, it assumes this as soon as a request begins to wait.
 
 export const OVERDUE_MS = 10_000
 

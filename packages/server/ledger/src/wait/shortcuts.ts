@@ -1,6 +1,6 @@
 import type { Claim, Waiter } from '../graph.ts'
 
-/** A function that yields the claims ahead of a claim that a search must visit. */
+/** A function that takes a place in a queue (a claim), and yields the earlier places that a deadlock search must visit. */
 export type AheadRule = (claim: Claim) => Iterable<Claim>
 
 /**
@@ -12,8 +12,8 @@ export type AheadRule = (claim: Claim) => Iterable<Claim>
  */
 export class QueueShortcuts {
   /**
-   * A cache, for each mode, of the nearest claim ahead of a claim that a search in that mode cannot skip. It affects only
-   * the speed, so a restored ledger decides the same without it.
+   * A cache for each lock mode. It maps a place in a queue (a claim) to the nearest earlier place that a search cannot
+   * skip. It affects only the speed, so a restored ledger decides the same without it.
    */
   readonly #stops = {
     exclusive: new Map<Claim, Claim | undefined>(),
@@ -26,7 +26,7 @@ export class QueueShortcuts {
     if (this.#stops.shared.size > 0) this.#stops.shared.clear()
   }
 
-  /** Yields the claims ahead as `Claim.ahead` does, but goes past those that a search can skip. */
+  /** Yields the earlier places in a claim's queue, as `Claim.ahead` does, without those that a search can skip. */
   *ahead(claim: Claim): Generator<Claim> {
     if (claim.resource.kind !== 'lock') return yield* claim.ahead()
     if (!claim.queues()) return
@@ -37,7 +37,7 @@ export class QueueShortcuts {
   }
 
   /**
-   * Returns the rule for a search that looks for a way back to the request `start`, and so must not skip that request.
+   * Returns a variant of `ahead` that never skips the request `start`. A search for a cycle through `start` needs it.
    */
   backTo(start: Waiter): AheadRule {
     const own = new Map(start.claims.map((claim) => [claim.resource, claim]))

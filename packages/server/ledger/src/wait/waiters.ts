@@ -73,8 +73,9 @@ export class Waiters {
   }
 
   /**
-   * Lets requests overtake their queues if that breaks a cycle that the given request may have closed through an `unsure`
-   * request. A refusal in such a cycle must wait for `OVERDUE_MS`, but overtaking makes no request fail, and need not wait.
+   * Lets a request overtake its queues if that breaks a suspected deadlock cycle through the given request. The search
+   * assumes that each `unsure` request delays the release of its owner's re-entrant locks. A refusal on that assumption
+   * comes only after `OVERDUE_MS`. Overtaking refuses no request, so it happens at once.
    */
   #passInAssumedCycles(waiter: Waiter): void {
     const keeps = assumedKeeps(() => true)

@@ -55,7 +55,7 @@ export class KitCluster {
   sendsMarks = false
   /** True: the program itself may pass a wrong field, which its client leaves to the cluster to refuse. */
   refusesWrongFields = false
-  /** The address that the nodes name as the leader's, because the client comes through it. */
+  /** The virtual address through which the client connects, if any. The nodes then report it as the leader's address. */
   virtualAddress: string | undefined
   /** The last mark that a client got. */
   mark: Uint8Array | undefined

@@ -1,10 +1,10 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import type { KitCluster } from './kit-cluster.ts'
 
-/** What arrived on a new connection: its end without a byte, or the first bytes of a greeting. */
+/** The kind of a new connection: the client closed it without sending a byte (`knock`), or began its handshake (`greeting`). */
 type Arrival = 'knock' | 'greeting'
 
-/** One address in front of the nodes, which passes each new connection to the node that has the address. */
+/** A proxy that simulates a virtual address. It forwards each new connection to the node that currently has the address. */
 export class VirtualAddress {
   /** The connections that have come since the last `freeze` or `moveTo`. */
   arrivals: Arrival[] = []
@@ -18,7 +18,7 @@ export class VirtualAddress {
     this.#cluster = cluster
   }
 
-  /** The first node has the address. The members' own addresses lead nowhere, as behind a firewall. */
+  /** Starts the proxy, with the address at the first node. The members' own addresses are unreachable, as behind a firewall. */
   static async start(cluster: KitCluster): Promise<VirtualAddress> {
     const virtual = new VirtualAddress(cluster)
     await new Promise<void>((resolve) => virtual.#server.listen(0, '127.0.0.1', resolve))
@@ -31,7 +31,7 @@ export class VirtualAddress {
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`
   }
 
-  /** All connections fall silent permanently. New ones are accepted, and get no answer either. */
+  /** Stops forwarding on all open connections permanently. New connections are accepted, but get no answer either. */
   freeze(): void {
     this.moveTo(undefined)
     for (const socket of this.#sockets) socket.unpipe()

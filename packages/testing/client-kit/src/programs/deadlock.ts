@@ -1,6 +1,6 @@
 import type { Call } from './call.ts'
 
-// The section "Deadlocks" of docs/lock-rules.md.
+// This file judges deadlocks by the rules in the section "Deadlocks" of docs/lock-rules.md.
 
 const overdueMs = 10_000
 

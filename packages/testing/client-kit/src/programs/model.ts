@@ -16,8 +16,8 @@ interface Disturbance {
 const roundingMs = 2
 
 /**
- * The judge, written from docs/lock-rules.md, docs/number-rules.md and docs/cluster-rules.md. It predicts nothing. It
- * says whether what happened has an explanation: each method that judges returns a complaint, or undefined.
+ * Checks the results of a generated program against docs/lock-rules.md, docs/number-rules.md and docs/cluster-rules.md.
+ * It does not predict results. Each check returns a complaint if the rules cannot explain a result, or else undefined.
  */
 export class Model {
   readonly calls: Call[] = []

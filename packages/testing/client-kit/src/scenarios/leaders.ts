@@ -48,7 +48,7 @@ export const leaders: readonly Scenario[] = [
         virtual.freeze()
         const answered = next()
         answered.catch(() => undefined)
-        // The ordinary search begins later, and its attempt hangs at the frozen leader.
+        // The client begins its normal search for the leader later. That connection attempt hangs at the frozen leader.
         await until('the silent address was not dialed', async () => virtual.arrivals.includes('greeting'))
         if (virtual.arrivals[0] !== 'knock')
           throw new Unexpected('the silent leader got a greeting before a knock')
