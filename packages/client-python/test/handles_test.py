@@ -118,6 +118,15 @@ class Handles(unittest.IsolatedAsyncioTestCase):
         await asyncio.gather(*calls)
         self.assertEqual(await self.code_of(self.eva.permits("printer", wait_ms=0, total=1)), "noPermits")
 
+    async def test_a_canceled_bundle_that_crosses_the_release_of_its_owner_does_not_give_back_later_permits(self) -> None:
+        parts = [{"op": "semaphore.acquire", "name": "printer", "total": 1}]
+        with self.in_one_batch():
+            canceled = self.client._session.send("bundle", {"owner": "ana", "parts": parts})
+            canceled.abandoned = True
+            calls = await self.start(self.ana.release(), self.ana.permits("printer", total=1))
+        await asyncio.gather(*calls)
+        self.assertEqual(await self.code_of(self.eva.permits("printer", wait_ms=0, total=1)), "noPermits")
+
     async def test_a_lease_is_awaited(self) -> None:
         lease = self.client.lock_lease("a")
         self.assertEqual((await lease.try_acquire(HOUR_MS), await lease.release()), (True, True))

@@ -814,7 +814,7 @@ class Session:
         self._codes.learn(pending.operation, pending.fields)
         later_release = self._later_owner_release(pending)
         if later_release is not None:
-            pending.undo = []
+            pending.undo = [undo for undo in pending.undo if undo[0] not in ("semaphore.release", "code.release")]
         if pending.abandoned:
             self._undo(pending)
         elif pending.form is not None and (shared := self._shared(pending, result.get("counts", ()))):
@@ -840,7 +840,7 @@ class Session:
     def _later_owner_release(self, pending: Pending) -> Optional[Pending]:
         """Returns the unanswered `owner.release` that was sent after this request for permits or a code, and so ends its grant.
         The release of permits or a code names no token, so it could give back a later grant."""
-        if pending.operation not in ("semaphore.acquire", "code.reserve"):
+        if pending.operation not in ("semaphore.acquire", "code.reserve", "bundle"):
             return None
         release = self._owner_releases.get(pending.fields["owner"])
         return release if release is not None and release.identity > pending.identity else None

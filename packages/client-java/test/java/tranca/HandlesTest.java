@@ -136,6 +136,15 @@ public final class HandlesTest {
     assertEquals("noPermits", codeOf(() -> eva.permits("left", 1, 1, Duration.ZERO)));
   }
 
+  @Test
+  public void anInterruptedBundleThatCrossesTheReleaseOfItsOwnerDoesNotGiveBackLaterPermits() {
+    Map<String, ?> part = Map.of("op", "semaphore.acquire", "name", "bundled", "permits", 1, "total", 1);
+    Pending interrupted = session().pendingOf("bundle", Map.of("owner", "ana", "parts", List.of(part)));
+    interrupted.isAbandoned = true;
+    sendInOneBatch(interrupted, releaseOfAna(), permitsOfAna("bundled"));
+    assertEquals("noPermits", codeOf(() -> eva.permits("bundled", 1, 1, Duration.ZERO)));
+  }
+
   private Session session() {
     return ana.session.live(Wait.UNINTERRUPTIBLE);
   }

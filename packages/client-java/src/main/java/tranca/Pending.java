@@ -31,6 +31,8 @@ final class Pending {
   long alarms;
   int reissues;
   boolean isAbandoned;
+  /** True if an {@code owner.release} that was sent after this request ends the permits or the code that it was granted. */
+  boolean isOwnerReleased;
   /** What stands behind the head. Packed before the first sending, so that a request that is sent again has the same bytes. */
   private byte[] body;
   private int fieldCount;

@@ -792,7 +792,9 @@ final class Session implements Caller, Line.Receiver {
   }
 
   private void undo(Pending pending, Map<String, Object> result) {
-    for (Pending undone : Undo.of(pending.operation.name, pending.fields, result)) add(undone);
+    for (Pending undone : Undo.of(pending.operation.name, pending.fields, result)) {
+      if (!(pending.isOwnerReleased && undone.operation.name.equals("semaphore.release"))) add(undone);
+    }
   }
 
   // -- what the node says --------------------------------------------------------------------------------------
@@ -857,8 +859,9 @@ final class Session implements Caller, Line.Receiver {
     holdings.onAnswer(pending, result);
     if (isClosing && pending.grants != null) pending.grants.lose("closed");
     prove(pending);
-    if (precedesOwnerRelease(id, pending)) holdings.loseOwner((String) pending.fields.get("owner"));
-    else if (pending.isAbandoned) undo(pending, result);
+    pending.isOwnerReleased = precedesOwnerRelease(id, pending);
+    if (pending.isOwnerReleased) holdings.loseOwner((String) pending.fields.get("owner"));
+    if (pending.isAbandoned) undo(pending, result);
     pending.answer.complete(result);
   }
 
@@ -868,7 +871,7 @@ final class Session implements Caller, Line.Receiver {
    * same owner.
    */
   private boolean precedesOwnerRelease(long id, Pending pending) {
-    boolean hasNoToken = pending.operation.name.equals("semaphore.acquire") || pending.operation.name.equals("code.reserve");
+    boolean hasNoToken = List.of("semaphore.acquire", "code.reserve", "bundle").contains(pending.operation.name);
     return hasNoToken && ownerReleases.getOrDefault(pending.fields.get("owner"), 0L) > id;
   }
 
