@@ -11,7 +11,7 @@ interface Row {
   readonly when: string
   readonly what: readonly string[]
   readonly by: string
-  /** The lines that are listed below the row. */
+  /** The lines that a terminal shows below the row. */
   readonly details?: readonly string[]
 }
 
@@ -50,10 +50,7 @@ export function printIncidents(context: Context, incidents: readonly Incident[])
   printRows(context, rows)
 }
 
-/**
- * Prints the rows of a timeline. A terminal gets each text wrapped beside its time. A pipe gets one line for each row
- * and each detail.
- */
+/** Prints the rows of a timeline. A terminal gets each text wrapped beside its time. A pipe gets one line for each row. */
 function printRows({ io, out, texts }: Context, rows: readonly Row[]): void {
   if (rows.length === 0) {
     out.table([], [])
@@ -62,10 +59,7 @@ function printRows({ io, out, texts }: Context, rows: readonly Row[]): void {
   if (!io.stdout.isTTY) {
     // Columns would be as wide as the longest list of users.
     out.line((['column.when', 'column.what', 'column.by'] as const).map((key) => texts.get(key)).join('  '))
-    for (const { when, what, by, details = [] } of rows) {
-      out.line(printable([when, what.join('; '), by || '-'].join('  ')))
-      for (const detail of details) out.line(printable(`  ${detail}`))
-    }
+    for (const { when, what, by } of rows) out.line(printable([when, what.join('; '), by || '-'].join('  ')))
     return
   }
   for (const { when, what, by, details = [] } of rows) {

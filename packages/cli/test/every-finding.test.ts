@@ -57,6 +57,17 @@ await t.test('history selects by time and by fault, and pads no line', async (t)
   t.equal((await history('--faults', '--format', 'json')).code, 2)
 })
 
+await t.test('a pipe gets one dated line for each fault, also of one incident', async (t) => {
+  const faults = async (...args: string[]) => (await cluster.command(['history', '--faults', ...args])).out
+  const { timeline, incidents } = JSON.parse(await faults('-o', 'json'))
+  t.ok(incidents.length < timeline.length)
+  const [, ...rows] = (await faults()).trimEnd().split('\n')
+  t.strictSame(
+    rows.map((row) => /^\d{4}-\d\d-\d\d /.test(row)),
+    timeline.map(() => true),
+  )
+})
+
 await t.test('only its own tenant sees who was refused', async (t) => {
   const erp = await connect({ addresses: cluster.addresses, auth: 'shop', namespace: 'shop' })
   await t.rejects(erp.request({ op: 'license.checkout', owner: 'w', user: 'zuleica', feature: 'missing' }))

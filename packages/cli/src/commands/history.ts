@@ -113,9 +113,11 @@ async function showLatest(context: Context, options: Options): Promise<void> {
   const allIncidents = onlyFaults ? incidentsOf(history, { fromMs, toMs }) : undefined
   const incidents = allIncidents?.slice(0, limit)
   out.data({ lines: lines.slice(0, limit), timeline, incidents, delivery }, () => {
-    if (incidents) printIncidents(context, incidents)
+    // A pipe gets one line for each fault, because scripts read those lines.
+    const grouped = out.isForPerson ? allIncidents : undefined
+    if (grouped) printIncidents(context, grouped.slice(0, limit))
     else printTimeline(context, timeline)
-    const total = (allIncidents ?? entries).length
+    const total = (grouped ?? entries).length
     if (total > limit) out.say('say.more', { limit, total })
     if (delivery) out.say('say.historyGoes', { target: delivery.target, count: delivery.waiting })
   })
