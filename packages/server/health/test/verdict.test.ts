@@ -158,17 +158,21 @@ t.test('licenses are in doubt, and not stopped, while the refused program may be
   const facts = cluster({ status: { 1: { service: report } } })
   t.equal(
     said(facts),
-    'It is not known whether licenses work: the last 4 users who asked got no license, but they may come from a test program. Numbers and locks work.',
+    'It is not known whether licenses work: the last 4 users who asked got no license, but the cause may be a test program or an intended rule. Numbers and locks work.',
   )
   t.strictSame(causes(facts), [])
   const health = { ok: true, leader: true, reasons: [], warnings: [], service: report }
   t.equal(verdictOfProbe({ address: '', passed: [], tookMs: 1, health }).licenses.state, 'unknown')
 })
 
+t.test('refusals by a rule are no outage, because the rule may be intended', async (t) => {
+  t.strictSame(causes(cluster({ status: { 1: { service: refusing('excluded', 3) } } })), [])
+})
+
 t.test('some refused users are not everybody', async (t) => {
   const cases = [
     ['a rule for one user', refusing('excluded', 1), 'works'],
-    ['a rule for all', refusing('excluded', 3), 'partly'],
+    ['excluded users try while nobody works', refusing('excluded', 3), 'unknown'],
     ['the limit of a rule is reached', refusing('overMax', 30, { holders: 5 }), 'works'],
     ['a few try a module that was not bought', refusing('unknownFeature', 4, { holders: 20 }), 'works'],
     ['a test program at night', refusing('invalid', 200, { holders: 2, otherHolders: 2 }), 'unknown'],

@@ -21,8 +21,8 @@ const USERS_MIN = 3
  */
 const WORKING_MS = 60_000
 /**
- * The causes of refusals that an administrator's rule or decision produces. Such refusals are intended as long as any
- * user holds a license.
+ * The causes of refusals that an administrator's rule or decision produces. Such refusals may be intended, so they
+ * never prove a stop.
  */
 const BY_RULE = ['excluded', 'overMax', 'reservedForOthers', 'notAssigned', 'coolDown']
 
@@ -31,12 +31,13 @@ const BY_RULE = ['excluded', 'overMax', 'reservedForOthers', 'notAssigned', 'coo
  * not so, or if the leader already reports that licenses are stopped for the same cause, such as an expired key.
  */
 export function everybodyRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
-  return refusedAmong(service, (one) => !isFromTestProgram(one))
+  return refusedAmong(service, (one) => !isFromTestProgram(one) && !BY_RULE.includes(one.cause))
 }
 
 /**
- * Like {@link everybodyRefused}, but also counts refusals that all come from one program while another program works.
- * That may be a faulty test program or a freshly updated ERP, so it is then unknown whether licenses work.
+ * Like {@link everybodyRefused}, but also counts the refusals that leave it unknown whether licenses work. Refusals of one
+ * program while another works may come from a test program or from a freshly updated ERP. Refusals by a rule while
+ * nobody holds a license may be intended or a mistake.
  */
 export function everybodyMayBeRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
   return refusedAmong(service, () => true)

@@ -43,7 +43,8 @@ const en = {
     leaseLate: 'they may stop at a site, whose lease was not renewed in time',
     metricExceeded: 'a metric is over its limit',
     everybodyRefused: 'the last {count} users who asked got no license',
-    programRefused: 'the last {count} users who asked got no license, but they may come from a test program',
+    programRefused:
+      'the last {count} users who asked got no license, but the cause may be a test program or an intended rule',
     diskFull: "the leader's disk is full",
     disksHang: 'too few members can write to their disks',
     noMajority: '{count} of {of} voters {count:is|are} down',
@@ -103,7 +104,7 @@ const ptBr: typeof en = {
     metricExceeded: 'uma métrica passou do limite',
     everybodyRefused: 'os últimos {count} usuários que pediram ficaram sem licença',
     programRefused:
-      'os últimos {count} usuários que pediram ficaram sem licença, mas podem vir de um programa de teste',
+      'os últimos {count} usuários que pediram ficaram sem licença, mas a causa pode ser um programa de teste ou uma regra intencional',
     diskFull: 'o disco do líder está cheio',
     disksHang: 'poucos membros conseguem gravar em disco',
     noMajority: '{count} de {of} membros com voto {count:está|estão} fora do ar',

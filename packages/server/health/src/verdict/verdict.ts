@@ -175,7 +175,7 @@ function evidenceFromLeader(
 /**
  * Returns evidence for the verdict if everybody who asks for a license is refused. Licenses are never reported as
  * totally stopped, because another kind of request might still be granted. If the refusals may come from a faulty test
- * program, the state of licenses is only reported as unknown.
+ * program or from an intended rule, the state of licenses is only reported as unknown.
  */
 function evidenceFromRefusals(service: NodeHealth['service'], clients: readonly string[] = []): Evidence[] {
   const proven = everybodyRefused(service)
