@@ -1,8 +1,9 @@
 // Tests the daily reconciliation and the settlement after a restore with the documents of only one month, which cover
 // only a part of the counter's numbers.
 import { type DocumentNumber, type ReconcileOptions, reconcile } from '@tranca/client'
+import { applySettlement } from '@tranca/client/internal'
 import t from 'tap'
-import { brief, Company } from './settlement-kit.ts'
+import { brief, Company, SURE } from './settlement-kit.ts'
 
 const LISTED = { range: 'listed' } as const
 const INVOICES = { isInvoices: true, mayBePart: true }
@@ -135,6 +136,17 @@ await t.test('a settlement forgets differences outside the range only on request
   await prove(erp, month(erp, 11, 20))
   t.strictSame([(await settle()).left, alarms(erp)], [['differs nf'], [20]])
   t.strictSame([(await settle({ forget: 'yes' })).left, alarms(erp)], [[], [0]])
+})
+
+await t.test('a settlement says that the gaps of a restore may be older than their date', async (t) => {
+  const erp = new Company()
+  erp.post('nf', 5)
+  const restore = erp.backUpCluster()
+  erp.post('nf', 5)
+  restore()
+  const shown = await erp.plan(month(erp, 1, 10, 7), SURE)
+  const { after } = await applySettlement(erp.clerk, shown, { owner: 'clerk' })
+  for (const { notes } of [shown.plan, after]) t.strictSame(brief(notes), ['datedByRestore nf 7-7'])
 })
 
 await t.test('after a restore, a month neither releases a counter nor makes gaps around it', async (t) => {

@@ -24,6 +24,11 @@ const REASON = 'settled by a reconciliation'
 /** The minimum and maximum length that the tax authority accepts for the reason of a gap. */
 const REASON_LENGTH = { min: 15, max: 255 }
 const COUNTERS_AT_ONCE = 50
+/**
+ * The notes that are kept from the executed plan, because its steps remove their evidence: that a database was reset
+ * to older data, or that a new gap comes from a restore.
+ */
+const LASTING_NOTES: ReadonlySet<string> = new Set(['mayHaveLost', 'datedByRestore'])
 
 /**
  * Executes a plan that corrects the numbers of a namespace, after a person has seen the plan. The ERP may have worked
@@ -71,11 +76,9 @@ export async function applySettlement(
   const skipped = plan.steps.filter((step) => !taken.has(JSON.stringify(step)))
   const isPartRecorded = done.some((step) => step.code === 'record' && step.within !== undefined)
   const after = planSettlement({ ...(await gatherFacts(session, shown.facts)), isPartRecorded }, answers)
-  // Keep the original plan's warnings that a sequence may have lost documents (`mayHaveLost`). The new plan may lack
-  // them, because the executed steps can remove the only evidence that a database was reset to older data.
   const notes = [
-    ...plan.notes.filter(({ code }) => code === 'mayHaveLost'),
-    ...after.notes.filter(({ code }) => code !== 'mayHaveLost'),
+    ...plan.notes.filter(({ code }) => LASTING_NOTES.has(code)),
+    ...after.notes.filter(({ code }) => !LASTING_NOTES.has(code)),
   ]
   return { done, skipped, after: { ...after, notes } }
 }

@@ -93,6 +93,7 @@ function planUnknown(
   else if (unused.length > 0) {
     draft.relyOnList(view.lines('noDocument', unused))
     add(draft, view.lines('gap', without(unused, coverage.gone, digits)))
+    draft.notes.push(...view.summary('datedByRestore', unused))
   }
 }
 

@@ -255,6 +255,7 @@ export type Note = Line<
   | 'expected'
   | 'exportLost'
   | 'mayHaveLost'
+  | 'datedByRestore'
   | 'noRows'
   | 'removed'
   | 'invoicesOnly'

@@ -329,9 +329,9 @@ export const en = {
   moreReconciliations:
     '{count:number} more {count:comparison|comparisons} with the documents found differences, or {count:is|are} old.',
   gapsDue:
-    "{count:number} {count:gap|gaps} to declare by {nextMs:date}. The monitor's page Numbers shows whether documents may have these numbers. Declare the unused ones to the tax authority, with the ERP, and note its answer.",
+    "{count:number} {count:gap|gaps} to declare by {nextMs:date}. The monitor's page Numbers shows whether documents may have these numbers. Declare the unused ones to the tax authority, with the ERP, and note its answer. Do not declare a gap that 'tranca sequence gaps' shows as lost: run 'tranca sequence reconcile --settle' with all documents since the backup.",
   gapsOverdue:
-    "{overdue:number} {overdue:gap is|gaps are} overdue. The monitor's page Numbers shows whether documents may have these numbers. Declare the unused ones to the tax authority, with the ERP, and note its answer.",
+    "{overdue:number} {overdue:gap is|gaps are} overdue. The monitor's page Numbers shows whether documents may have these numbers. Declare the unused ones to the tax authority, with the ERP, and note its answer. Do not declare a gap that 'tranca sequence gaps' shows as lost: run 'tranca sequence reconcile --settle' with all documents since the backup.",
   countersHeld: 'These counters are held: {counters}.',
   counterMissing:
     "The ERP gets no numbers of {counters}: the restored data has no such counter. It may have begun after the backup. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",

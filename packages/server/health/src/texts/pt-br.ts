@@ -328,9 +328,9 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   moreReconciliations:
     'Mais {count:number} {count:conferência|conferências} com os documentos {count:achou diferenças ou está antiga|acharam diferenças ou estão antigas}.',
   gapsDue:
-    '{count:number} {count:lacuna|lacunas} a declarar até {nextMs:date}. A página Números do monitor mostra se pode haver documentos com esses números. Inutilize na Sefaz, pelo ERP, os que não foram usados, e anote a resposta.',
+    "{count:number} {count:lacuna|lacunas} a declarar até {nextMs:date}. A página Números do monitor mostra se pode haver documentos com esses números. Inutilize na Sefaz, pelo ERP, os que não foram usados, e anote a resposta. Não inutilize uma lacuna que 'tranca sequence gaps' mostra como perdida: execute 'tranca sequence reconcile --settle' com todos os documentos desde o backup.",
   gapsOverdue:
-    '{overdue:number} {overdue:lacuna venceu|lacunas venceram} sem declaração. A página Números do monitor mostra se pode haver documentos com esses números. Inutilize na Sefaz, pelo ERP, os que não foram usados, e anote a resposta.',
+    "{overdue:number} {overdue:lacuna venceu|lacunas venceram} sem declaração. A página Números do monitor mostra se pode haver documentos com esses números. Inutilize na Sefaz, pelo ERP, os que não foram usados, e anote a resposta. Não inutilize uma lacuna que 'tranca sequence gaps' mostra como perdida: execute 'tranca sequence reconcile --settle' com todos os documentos desde o backup.",
   countersHeld: 'Estes contadores estão retidos: {counters}.',
   counterMissing:
     'O ERP não recebe números de {counters}: os dados restaurados não têm esse contador. Ele pode ter começado depois do backup. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',

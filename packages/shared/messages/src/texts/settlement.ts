@@ -99,6 +99,8 @@ const { say } = catalog(
 
     mayHaveLost:
       '{counter} was not compared, and may have lost documents too when the database went back. Only a list with this sequence shows that.',
+    datedByRestore:
+      '{counter}: the gaps within {numbers} get the date of the restore, but may be as old as its backup. If their invoices were of an earlier month, the deadline is earlier than Tranca shows, so declare them at once.',
     invoicesOnly:
       "These files do not show what the ERP's database has. If it has lost invoices, enter them in the ERP again.",
     noRows: 'The list has no rows.',
@@ -250,6 +252,8 @@ const { say } = catalog(
 
     mayHaveLost:
       '{counter} não foi comparada e também pode ter perdido documentos quando o banco voltou no tempo. Só uma lista com esta sequência mostra isso.',
+    datedByRestore:
+      '{counter}: as lacunas na faixa {numbers} recebem a data da restauração, mas podem ser tão antigas quanto o backup. Se as notas eram de um mês anterior, o prazo vence antes do que o Tranca mostra; por isso, inutilize-as logo.',
     invoicesOnly:
       'Estes arquivos não mostram o que o banco do ERP tem. Se ele perdeu notas, lance-as de novo no ERP.',
     noRows: 'A lista não tem nenhuma linha.',
