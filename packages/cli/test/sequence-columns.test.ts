@@ -48,9 +48,13 @@ await t.test('a script gets a warning or a refusal, and answers with options', a
     flat(compared.stderr),
     /branch "Filial"\. No column for: series.*"Talão" is not used, but it may be the series/,
   )
-  for (const change of [['--repair'], ['--settle', '--yes']])
+  // A repair never moves a counter for a document, so it has nothing to change here.
+  for (const [code, ...change] of [
+    [exitCodes.refused, '--repair'],
+    [exitCodes.usage, '--settle', '--yes'],
+  ] as const)
     t.match(await tranca([...command(report), ...change, '--rows', '4'], here), {
-      code: exitCodes.usage,
+      code,
       stderr: /--series-column/,
     })
   t.equal((await tranca([...command(report), '--series-column', 'talão', '--series', '1'], here)).code, 0)

@@ -1,5 +1,12 @@
-import { type ListPart, type Reconciliation, reconcile } from '@tranca/client'
-import { codesIn, DATABASE_BEHIND, documentsMax, hasRows, type Requester } from '@tranca/client/internal'
+import type { ListPart, Reconciliation } from '@tranca/client'
+import {
+  codesIn,
+  DATABASE_BEHIND,
+  documentsMax,
+  hasRows,
+  type Requester,
+  reconcileIfFitting,
+} from '@tranca/client/internal'
 import { reconcileProblem, settlementText } from '@tranca/messages'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
@@ -154,7 +161,13 @@ async function run(
   const result = await context
     .withSession(
       (session) =>
-        reconcile(session, name, () => documents(session, name), { ...settings, ageMs: input.ageMs() }),
+        reconcileIfFitting(
+          session,
+          name,
+          () => documents(session, name),
+          { ...settings, ageMs: input.ageMs() },
+          input.checkGuesses,
+        ),
       LONG_WORK,
     )
     .catch(input.explain)

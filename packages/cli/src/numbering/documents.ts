@@ -1,9 +1,9 @@
 import { ReconcileError, TrancaError } from '@tranca/client'
-import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
+import { DOCUMENT_SIZE, documentsMax, type ListFit } from '@tranca/client/internal'
 import { reconcileProblem } from '@tranca/messages'
 import { printable } from '@tranca/tool'
 import { DocumentList, type DocumentListOptions, type DocumentRow } from '@tranca/tool/internal'
-import type { Sentence } from '@tranca/tool/sentences'
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
@@ -48,7 +48,9 @@ export class DocumentFiles extends DocumentList {
     const inputs = withoutRepeats(context, opened)
     warnOfCopies(context, inputs)
     let shown = ''
+    const isScript = 'ask' in options && options.ask === undefined
     super(inputs, {
+      isUnattended: isScript || (context.io.ask ?? context.io.askBesidePipe) === undefined,
       ask: (question, choices) => pick(context, question, choices),
       review: async (table) => {
         if (table.isPlain) return undefined
@@ -56,7 +58,7 @@ export class DocumentFiles extends DocumentList {
         shown = String(table.summary)
         // If a doubtful column needs an answer, the reader asks for it, and then calls this function again.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
-        const mayAsk = context.io.ask !== undefined && !('ask' in options && options.ask === undefined)
+        const mayAsk = context.io.ask !== undefined && !isScript
         if (!options.isChanging || hasDoubt || !mayAsk) return undefined
         // A script with `--repair` may run in a terminal, so it gets a question only if a column is doubtful.
         if (!isDialog && table.doubts.length === 0) return undefined
@@ -107,6 +109,16 @@ export class DocumentFiles extends DocumentList {
     if (this.unused.size > 0)
       out.warn('say.columnsUnused', { titles: printable([...this.unused].join(', ')) })
     for (const warning of this.warnings) print(this.#context, warning)
+  }
+
+  /** Stops a run that nobody attends if its result may rest on a wrong guess about the files. @throws CliError */
+  readonly checkGuesses = ({ endsWithCounters, changesNumbers, changesGuessedState }: ListFit): void => {
+    const { issuer, column, status } = this.guesses
+    const doubt =
+      (endsWithCounters ? undefined : issuer) ??
+      (changesNumbers ? column : undefined) ??
+      (changesGuessedState ? status : undefined)
+    if (doubt !== undefined) throw unreadable(this.label, new SentenceError(doubt))
   }
 
   /** Throws the error again, in the user's language if it is about these documents. */

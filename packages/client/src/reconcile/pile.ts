@@ -8,6 +8,8 @@ export interface Pile {
   readonly statuses?: ReadonlyMap<string, TaxStatus>
   /** The sorted numbers that are on a document and also voided. */
   readonly conflicts?: readonly string[]
+  /** The sorted numbers that count as documents only because the meaning of their status is unknown. */
+  readonly guessed?: readonly string[]
 }
 
 /** Collects the rows of one counter whose state is not `document`, and keeps the winning state of each number. */

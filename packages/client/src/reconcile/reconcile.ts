@@ -1,12 +1,15 @@
 import { wallNow } from '../real-time.ts'
+import type { Spec } from './cells.ts'
 import type { Fault, Rules } from './compare.ts'
 import { quoted, ReconcileError } from './error.ts'
+import { endsWithCounters, hasGuessedState, type ListFit } from './list-fit.ts'
 import { MissingNumbers } from './missing-rows.ts'
 import { chooseRanges, insideRanges, narrowed, recordRanges } from './partial-list.ts'
-import { hasDocument, stateOf } from './pile.ts'
+import { hasDocument, positionOf, stateOf } from './pile.ts'
+import { END, single, without } from './ranges.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
-import { attempt, CounterRepair } from './release.ts'
+import { attempt, CounterRepair, isRepairable } from './release.ts'
 import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './settle/plan-doubts.ts'
 import { type CounterDocuments, Sorter, scopeKey } from './sorter.ts'
 import {
@@ -54,6 +57,21 @@ export async function reconcile(
   source: DocumentSource,
   options: ReconcileOptions = {},
 ): Promise<Reconciliation> {
+  return reconcileIfFitting(session, name, source, options)
+}
+
+/**
+ * Does the work of `reconcile`, and lets the caller stop the run after the comparison.
+ *
+ * @param checkFit is called before anything is changed or stored, and stops the run by throwing
+ */
+export async function reconcileIfFitting(
+  session: Requester,
+  name: string,
+  source: DocumentSource,
+  options: ReconcileOptions,
+  checkFit?: (fit: ListFit) => void,
+): Promise<Reconciliation> {
   const { ageMs = 0, graceMs = GRACE_MS } = options
   for (const [field, value] of Object.entries({ ageMs, graceMs })) {
     if (!(Number.isFinite(value) && value >= 0))
@@ -99,6 +117,15 @@ export async function reconcile(
   const compared = partial === undefined ? whole : whole.map((one) => narrowed(one, partial.ranges))
   if (compared.some(({ isListOld, faults }) => isListOld && faults.some(({ kind }) => kind === 'lost')))
     throw new ReconcileError('tooOld')
+  const doubtsUntilMs = readMs - (graceMs === 0 ? 0 : Math.max(graceMs, DOUBT_AGE_MS))
+  if (checkFit !== undefined) {
+    const changes = options.repair === true ? await plannedRepairs(reader, compared, doubtsUntilMs) : []
+    checkFit({
+      endsWithCounters: endsWithCounters(whole, spec),
+      changesNumbers: changes.length > 0,
+      changesGuessedState: changes.some(({ pile, range }) => hasGuessedState(pile, range)),
+    })
+  }
   const missingRows: MissingRows[][] = []
   for (const one of compared) missingRows.push(await missing.judge(one, rulesOf(one.scope), ageMs))
   const isAllClosed = compared.length === 0 && sorter.closed > 0
@@ -117,13 +144,8 @@ export async function reconcile(
               : new VoidedNumbers(session, { name, scope, spec }, REPAIR_OWNER).record(faults, BEYOND_REPAIR),
         }
       : undefined
-  const doubts = await judgeDoubts(
-    reader,
-    compared,
-    readMs - (graceMs === 0 ? 0 : Math.max(graceMs, DOUBT_AGE_MS)),
-    repairs,
-  )
-  const { differences, results } = await listDifferences(compared, repairs)
+  const doubts = await judgeDoubts(reader, compared, doubtsUntilMs, repairs)
+  const { differences, results } = await listDifferences(compared, spec, repairs)
   const within =
     options.forget === true
       ? undefined
@@ -193,6 +215,25 @@ export function earlierThan(counters: readonly Counter[]): (scope: CounterDocume
   return (scope) => scope.period < (firsts.get(scopeKey({ ...scope, period: '' })) ?? firsts.get('') ?? '')
 }
 
+/** Returns the numbers that a repair would change. The result is empty if the list matches every counter. */
+async function plannedRepairs(
+  reader: ClusterReader,
+  compared: readonly (CounterDocuments & Outcome)[],
+  doubtsUntilMs: number,
+) {
+  if (compared.every(({ faults }) => faults.length === 0)) return []
+  const piles = new Map(compared.map((one) => [scopeKey(one.scope), one]))
+  const doubts = await judgeDoubts(reader, compared, doubtsUntilMs, undefined)
+  return [
+    ...compared.flatMap((pile) =>
+      pile.faults.filter((one) => isRepairable(one, pile.gaps)).map((range) => ({ pile, range })),
+    ),
+    ...doubts
+      .filter(({ verdict }) => verdict !== undefined)
+      .map(({ scope, value }) => ({ pile: piles.get(scopeKey(scope))!, range: single(value) })),
+  ]
+}
+
 async function judgeDoubts(
   reader: ClusterReader,
   compared: readonly (CounterDocuments & Outcome)[],
@@ -236,6 +277,7 @@ async function judgeDoubts(
 
 async function listDifferences(
   compared: readonly (CounterDocuments & Outcome)[],
+  { digits }: Spec,
   repairs: Repairs | undefined,
 ) {
   const lists = new Map(differenceKinds.map((kind) => [kind, [] as Difference[]]))
@@ -254,13 +296,19 @@ async function listDifferences(
     let differences = 0
     const open: Fault[] = []
     const repaired = new Set<Fault>()
+    const voided = faults.filter(({ kind }) => kind === 'voided')
     if (repairs !== undefined) {
       for (const fault of faults) if (await repairs.counter(scope).repair(fault, gaps)) repaired.add(fault)
-      const voided = faults.filter(({ kind }) => kind === 'voided')
       for (const fault of await repairs.voided(scope, voided)) repaired.add(fault)
     }
+    const unused = gaps.filter(({ filing }) => filing?.state !== 'used')
+    // A voided number that is a gap already agrees with the counter. The gap only lacks the authority's answer.
+    const outside = without(voided, unused, digits)
+    const outsideEnds = outside.map(({ to }) => to)
+    const isGap = ({ from, to }: Fault) => (outside[positionOf(outsideEnds, from)]?.from ?? END) > to
     for (const fault of faults) {
       const isRepaired = repaired.has(fault)
+      if (!isRepaired && fault.kind === 'voided' && isGap(fault)) continue
       if (!isRepaired) {
         differences = Math.min(differences + fault.count, Number.MAX_SAFE_INTEGER)
         open.push(fault)

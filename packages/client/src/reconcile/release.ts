@@ -142,8 +142,7 @@ export class CounterRepair {
       const withdrawn = await reportDocumented(this.#session, { ...this.#about, repair: true }, [fault])
       if (withdrawn !== undefined) return withdrawn === fault.count
     }
-    const isOpen = gap.filing === undefined || gap.filing.state === 'reopened'
-    return gap.count === fault.count && isOpen && attempt(this.file([gap], REPAIR_OWNER))
+    return isWholeOpenGap(fault, gap) && attempt(this.file([gap], REPAIR_OWNER))
   }
 
   async file(gaps: readonly Gap[], owner: string): Promise<void> {
@@ -201,3 +200,13 @@ export function passing(...codes: readonly string[]): (error: unknown) => Refuse
 export async function attempt(change: Promise<unknown>): Promise<boolean> {
   return !((await change.catch(passing(...OVERTAKEN))) instanceof Error)
 }
+
+/** Returns true if a comparison with the option `repair` tries to end this difference. */
+export function isRepairable(fault: Fault, gaps: readonly Gap[]): boolean {
+  if (fault.kind !== 'inGap') return fault.kind === 'free' || fault.kind === 'voided'
+  const gap = gaps.find(({ id }) => id === fault.gap)!
+  return gap.wasConfirmed === true || isWholeOpenGap(fault, gap)
+}
+
+const isWholeOpenGap = (fault: Fault, { count, filing }: Gap): boolean =>
+  count === fault.count && (filing === undefined || filing.state === 'reopened')

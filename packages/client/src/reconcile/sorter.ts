@@ -27,6 +27,7 @@ const periodExamples = { never: '', year: '2026', month: '2026-11', day: '2026-1
 export interface CounterDocuments extends Pile {
   readonly scope: Scope
   readonly values: string[]
+  guessed?: string[]
 }
 
 export const scopeKey = ({ company, branch, period }: Scope): string =>
@@ -125,7 +126,7 @@ export class Sorter {
     for (const scope of scopes) this.#pileOf(scope)
   }
 
-  add(document: DocumentNumber): void {
+  add(document: DocumentNumber & { readonly isStateGuessed?: true }): void {
     this.#position += 1
     const line = document.line ?? this.#position
     const text = textOf(document.number)
@@ -169,6 +170,10 @@ export class Sorter {
       if (!this.#statusRows.has(pile)) this.#statusRows.set(pile, new StatusRows())
       this.#statusRows.get(pile)!.add(copyOf(value), status)
     }
+    if (document.isStateGuessed && status.state === 'document') {
+      pile.guessed ??= []
+      pile.guessed.push(pile.values.at(-1)!)
+    }
   }
 
   /**
@@ -179,6 +184,7 @@ export class Sorter {
     if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment
     for (const pile of this.piles.values()) {
       pile.values.sort()
+      pile.guessed?.sort()
       Object.assign(pile, this.#statusRows.get(pile)?.mergeInto(pile.values))
     }
   }

@@ -147,7 +147,7 @@ export interface Difference {
    * - `missing`: the number is on no document and in no gap record, and no document will get it.
    *
    * The other kinds occur only if the documents have a `taxState`:
-   * - `voided`: the tax authority has voided the number, and the sequence has not recorded that.
+   * - `voided`: the tax authority has voided the number, and the sequence does not have it as a gap.
    * - `rejected`, `unanswered`: the number is in no gap to declare, and its invoice is not authorized.
    * - `conflict`: the number is on a document, and is also voided.
    */

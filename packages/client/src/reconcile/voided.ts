@@ -16,7 +16,7 @@ const REASON = 'voided at the tax authority'
 
 /**
  * Records the voided numbers of one counter as gaps: `accepted` with their protocol, or `filed` if the protocol is
- * unknown. After an interruption, the next comparison reports the unfinished ranges again.
+ * unknown. After an interruption, the next repair finishes the remaining ranges.
  */
 export class VoidedNumbers {
   readonly #session: Requester

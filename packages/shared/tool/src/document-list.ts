@@ -65,13 +65,23 @@ export class DocumentList {
   constructor(inputs: readonly DocumentInput[], options: DocumentListOptions = {}) {
     this.files = inputs.length
     this.#inputs = inputs
-    this.#options = { ...options, onChoice: (choices) => Object.assign(this.#chosen, choices) }
+    const isChanging = options.isChanging && !options.isUnattended
+    this.#options = { ...options, isChanging, onChoice: (choices) => Object.assign(this.#chosen, choices) }
     this.#tables = new Tables(this.#options)
   }
 
   /** How the tables were read, once for each set of titles. */
   get tables(): TableColumns[] {
     return this.#tables.all.map(({ columns }) => columns)
+  }
+
+  /** The questions that `read` has passed over without an answer. Each text names the option that answers it. */
+  get guesses(): Record<'issuer' | 'column' | 'status', Sentence | undefined> {
+    return {
+      issuer: this.#reader?.invoices.issuerDoubt,
+      column: this.#tables.all.find(({ openDoubt }) => openDoubt)?.openDoubt,
+      status: this.#tables.words.warnings[0],
+    }
   }
 
   /**

@@ -26,6 +26,8 @@ await t.test('a column that may be a series warns a comparison, and stops a chan
     ...['Serie Docto.', 'Série NF-e', 'Sér.'].map((title) => table(`Numero;${title}`, '6;1|7;2|8;1')),
     twoSeries('Talão'),
     table('Numero;Talão', '1;A|2;A|3;A|1;B|2;B'),
+    table('Numero;Sér.', '1;1|3;1|5;1|9;1|2;2|3;2|4;2|6;2'),
+    table('Numero;Sér.', '6;1|7;1|9;1|5;2|301;2|302;2'),
     table('Numero', 'Sér.: 1|6|Sér.: 2|7'),
   ]
   for (const file of doubtful) {
@@ -47,6 +49,7 @@ await t.test('a column that would change nothing stops nothing', async (t) => {
     ),
     table('number;UF', '1;SP|2;RJ|3;SP|3;RJ|50;SP|51;RJ'),
     table('Numero;Serie Docto.', '1;1|2;001'),
+    table('Numero;Serie Docto.', '1;1|2;2|3;1|5;1|6;2'),
     table('Numero;Filial;Serie Docto.', '1;01;1|1;02;2'),
     table('number;model', '1;Gol|2;Uno'),
     table('number;status', '1;paid|2;open|3;pending|4;rejected|5;voided|6;canceled'),

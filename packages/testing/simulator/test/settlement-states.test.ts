@@ -100,7 +100,9 @@ t.test('a voided number becomes an accepted gap from any state, also after an in
         await run(erp)
         results.add([found, isUnchanged, gaps(erp), await proof(erp, list), erp.post('nf')].join('|'))
       }
-      t.strictSame([...results], ['interrupted', 'voided 3|true|3 accepted P1||4'], `${name}, ${way}`)
+      // A voided number that is a gap already is no difference.
+      const found = ['open', 'exported', 'filed'].includes(name) ? '' : 'voided 3'
+      t.strictSame([...results], ['interrupted', `${found}|true|3 accepted P1||4`], `${name}, ${way}`)
     }
   }
 })
@@ -131,7 +133,7 @@ t.test('a gap that is voided only in part is split', async (t) => {
     const erp = company((one) => one.post('nf', 6))
     declare(erp, 3, 6, ...states)
     const before = gaps(erp)
-    t.strictSame(await proof(erp, list, true, withoutAdministrator(erp)), ['voided 4', 'voided 6-7'])
+    t.strictSame(await proof(erp, list, true, withoutAdministrator(erp)), ['voided 6-7'])
     t.strictSame(gaps(erp), before, 'a client changes nothing')
     t.strictSame(await proof(erp, list, true), ['voided 4 repaired', 'voided 6-7 repaired'])
     t.strictSame(gaps(erp), [`3 ${rest}`, '4 accepted P1', `5 ${rest}`, '6 accepted P2', '7 accepted P2'])

@@ -21,6 +21,8 @@ export type DocumentRow = Readonly<Partial<Record<(typeof FIELDS)[number], strin
   readonly taxState?: RowState
   /** The authority's protocol number for a `voided` number. */
   readonly taxProtocol?: string
+  /** True if the row counts as a document only because nobody has said what its status means. */
+  readonly isStateGuessed?: true
 }
 type Row = { -readonly [Field in keyof DocumentRow]: DocumentRow[Field] }
 
@@ -98,7 +100,8 @@ export class DocumentRows {
         const state =
           this.#words.known(word) ??
           (isCompared ? await this.#words.learn(word, row.line, excerpt(this.#titles[status]!)) : 'document')
-        if (state !== 'document') row.taxState = state
+        if (state === undefined) row.isStateGuessed = true
+        else if (state !== 'document') row.taxState = state
         if (state === 'voided' && protocol !== undefined && PROTOCOL.test(cells.cellAt(protocol)))
           row.taxProtocol = cells.cellAt(protocol)
       }

@@ -19,7 +19,8 @@ export class StatusWords {
   readonly #options: TableOptions
   readonly #given: Map<string, WordState>
   readonly #cache = new Map<string, WordState>()
-  readonly #unknown: Sentence[] = []
+  /** The warning about each unknown word that nobody was asked about. */
+  readonly #unknown = new Map<string, Sentence>()
 
   constructor(options: TableOptions) {
     this.#options = options
@@ -29,33 +30,34 @@ export class StatusWords {
   }
 
   get warnings(): Sentence[] {
-    return this.#unknown.length === 0 ? [] : [...this.#unknown.slice(0, WARNINGS_MAX), say('wordsCount')]
+    const first = [...this.#unknown.values()].slice(0, WARNINGS_MAX)
+    return first.length === 0 ? [] : [...first, say('wordsCount')]
   }
 
   known(cell: string): WordState | undefined {
+    if (this.#unknown.has(cell)) return undefined
     const state = this.#cache.get(cell) ?? this.#given.get(plainTitle(cell)) ?? stateOf(cell)
     if (state !== undefined && this.#cache.size < CACHED_MAX) this.#cache.set(cell, state)
     return state
   }
 
   /**
-   * Returns the state for an unknown status word. A run that changes data asks a person. A run that only compares
-   * counts the row as a document, and warns.
+   * Asks a person what an unknown status word means. Without the option `isChanging`, it only keeps a warning, and
+   * returns undefined.
    *
-   * @throws SentenceError
+   * @throws SentenceError if the person gives no answer
    */
-  async learn(cell: string, line: number, title: string): Promise<WordState> {
+  async learn(cell: string, line: number, title: string): Promise<WordState | undefined> {
     const { ask, isChanging } = this.#options
+    if (this.#unknown.has(cell) || this.#unknown.size >= UNKNOWN_MAX) return undefined
     const word = excerpt(cell)
     const text = say('word', { word, line, title })
     // Users copy the example from the advice, so it names the safest state: `unanswered` neither hides a gap nor lets a
     // number be issued again.
     const advice = { text, example: `${word}=unanswered` }
     if (!isChanging) {
-      if (this.#unknown.length >= UNKNOWN_MAX) return 'document'
-      this.#unknown.push(say('wordAdvice', advice))
-      this.#given.set(plainTitle(cell), 'document')
-      return 'document'
+      this.#unknown.set(cell, say('wordAdvice', advice))
+      return undefined
     }
     if (this.answers.size >= UNKNOWN_MAX) throw refusal('tooManyWords', { title, max: UNKNOWN_MAX })
     const meanings = WORD_STATES.map((state) => say(state))

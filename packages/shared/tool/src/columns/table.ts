@@ -46,6 +46,12 @@ export class Table {
     return this.#sample.titles.filter((title, at) => title !== '' && !used.includes(at))
   }
 
+  /** The first doubt about the columns that must be decided before the rows change any number. */
+  get openDoubt(): Sentence | undefined {
+    const doubt = this.#doubts().find(({ needsAnswer }) => needsAnswer)
+    return doubt === undefined ? this.rows.mixedModels : this.#advice(doubt)
+  }
+
   has(column: keyof Places): boolean {
     return this.#places[column] !== undefined
   }

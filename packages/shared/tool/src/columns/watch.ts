@@ -1,3 +1,4 @@
+import { RepeatFinder } from './repeat-finder.ts'
 import { HINTS, modelOf, type Places, REPORT_NUMBER, type Role, TITLES } from './roles.ts'
 import { judgeStatus } from './status.ts'
 
@@ -53,6 +54,7 @@ export class ColumnWatch {
    * number that was read.
    */
   readonly #rivals: { readonly at: number; readonly values: string[] }[]
+  readonly #repeatFinder = new RepeatFinder()
   #rows = 0
   #repeats = 0
   #lastCounter = ''
@@ -85,6 +87,7 @@ export class ColumnWatch {
       const cell = values.length < EXAMPLES_MAX ? cellAt(at) : ''
       if (/^\D{0,10}[\d.]{1,12}$/.test(cell) && digitsOf(cell) !== value) values.push(cell)
     }
+    if (this.#watched.length > 0) this.#repeatFinder.add(counter, value)
     for (const column of this.#watched) {
       addToRange(column, counter, cellAt(column.at), value)
       if (column.values.size > VALUES_MAX) this.#watched = this.#watched.filter((one) => one !== column)
@@ -117,7 +120,12 @@ export class ColumnWatch {
     const title = this.#plain[at]!
     const all = [...values]
     if (judgeStatus(title, all) !== undefined) return ['status']
-    const mixed = [...counters.values()].filter((ranges) => ranges.size > 1)
+    const mixed = [...counters]
+      .filter(([, ranges]) => ranges.size > 1)
+      .filter(
+        ([counter, ranges]) => this.#repeatFinder.mayRepeat(counter) || !takeTurns([...ranges.values()]),
+      )
+      .map(([, ranges]) => ranges)
     const differ = (codeOf: (value: string) => string | undefined) =>
       mixed.some((ranges) => new Set([...ranges.keys()].map(codeOf)).size > 1)
     const areModels = HINTS.model.test(title) ? all.some(modelOf) : all.every(modelOf)
@@ -168,4 +176,20 @@ function areNumberings(ranges: readonly Range[]): boolean {
     if (surplusOf(joined) - innerRepeats >= REPEATS_MIN) return true
   }
   return false
+}
+
+/**
+ * Returns true if the rows of each value of a column fill holes in the numbers of the other values, as when two series
+ * draw from one counter. Separate numberings cannot do that. The caller must check that no number is repeated.
+ */
+function takeTurns(ranges: readonly Range[]): boolean {
+  const holesOf = ({ min, max, count }: Range) => max - min + 1 - count
+  const [first, ...others] = ranges.toSorted((a, b) => a.min - b.min)
+  const joined = { ...first! }
+  for (const { min, max, count } of others) {
+    if (min > joined.max) return false
+    joined.max = Math.max(joined.max, max)
+    joined.count += count
+  }
+  return ranges.every((range) => holesOf(range) > holesOf(joined))
 }

@@ -1,10 +1,12 @@
-import type { Sentence } from '../sentences.ts'
+import { type Sentence, SentenceError } from '../sentences.ts'
 import { printable } from '../table.ts'
-import { refusal, say } from './texts.ts'
+import { say } from './texts.ts'
 
 const OPTIONS_MAX = 50
 const TEXT_LENGTH_MAX = 60
 const flags = { column: '--column', sheet: '--sheet', series: '--cnpj, --model, --series' } as const
+
+type Topic = keyof typeof flags | { readonly text: Sentence; readonly flags: string }
 
 /** What a person has said beforehand about files that can be read in several ways. */
 export type DocumentChoices = {
@@ -20,6 +22,11 @@ export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) 
  */
 export interface Choosing extends DocumentChoices {
   readonly ask?: Ask | undefined
+  /**
+   * True if nobody can be asked. Doubtful files are then read in the most likely way, and the caller must check
+   * `DocumentList.guesses` before it changes a number.
+   */
+  readonly isUnattended?: boolean | undefined
   /** Is called with each answer of the person, in the form of options with which another run can skip that question. */
   readonly onChoice?: (choices: DocumentChoices) => void
 }
@@ -27,18 +34,30 @@ export interface Choosing extends DocumentChoices {
 /** @throws SentenceError that names the options, if nobody chooses one */
 export async function choose<Option>(
   ask: Ask | undefined,
-  about: keyof typeof flags | { readonly text: Sentence; readonly flags: string },
+  about: Topic,
   options: readonly Option[],
   describe: (option: Option) => Sentence | string,
 ): Promise<Option> {
-  const { text: question, flags: named } =
-    typeof about === 'string' ? { text: say(about), flags: flags[about] } : about
   const shown = options.slice(0, OPTIONS_MAX).map(describe)
-  const at = await ask?.(question, shown)
+  const at = await ask?.(topicOf(about).text, shown)
   if (at !== undefined && at in shown) return options[at]!
-  if (options.length > shown.length) shown.push(say('more', { count: options.length - shown.length }))
-  throw refusal('unclear', { question, options: shown, flags: named })
+  throw new SentenceError(unanswered(about, options, describe))
 }
+
+/** Returns the refusal for a question without an answer. It names the choices, and the flags with which a script answers. */
+export function unanswered<Option>(
+  about: Topic,
+  options: readonly Option[],
+  describe: (option: Option) => Sentence | string,
+): Sentence {
+  const { text: question, flags: named } = topicOf(about)
+  const shown = options.slice(0, OPTIONS_MAX).map(describe)
+  if (options.length > shown.length) shown.push(say('more', { count: options.length - shown.length }))
+  return say('unclear', { question, options: shown, flags: named })
+}
+
+const topicOf = (about: Topic) =>
+  typeof about === 'string' ? { text: say(about), flags: flags[about] } : about
 
 /** A text of a file, as a message may show it. */
 export const excerpt = (text: string): string => printable(text.slice(0, TEXT_LENGTH_MAX))

@@ -7,7 +7,7 @@ import {
   type InvoiceCounter,
   NAMED_MAX,
 } from './assignment.ts'
-import { type Choosing, choose } from './choice.ts'
+import { type Choosing, choose, unanswered } from './choice.ts'
 import { companyOf, InvoiceOwners } from './invoice-owners.ts'
 import { copyOf, InvoiceSeries, type StatedNumber } from './invoice-series.ts'
 import type { InvoiceRecord, VoidingRecord } from './invoice-xml.ts'
@@ -42,6 +42,8 @@ type Selecting = Choosing & {
 
 /** The numbers of all invoice files, by issuer, model and series. */
 export class InvoiceIndex {
+  /** The open question about the issuer, if `select` has taken the most likely one because nobody could be asked. */
+  issuerDoubt: Sentence | undefined
   readonly #series = new Map<string, InvoiceSeries>()
   readonly #owners = new InvoiceOwners()
   /**
@@ -117,13 +119,13 @@ export class InvoiceIndex {
     const all = [...this.#series.values()]
     // Count each company's invoices in series that have no answer from the tax authority at all. One such invoice may
     // simply be unsent. Several show that the company's ERP keeps only the signed files, without the answers.
-    const unanswered = new Map<string, number>()
+    const unsent = new Map<string, number>()
     for (const files of all.filter(({ hasAnswers }) => !hasAnswers)) {
       const company = companyOf(files.issuer)
-      unanswered.set(company, (unanswered.get(company) ?? 0) + files.unansweredOnline)
+      unsent.set(company, (unsent.get(company) ?? 0) + files.unansweredOnline)
     }
     const tallies = all.map((files) => {
-      const isSignedOnly = !files.hasAnswers && unanswered.get(companyOf(files.issuer))! > 1
+      const isSignedOnly = !files.hasAnswers && unsent.get(companyOf(files.issuer))! > 1
       const { numbers, conflicts } = files.states(nowMs, isSignedOnly)
       const invoices = numbers.length - countOf(numbers, 'voided') - countOf(numbers, 'rejected')
       return { files, numbers, conflicts, invoices }
@@ -133,7 +135,7 @@ export class InvoiceIndex {
 
   async #choose(
     all: readonly Tally[],
-    { cnpj, model, series, ask, onChoice, assignment }: Selecting,
+    { cnpj, model, series, ask, isUnattended, onChoice, assignment }: Selecting,
   ): Promise<Tally[]> {
     const named = cnpj
       ?.replace(/[-./\s]/g, '')
@@ -161,11 +163,29 @@ export class InvoiceIndex {
     const withInvoices = fitting.filter(({ invoices }) => invoices > 0)
     const likely = withInvoices.length > 0 ? withInvoices : fitting
     if (likely.length === 1 && isOwn(likely[0]!)) return likely
+    const guessed = isUnattended && named === undefined ? shipperOf(likely, owners[0]) : undefined
+    if (guessed !== undefined) {
+      this.issuerDoubt = unanswered('series', offered, describe)
+      return [guessed]
+    }
     const chosen = await choose(ask, 'series', offered, describe)
     const { files } = chosen
     onChoice?.({ cnpj: files.issuer, model: String(files.model), series: String(files.series) })
     return [chosen]
   }
+}
+
+/**
+ * Returns the only series of the company that every invoice names, if all other series are its carriers' CT-e. They must
+ * end at other numbers, so that the counter's last number can show whose files these are.
+ */
+function shipperOf(all: readonly Tally[], company: string | undefined): Tally | undefined {
+  const shipper = all.find(({ files }) => companyOf(files.issuer) === company)
+  const isCarrier = ({ files, numbers }: Tally) =>
+    files.cargo > 0 &&
+    companyOf(files.issuer) !== company &&
+    numbers.at(-1)!.number !== shipper?.numbers.at(-1)?.number
+  return all.every((one) => one === shipper || isCarrier(one)) ? shipper : undefined
 }
 
 function notesOf(one: Tally): Sentence[] {

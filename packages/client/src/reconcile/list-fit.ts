@@ -1,0 +1,36 @@
+import type { Spec } from './cells.ts'
+import type { Compared, Range } from './compare.ts'
+import { type Pile, positionOf } from './pile.ts'
+
+/**
+ * How a list of documents fits the counters, and what a run would change because of it. If the reader of the files had to
+ * guess, such as the meaning of a column, these facts decide whether the guess matters.
+ */
+export interface ListFit {
+  /** True if the list ends where its counter does. The invoices of another issuer would end elsewhere. */
+  readonly endsWithCounters: boolean
+  /** True if the list differs from a counter, and the run would change numbers. */
+  readonly changesNumbers: boolean
+  /** True if the run would change a number whose status in the list is unknown, although the list differs from a counter. */
+  readonly changesGuessedState: boolean
+}
+
+type ComparedList = Pile & Partial<Pick<Compared, 'range' | 'faults'>>
+
+/** Returns true if the list ends at the last number of each of its counters, or lacks only numbers that are too new for it. */
+export function endsWithCounters(counters: readonly ComparedList[], { kind }: Pick<Spec, 'kind'>): boolean {
+  const listed = counters.filter(({ values }) => values.length > 0)
+  const endsWithCounter = ({ values, range, faults = [] }: ComparedList) => {
+    const last = values.at(-1)!
+    if (range === undefined || last < range.from || last > range.to) return false
+    // A comparison reports no lost numbers for a fast sequence, so only its exact last number proves anything.
+    return kind === 'fast' ? last === range.to : !faults.some((one) => one.kind === 'lost' && one.to > last)
+  }
+  return listed.length > 0 && listed.every(endsWithCounter)
+}
+
+/** Returns true if `range` has a number whose status in the document list is unknown. */
+export function hasGuessedState({ guessed = [] }: Pile, { from, to }: Range): boolean {
+  const first = guessed[positionOf(guessed, from)]
+  return first !== undefined && first <= to
+}
