@@ -11,7 +11,7 @@ import type { Sentence } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 
-/** The names of the options that name a column other than the number's. */
+/** The command-line options that choose a column of a report. The column of the number has its own, `--column`. */
 export const COLUMN_FLAGS = [
   'seriesColumn',
   'modelColumn',
@@ -21,7 +21,7 @@ export const COLUMN_FLAGS = [
   'itemColumn',
 ] as const
 
-/** The options of the command that say how its files are read. */
+/** The options of `sequence reconcile` that say how reports and invoice files are read. */
 export type FileFlags = {
   readonly [Name in
     | (typeof COLUMN_FLAGS)[number]
@@ -36,7 +36,7 @@ export type FileFlags = {
 
 const NONE = /^(?:none|nenhuma)$/i
 
-/** Turns the command's options into those of the reader. @throws CliError */
+/** Converts the command-line options into the options of `DocumentList`, which reads the files. @throws CliError */
 export function choicesOf({ texts }: Context, flags: FileFlags): DocumentListOptions {
   const { cnpj, model, series, column, sheet, company, branch, status = [] } = flags
   const columns = ROLES.flatMap((role) => {
@@ -57,7 +57,10 @@ export function choicesOf({ texts }: Context, flags: FileFlags): DocumentListOpt
   }
 }
 
-/** Returns the options that repeat what a person has answered about the files. */
+/**
+ * Converts a person's answers about the files into command-line options, so that a suggested command need not ask
+ * again.
+ */
 export function flagsFor(
   { columns, statuses, ...chosen }: DocumentList['answers'],
   given: FileFlags,
@@ -69,7 +72,10 @@ export function flagsFor(
   return { ...chosen, ...Object.fromEntries(named), status: [...(given.status ?? []), ...words] }
 }
 
-/** Lets a person change the column of one role. Undefined means that the person keeps all columns. */
+/**
+ * Asks a person which column of a report has the number, the series or another field. Returns undefined if the person
+ * accepts the columns as they are.
+ */
 export async function changeColumn(
   { titles, examples }: TableColumns,
   ask: NonNullable<DocumentListOptions['ask']>,

@@ -11,7 +11,7 @@ const LINE_WIDTH = 80
 /** Returns an indented command that a person can paste, in lines that fit a terminal. */
 export function commandLines(command: string, words: readonly string[]): string {
   const lines = [`  ${command}`]
-  // The two shells of Windows continue a line in different ways.
+  // On Windows, keep the command on one line, because cmd.exe and PowerShell have different continuation characters.
   const canContinue = process.platform !== 'win32'
   for (const word of words.map(printable)) {
     if (canContinue && `${lines.at(-1)} ${word} \\`.length > LINE_WIDTH) lines.push('   ')
@@ -31,7 +31,8 @@ export function reconcileAdvice({ io, texts }: Context, key: TextKey, words: rea
  * Returns a paragraph with the commands that make gaps of the numbers of rejected and unanswered invoices. The result
  * is empty if `lines` has no such numbers.
  *
- * @param again the arguments that repeat the comparison, whose stored result a declaration does not change
+ * @param again the arguments of `sequence reconcile` for a new comparison. `tranca doctor` reports the old differences
+ *   until one has run.
  */
 export function declareAdvice(
   context: Context,

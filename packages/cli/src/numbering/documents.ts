@@ -28,8 +28,8 @@ export class DocumentFiles extends DocumentList {
   readonly #files: readonly Input[]
 
   /**
-   * @param files none: standard input
-   * @param options `isDialog` lets a person change the columns even if there is no doubt about them
+   * @param files the paths to read. If there are none, standard input is read.
+   * @param options with `isDialog`, a person is always offered to change the columns that are read from a report
    */
   constructor(
     context: Context,
@@ -56,7 +56,8 @@ export class DocumentFiles extends DocumentList {
         if (table.isPlain) return undefined
         if (String(table.summary) !== shown) print(context, table.summary)
         shown = String(table.summary)
-        // If a doubtful column needs an answer, the reader asks for it, and then calls this function again.
+        // If an unused column may be a series, model or status, `DocumentList` first asks about that column, and then
+        // calls `review` again. So ask nothing here yet.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         const mayAsk = context.io.ask !== undefined && !isScript
         if (!options.isChanging || hasDoubt || !mayAsk) return undefined
@@ -101,7 +102,8 @@ export class DocumentFiles extends DocumentList {
         yield rows
       }
     } catch (error) {
-      // The reader asks the cluster for its branch codes. A failure of that request is no fault of the file.
+      // Reading a report can send a request to the cluster for its branch codes. If that request has failed, throw its
+      // error, and do not report the file as unreadable.
       if (error instanceof Error && error.cause instanceof TrancaError) throw error.cause
       throw unreadable(this.label, error)
     }
@@ -111,7 +113,10 @@ export class DocumentFiles extends DocumentList {
     for (const warning of this.warnings) print(this.#context, warning)
   }
 
-  /** Stops a run that nobody attends if its result may rest on a wrong guess about the files. @throws CliError */
+  /**
+   * Stops an unattended run if its result depends on a guess about the files: their issuer, a column's meaning, or an
+   * unknown status. @throws CliError
+   */
   readonly checkGuesses = ({ endsWithCounters, changesNumbers, changesGuessedState }: ListFit): void => {
     const { issuer, column, status } = this.guesses
     const doubt =
@@ -129,7 +134,10 @@ export class DocumentFiles extends DocumentList {
   }
 }
 
-/** Asks for a yes to the only option of a question. Enter does not accept it, because the invoices may be another company's. */
+/**
+ * Asks a person to confirm the only choice that a question offers, such as the only issuer of invoice files. Pressing
+ * Enter does not confirm it, because the invoices may be another company's.
+ */
 async function confirmOnly({ texts }: Context, ask: (prompt: string) => Promise<string>): Promise<boolean> {
   for (let count = 0; count < PROMPTS_MAX; count++) {
     const typed = (await ask(texts.get('reconcile.prompt.only'))).trim()
@@ -142,7 +150,10 @@ function print({ io, texts }: Context, sentence: Sentence): void {
   io.stderr.write(wrapped(texts.phrase(sentence)))
 }
 
-/** Returns the chosen position, -1 for an answer that is no number, and undefined without an answer or a terminal. */
+/**
+ * Asks a multiple-choice question, and returns the index of the choice. Returns -1 if the person types no number, and
+ * undefined if there is no answer or no terminal.
+ */
 async function pick(
   context: Context,
   question: Sentence,

@@ -11,7 +11,7 @@ export function rangeOption({ texts }: Context, text: string | undefined): 'list
   throw usage(texts.get('reconcile.badRange', { text }))
 }
 
-/** Returns the lines that say what a list of documents covers of each counter. */
+/** Returns the text that says which numbers of each counter the ERP's document list covers, and which it lacks. */
 export function partsText({ texts }: Context, name: string, parts: readonly ListPart[]): string {
   return parts.map((part) => wrapped(texts.phrase(settlementText({ ...part, name })))).join('')
 }

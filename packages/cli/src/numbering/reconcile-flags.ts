@@ -40,7 +40,10 @@ export const LIST_FLAGS = [
   'rows',
 ] as const
 
-/** Returns the options that repeat a run of `sequence reconcile`, without those that let it change numbers. */
+/**
+ * Returns the command-line options of this `sequence reconcile` run, for a suggested next command. It leaves out
+ * `--repair`, `--settle` and `--yes`.
+ */
 export function repeatedFlags({ namespace, forget, ...options }: ReconcileFlags): string[] {
   const names = ['company', 'branch', 'period', ...LIST_FLAGS, 'reason', 'answer'] as const
   const flags = [['-n', namespace], ...names.map((name) => [flagOf(name), options[name]] as const)] as const

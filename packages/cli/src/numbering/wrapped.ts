@@ -3,13 +3,13 @@ import { fold, type Screen, terminalWidth } from '@tranca/tool/internal/fold'
 
 const LINE_WIDTH = 80
 
-/** A paragraph for a stream: folded at the width of a terminal, and in lines of 80 characters for a pipe or a file. */
+/** Wraps a paragraph at the terminal's width, or at 80 characters if the output goes to a pipe or a file. */
 export function paragraphFor(screen: Screen, text: string): string {
   const width = terminalWidth(screen)
   return width === undefined ? wrapped(text) : `${fold(linesOf(text).join('\n'), width)}\n`
 }
 
-/** A paragraph in lines of a fixed width, each with its line end. An indented line is a command, and stays whole. */
+/** Wraps text at `width`, and ends each line with a newline. An indented line is a command, so it is not wrapped. */
 export function wrapped(text: string, width = LINE_WIDTH): string {
   const piece = new RegExp(`(\\S.{0,${width - 1}}|\\S+)(?: +|$)`, 'g')
   return linesOf(text)

@@ -54,7 +54,7 @@ export interface Compared {
    * numbers.
    */
   readonly faults: readonly Fault[]
-  /** How many numbers of the list were compared, whatever their state. */
+  /** How many numbers of the ERP's document list were compared, including voided and rejected ones. */
   readonly listed: number
   readonly documents: number
   readonly inFlight: number
@@ -201,12 +201,15 @@ class Comparison {
     return runs.reduce((least, { from }) => (from < least ? from : least), smallest < last ? smallest : last)
   }
 
-  /** Returns the state of a number that is in the list. */
+  /** Returns what the tax authority has for a number of the document list, such as `document` or `voided`. */
   #stateOf(value: string): NumberState {
     return this.#pile.statuses?.get(value)?.state ?? 'document'
   }
 
-  /** Reports each of the ascending voided numbers that no gap record shows as voided. */
+  /**
+   * Reports a difference for each number that the tax authority has voided, unless a gap record already says so.
+   * `voided` must be sorted.
+   */
   #checkVoided(voided: readonly string[]): void {
     const gaps = this.#state.gaps.toSorted(byFrom)
     let at = 0

@@ -10,7 +10,7 @@ import type { ListPart, Scope } from './types.ts'
 
 type CounterPile = Pile & { readonly scope: Scope }
 
-/** The range of each counter that a list covers, for one sequence. */
+/** Finds the range of numbers that a partial document list, such as one month's invoices, covers in each counter. */
 export class ListedRanges {
   /** The list's first and last number for each company and branch, with their periods. */
   readonly #ends = new Map<string, Record<'first' | 'last', { period: string; value: string }>>()

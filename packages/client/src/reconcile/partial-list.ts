@@ -11,7 +11,7 @@ import type { ListPart, ReconcileOptions, Requester } from './types.ts'
 
 type ComparedPile = CounterDocuments & Outcome
 
-/** Returns true for a difference that rests on a number's absence from the list. */
+/** Returns true if the difference was reported only because the ERP's document list lacks its numbers. */
 const isAbsence = ({ kind }: Fault): boolean => kind === 'lost' || kind === 'missing'
 
 /**
@@ -34,7 +34,10 @@ export async function chooseRanges(
   return isChosen ? { ranges, parts } : undefined
 }
 
-/** Returns a counter's comparison without any conclusion from the absence of numbers outside the list's range. */
+/**
+ * Limits a counter's comparison to the range that a partial document list covers. Numbers outside that range are no
+ * longer reported as lost or missing.
+ */
 export function narrowed(compared: ComparedPile, ranges: ListedRanges): ComparedPile {
   const listed = ranges.rangeOf(compared.scope)
   return {
@@ -69,7 +72,10 @@ export async function recordRanges(
   return kept
 }
 
-/** Removes the differences outside the list's ranges from the results. Only voided numbers can lie outside. */
+/**
+ * Removes the differences that lie outside the range of a partial document list. Only voided numbers can lie there,
+ * because they do not extend the range.
+ */
 export function insideRanges(results: readonly CounterResult[], ranges: ListedRanges): CounterResult[] {
   return results.map(({ counter, faults: all }) => {
     const faults = all.filter((one) => clipped([one], ranges.rangeOf(counter.scope)).length > 0)

@@ -2,7 +2,10 @@ import { meanings, type NumberState, numberStates, type TaxStatus } from './stat
 
 /** The numbers of one counter in the ERP's document list. */
 export interface Pile {
-  /** The sorted numbers of all states. A number is repeated only if several documents have it. */
+  /**
+   * All listed numbers in order, including voided and rejected ones. A number is repeated only if several documents
+   * have it.
+   */
   readonly values: readonly string[]
   /** The state of each number in `values` whose state is not `document`. */
   readonly statuses?: ReadonlyMap<string, TaxStatus>
@@ -12,7 +15,10 @@ export interface Pile {
   readonly guessed?: readonly string[]
 }
 
-/** Collects the rows of one counter whose state is not `document`, and keeps the winning state of each number. */
+/**
+ * Collects a counter's listed numbers that are not authorized documents, such as voided or rejected ones. If a number
+ * has several rows, it keeps the state that comes first in `meanings`.
+ */
 export class StatusRows {
   readonly #statuses = new Map<string, TaxStatus>()
   /** The numbers that are on more than one signed invoice. */

@@ -31,12 +31,15 @@ const GRACE_MS = 5_000
 const LISTED_MAX = 10_000
 const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
 
-/** The refusals for which a repair leaves a voided number to `--settle`. A daily job may lack administrator rights. */
+/**
+ * The cluster's refusal codes for which a repair skips a voided number without an error, and leaves it to `--settle`.
+ * A daily job may lack the administrator rights that recording the number needs.
+ */
 const BEYOND_REPAIR = ['denied', 'levelTooLow', 'unknownOperation']
 
 interface Repairs {
   counter(scope: Scope): CounterRepair
-  /** Records voided numbers as gaps, and returns the faults that this has ended. */
+  /** Records the numbers that the tax authority has voided as gaps, and returns the differences that it repaired. */
   voided(scope: Scope, faults: readonly Fault[]): Promise<readonly Fault[]>
 }
 
@@ -258,7 +261,7 @@ async function judgeDoubts(
     )
       continue
     const state = stateOf(counter, value)
-    // A voided number in doubt is reported and repaired as a difference.
+    // Skip a number in doubt that the tax authority has voided, because `listDifferences` reports and repairs it.
     if (state === 'voided') continue
     const isOnDocument = hasDocument(counter, value)
     const hasLoss =
@@ -302,7 +305,8 @@ async function listDifferences(
       for (const fault of await repairs.voided(scope, voided)) repaired.add(fault)
     }
     const unused = gaps.filter(({ filing }) => filing?.state !== 'used')
-    // A voided number that is a gap already agrees with the counter. The gap only lacks the authority's answer.
+    // A number that the tax authority has voided is no difference if the counter already has it as a gap. Only the
+    // authority's answer remains to be recorded.
     const outside = without(voided, unused, digits)
     const outsideEnds = outside.map(({ to }) => to)
     const isGap = ({ from, to }: Fault) => (outside[positionOf(outsideEnds, from)]?.from ?? END) > to

@@ -13,13 +13,19 @@ import { copyOf } from './memory.ts'
  */
 export type NumberState = 'document' | 'voided' | 'rejected' | 'unanswered' | 'offline' | 'signed'
 
-/** What follows from the state of a number. Every state counts for the counter's last number. */
+/**
+ * How a comparison treats a number that has a certain state at the tax authority, such as `voided`. In every state,
+ * the number counts when the counter's last number is determined.
+ */
 export interface Meaning {
   /** True if the number passes as used: it confirms a number in doubt, and counts as used after a restore. */
   readonly isDocument: boolean
   /** True if the number proves that a gap record with this number is wrong. */
   readonly takesGapBack: boolean
-  /** What must become of the number if it is free in the cluster. After a restore, `reissued` becomes a gap too. */
+  /**
+   * What happens to a listed number that the cluster would issue again: it is marked as `used`, becomes a `gap`, or
+   * may be `reissued`. After a restore, a `reissued` number becomes a gap too.
+   */
   readonly ifFree: 'used' | 'gap' | 'reissued'
   /** The kind of difference that is reported until a gap record accounts for the number. */
   readonly finding?: 'voided' | 'unanswered' | 'rejected'

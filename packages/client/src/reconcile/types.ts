@@ -251,7 +251,10 @@ export interface Reconciliation {
    * The differences between the sequence and the documents, up to 10,000 of each kind. `counters` has the full counts.
    */
   readonly differences: readonly Difference[]
-  /** What the list covers, and what was left out. It is present only if the option `range` has limited the comparison. */
+  /**
+   * The ranges of numbers that the document list covers, and those that were not compared. It is present only if the
+   * option `range` has limited the comparison.
+   */
   readonly parts?: readonly ListPart[]
   readonly doubts: readonly OldDoubt[]
   readonly missingRows: readonly MissingRows[]

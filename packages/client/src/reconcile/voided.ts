@@ -79,7 +79,10 @@ export class VoidedNumbers {
     return last
   }
 
-  /** Makes gaps of the numbers that are free or in doubt. A reserved number is set aside if it is rolled back. */
+  /**
+   * Makes gaps of the voided numbers that are free or in doubt. A voided number that is reserved is marked, so that it
+   * is not issued again after a rollback.
+   */
   async #takeOpenNumbers(ranges: readonly Range[]): Promise<void> {
     const { digits } = this.#spec
     const { runs } = await this.#read()

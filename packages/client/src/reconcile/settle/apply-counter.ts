@@ -27,7 +27,8 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
   const voidings = steps.filter(isVoiding)
   for (const [at, step] of steps.entries()) {
     if (isVoiding(step)) {
-      // The steps for a counter's voided numbers are consecutive, and are all executed with the first of them.
+      // Execute all steps that record voided numbers together, when the loop reaches the first one. They follow each
+      // other in the plan, so this keeps the order of the steps.
       if (step !== voidings[0]) continue
       const voided = new VoidedNumbers(work.session, work.counter, work.author.owner)
       for (const recorded of await voided.record(voidings)) done.push(recorded)

@@ -200,7 +200,8 @@ function areArchived(
     oldest.at(-1)!.to > (facts.last ?? '') ||
     lacked.some(({ from }) => from < (values[0] ?? END))
   const question = { code: 'archived', about: view.summary('numbers', oldest) } as const
-  // Recorded differences may be among the oldest numbers, unless the list itself shows as many.
+  // Also ask whether the oldest documents are archived if an earlier comparison stored more differences than this list
+  // shows. Those differences may be lost documents among the oldest numbers.
   const answer = isSuspect || result.recorded > result.count ? draft.ask(question) : true
   if (answer === undefined && isSuspect) draft.refusals.push(causeOf(view, oldest))
   if (answer === undefined) result.count += view.count(oldest)

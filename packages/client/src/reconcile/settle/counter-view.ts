@@ -166,7 +166,10 @@ export class CounterView {
     return stateOf(this.pile, value)
   }
 
-  /** Returns the listed numbers whose state is not `document`, and whose meaning passes `test`. */
+  /**
+   * Returns the numbers of the document list that are not authorized documents, such as voided or rejected ones, and
+   * whose entry in the table `meanings` passes `test`.
+   */
   numbersWith(test: (meaning: Meaning) => boolean): Range[] {
     const values: string[] = []
     for (const [value, { state }] of this.pile.statuses ?? []) if (test(meanings[state])) values.push(value)

@@ -48,7 +48,10 @@ export class Draft {
    * none of the counter's numbers is compared.
    */
   readonly ranges = new Map<string, Range | undefined>()
-  /** The periods and numbers of `ranges`, for each sequence, company and branch (`branchKeyOf`). */
+  /**
+   * The first and last compared number with their periods, for each sequence, company and branch (`branchKeyOf`) that
+   * the user wants compared only in part.
+   */
   readonly spans = new Map<string, Span | undefined>()
   /**
    * True if a table `tranca_numbers` has lost committed rows. Its database may then have lost documents of any

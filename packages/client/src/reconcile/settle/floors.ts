@@ -44,7 +44,10 @@ export class FloorFinder {
   #prefix: string | undefined
   #isUnclear = false
 
-  /** @param isRestored false if no restore can have lost the sequence. Its series then do not matter. */
+  /**
+   * @param isRestored true if the cluster was restored from a backup, and so may have lost this sequence. Only then
+   * are the series of the documents checked.
+   */
   constructor(name: string, options: FloorOptions, isRestored: boolean) {
     this.#name = name
     this.#options = options
@@ -61,7 +64,8 @@ export class FloorFinder {
    */
   get floors(): ListedFloor[] {
     const name = this.#name
-    // With the option `to`, the numbers after it must stay undecided, and only a defined sequence can record that.
+    // Give no last numbers for a lost sequence if the option `to` limits the comparison. The numbers after `to` must be
+    // recorded as unknown, and the cluster can do that only after the sequence is defined again.
     if (this.#isUnclear || (this.#options.to !== undefined && !this.isEmpty))
       return [{ name, scope: { company: '', branch: '', period: '' }, value: '', absent: 0 }]
     return [...this.#counters.values()].map((counter) => {

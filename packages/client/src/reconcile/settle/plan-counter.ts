@@ -110,7 +110,8 @@ function planMissing(
   const found = view.inList(lacked)
   const absent = view.notInList(lacked.filter(({ isLoss }) => isLoss))
   const lost = clipped(absent, coverage)
-  // Numbers outside a partial list are not archived, so they stay reported as lost.
+  // These numbers have lost their rows in `tranca_numbers`, and lie outside the range that the document list covers.
+  // With a whole list, they count as archived. With a partial list, they stay reported as lost.
   const outside = without(absent, lost, digits)
   const isPart = draft.ranges.has(keyOf(facts))
   if (isPart) draft.open.push(...view.summary('lost', outside))

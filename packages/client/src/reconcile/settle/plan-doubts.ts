@@ -73,7 +73,7 @@ export function planDoubts(draft: Draft, view: CounterView, coverage: Coverage |
   for (const doubt of view.facts.doubts) {
     const { id, value, document, sinceMs } = doubt
     const state = view.stateOf(value)
-    // A voided number gets its gap from `planVoided`.
+    // Skip a number in doubt that the tax authority has voided, because `planVoided` makes it a gap.
     if (state === 'voided') continue
     const isAbsent =
       coverage !== undefined &&

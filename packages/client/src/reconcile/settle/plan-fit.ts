@@ -26,9 +26,11 @@ export function fitOfPlan(facts: SettlementFacts, answers: Answers, plan: Settle
   const isMatch = plan.open.length === 0 && steps.every(({ code }) => MATCHING.has(code))
   const changes = isMatch ? [] : steps
   const hasGuess = ({ code, name, scope, from, to, value }: Step) => {
-    // The rows of a sequence that a restore has lost are not kept, so any of them may have the unknown status.
+    // The step `expect` recreates a sequence that a restore has lost. The statuses of its rows are not kept, so assume
+    // that one of them is unknown.
     if (code === 'expect') return true
-    // Every state counts for a counter's last number, so the steps that move a counter need no status.
+    // Only a step for a number in doubt depends on the status of its `value`. Other steps with a `value` move the
+    // counter, and a number counts as the last one whatever its status is.
     const isDoubt = code === 'confirm' || code === 'free' || code === 'gapDoubt'
     const range = isDoubt ? single(value!) : from && to && { from, to }
     const pile = name && scope && piles.get(keyOf({ name, scope }))
@@ -38,7 +40,8 @@ export function fitOfPlan(facts: SettlementFacts, answers: Answers, plan: Settle
     endsWithCounters:
       views.length > 0 &&
       views.every(({ pile, compared, facts }) => endsWithCounters([{ ...pile, ...compared }], facts.spec)),
-    // A refused plan has no steps yet, but its questions would offer numbers that rest on the guess.
+    // Count a refused plan as a change. It has no steps yet, but its questions may propose a last number that comes
+    // from a misread column.
     changesNumbers: changes.length + plan.refusals.length > 0,
     changesGuessedState: changes.some(hasGuess),
   }
