@@ -82,7 +82,8 @@ class Handles(unittest.IsolatedAsyncioTestCase):
             may_go_on.set()
 
     async def start(self, *calls: Any) -> list[Any]:
-        """Returns a task for each call, once each has passed its request to the session."""
+        """Starts an asyncio task for each client call, and returns the tasks once each has handed its request to the client's
+        session."""
         tasks = [asyncio.ensure_future(call) for call in calls]
         await asyncio.sleep(0)
         return tasks

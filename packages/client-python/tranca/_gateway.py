@@ -172,8 +172,8 @@ class GatewaySession:
             return
         if holding is not None and operation == "license.checkout":
             self._grants[holding] = (fields["owner"], result["grant"])
-            # A license can arrive from the gateway after the session has ended with all its licenses. End such a late one
-            # too.
+            # The gateway's answer may grant a license after this session has already ended, together with all its other
+            # licenses. Mark the late license as ended too.
             if isinstance(end := self._ended.error, TrancaError):
                 self._end(end)
         elif holding is not None:

@@ -31,8 +31,8 @@ class Holding:
         self.token: int | None = None
         # A lock that re-entrant calls of its owner do not enter.
         self.is_alone = False
-        # For a re-entrant lock that a blocking call took and no `with` statement has entered yet: the thread that took the
-        # lock, and the monotonic time of the grant. None in all other cases.
+        # The thread that took this lock, and the monotonic time of the grant. It is set only for a re-entrant lock from the
+        # blocking (not asyncio) client, and only until a `with` statement enters the lock.
         self.unentered: tuple[object, float] | None = None
         # When a reservation was asked for, and its seconds.
         self.lifetime: tuple[Moment, float] | None = None
@@ -48,8 +48,8 @@ class Holdings:
     """The table of what a session holds. Only the session's thread uses it, but any thread may call `of_owner`, `lose_all` and `expire`."""
 
     def __init__(self, on_change: Callable[[Key], None]) -> None:
-        """Creates an empty table. `on_change` is called with a key (a kind, an owner and a name) when the session begins to
-        hold something under that key, and when it no longer holds anything under it."""
+        """Creates an empty table of what a session holds. `on_change` is called with a key, such as ("lock", owner, lock name),
+        when the session begins to hold the resource with that key, and again when it no longer holds it."""
         # It grows with everything that may have taken a grant away before its answer has come.
         self.changes = 0
         self._on_change = on_change

@@ -30,8 +30,8 @@ class OutageDetector:
         opens."""
         self._patience_s = patience_s
         self._opened = opened
-        # The future of the cluster's next answer, and the time from which the cluster counts as down if that answer has not
-        # come.
+        # A pair: the future of the answer that this detector awaits from the cluster, and the deadline after which the cluster
+        # counts as down if that answer has not come.
         self._awaited = (opened, math.inf if before is None else before._down_at)
         self._next_probe_at = 0.0
         # The time of the latest check of whether the cluster has answered.

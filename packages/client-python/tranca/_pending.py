@@ -47,8 +47,8 @@ class Pending(Future):
         # `Holdings.changes` at that moment.
         self.changes = 0
         self.reissues = 0
-        # For a lock request: how often the cluster's answer has shown that the owner already holds one of the locks, although
-        # this client had no record of that grant.
+        # The number of times that this lock request was answered with "the owner already holds one of these locks", although
+        # this client had no record of the earlier grant. The answer with that grant may still be on its way.
         self.unknown_grants = 0
         self.abandoned = False
         # The requests that give back what the answer has granted.

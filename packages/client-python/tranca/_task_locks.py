@@ -18,10 +18,12 @@ if TYPE_CHECKING:
 
 WITHIN_MAX = 64
 INSIDE_MAX = 1_000
-# The limit on the total length of the lock names in a request, counting those that the field `inside` lists as already held.
-# Above the limit, that field is left out, because the request might not fit into a frame.
+# The limit on the total length of the lock names in a lock request: the wanted names, plus the names that the caller already
+# holds, which go in the optional field `inside`. Above the limit, that field is left out, because the request might not fit
+# into one protocol frame.
 NAMES_LENGTH_MAX = 160_000
-# The time within which a thread must enter the `with` block of a new lock. After it, the lock counts as taken without `with`.
+# The time that a thread has between getting a lock and entering the lock's `with` block. After this time, the client assumes
+# that the program uses the lock without `with`, and so cannot tell which thread works under it.
 WITHOUT_BLOCK_S = 1.0
 
 
@@ -83,8 +85,9 @@ def inside_of(wanted: list[str]) -> list[str] | None:
 
 
 def has_lock_without_block(session: Session, owner: str, thread: object) -> bool:
-    """Returns True if a thread has taken a re-entrant lock for the owner without `with`. Any thread may continue the work
-    under such a lock, so the client cannot list which locks stay held while a request of that owner waits."""
+    """Returns True if `owner` holds a re-entrant lock that was taken without a `with` statement. Any thread may be working
+    under such a lock. So a new lock request of that owner cannot tell the cluster's deadlock detection which locks stay held
+    while the request waits."""
     for holding in session._holdings.of_owner(owner):
         if (unentered := holding.unentered) is None or holding.end.is_done:
             continue

@@ -19,8 +19,8 @@ REENTRANT, ALONE, CHAIN = "reentrant", "alone", "chain"
 # The interval at which a queued lock call whose task already holds locks checks whether it may overtake the calls ahead of
 # it.
 PASS_S = 1.0
-# The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has not
-# moved. A call whose task holds locks may then overtake an older call for several names.
+# The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has not moved.
+# A call whose task holds locks may then overtake even an older call that asks for several locks at once.
 STILL_CHECKS_MAX = 3
 OWN_LOCK = ": the same owner holds or awaits this lock, in this task or another, and one of the calls is not re-entrant"
 
@@ -129,9 +129,9 @@ class Turns:
                 yield pending
 
     def _late_passers(self, now: float) -> Iterator[Pending]:
-        """Yields the queued lock calls that may now overtake the calls ahead of them. Such a call's task already holds locks,
-        and after `PASS_S` seconds only the calls ahead still block it. Those calls may be waiting in the cluster for one of
-        the task's locks."""
+        """Yields the queued lock calls that may now overtake the calls ahead of them in the client's local queue. A call may do
+        so if its task already holds locks, it has waited for `PASS_S` seconds, and only the calls ahead still block it. This
+        prevents a deadlock, because those calls may be waiting in the cluster for one of the task's locks."""
         for pending in list(takewhile(lambda one: self._checks[one] <= now, self._checks)):
             if pending.identity is None and (self._stays_behind_list(pending) or self._holders(pending)):
                 self._check_later(pending)
@@ -141,9 +141,9 @@ class Turns:
                 yield pending
 
     def _stays_behind_list(self, pending: Pending) -> bool:
-        """Returns True if this lock call may not yet overtake an older, unsent call for several locks, which include one of
-        its own. It may overtake when the queue is stuck: no older call of the owner has ended during `STILL_CHECKS_MAX`
-        checks. Each call of this method counts as one check."""
+        """Returns True if `pending` must stay queued behind an older, unsent call that asks for several locks, including one
+        that `pending` wants. Returns False once the queue is stuck: no older call of the same owner has ended during
+        `STILL_CHECKS_MAX` checks. Each call of this method counts as one check."""
         older = [one for one in takewhile(lambda one: one is not pending, self._deadlines) if one.fields["owner"] == pending.fields["owner"]]
         older_count, still_checks = self._progress.get(pending, (-1, 0))
         still_checks = still_checks + 1 if older_count == len(older) else 0
@@ -161,9 +161,10 @@ class Turns:
         return [holding for holding in held if holding.is_alone or pending.form != REENTRANT]
 
     def _take_changed(self) -> dict[Pending, None]:
-        """Returns the lock requests that may have become ready: those at the front of each local queue that has changed, each
-        once. If the owner holds a queue's lock re-entrantly, the whole queue is returned, because re-entrant requests may
-        then overtake the others."""
+        """Returns the lock requests that may have become ready to send, each once, and resets the list of changed queues. The
+        client has a local queue for each owner and lock name. From each changed queue, the requests up to the first
+        non-reentrant one are returned. If the owner holds the queue's lock re-entrantly, the whole queue is returned,
+        because re-entrant requests may then overtake the others."""
         found: dict[Pending, None] = {}
         while self._changed:
             key = self._changed.popitem()[0]

@@ -1,4 +1,4 @@
-"""The client for asyncio. It has the same calls, and each is awaited:
+"""The client for asyncio. It has the same calls as the blocking client, and each is awaited:
 
     from tranca import aio
 
@@ -6,7 +6,8 @@
         async with tranca.lock("SA1000001") as lock:
             await save(record, fence=lock.token)
 
-A task that is canceled leaves the queue, and holds nothing. The session has a thread, so a busy loop does not lose it.
+A task that is canceled while it waits for a lock leaves the lock's queue, and holds nothing. The session runs in its own
+thread, so it stays alive while the event loop is busy.
 """
 
 from __future__ import annotations

@@ -93,7 +93,8 @@ class BaseConnector(Block):
         """Returns a handle for a user's license seat of a product (given by its number), a feature (by its name) or a
         `module`. Creating the handle acquires nothing.
 
-        All arguments but `about` identify the seat, so the sign-out needs the same values as the sign-in."""
+        All arguments but `about` identify the seat, so the handle that releases a seat needs the same values as the handle
+        that acquired it."""
         wanted = {"product" if isinstance(what, int) else "feature": what, "module": module}
         identity = {name: value for name, value in wanted.items() if value is not None}
         return Seat(self._ask_granter, self._runner, {**identity, "user": user, "group": group, "company": company, "host": host}, about)
@@ -199,13 +200,15 @@ class _Link:
         self.gateway = gateway
 
     def with_granter(self, ask: Callable[[Any], Steps[Any]]) -> Steps[Any]:
-        """Runs `ask` with the session that grants licenses: the one at the cluster, or in an emergency the one at the gateway."""
+        """Calls `ask` with the session from which licenses must be requested now. That is normally the session with the
+        cluster. While the cluster is down, it is the session with the emergency gateway, if one is configured."""
         sessions, gateway = self.sessions, self.gateway
         if gateway is None:
             return (yield from ask((yield from sessions.live())._session))
         if sessions.is_connected:
-            # If the session is lost, the request is sent again below. That is safe: a license from the first attempt has
-            # ended with the session, and a repeated request for a seat never takes a second seat.
+            # If the session with the cluster is lost, the last line of this method sends the license request again. That is
+            # safe: a license from the first attempt has ended with the session, and a repeated request for a seat never takes a
+            # second seat.
             with suppress(SessionLost):
                 yield from gateway.end_abandoned(sessions.current()._session)
                 return (yield from ask((yield from sessions.live())._session))

@@ -90,8 +90,9 @@ class Numbers:
     @contextmanager
     def transaction(self, connection: Connection | None = None) -> Iterator[Transaction]:
         """Runs the `with` block in a database transaction, on `connection` or else on a connection that this method takes. It
-        commits at the end of the block, or rolls back after an error. Then it settles (confirms or returns) the numbers that the
-        block drew. If no `connection` was given, a busy client may send the confirmations together with its next draw.
+        commits at the end of the block, or rolls back after an error. Then it settles (confirms or returns) the numbers that
+        the block drew. If no `connection` was given, a client that draws often may delay the confirmations, and send them to
+        the cluster together with its next request for a number.
 
         with numbers.transaction() as tx:
             number = tx.draw("invoice")
@@ -118,16 +119,18 @@ class Numbers:
             self._settler.wait_for_answer(*answers)
 
     def draw(self, connection: Connection, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
-        """Draws inside the open transaction of a framework. Call `number.verify()` before its COMMIT. Then call
-        `number.settle(committed=True)` after a COMMIT that succeeded, and `number.settle(committed=False)` after any other end.
+        """Draws a number inside a transaction that the application or its framework has begun. Call `number.verify()` before
+        its COMMIT. Then call `number.settle(committed=True)` after a COMMIT that succeeded, and
+        `number.settle(committed=False)` after any other end.
 
         `sequence` is a name, or the result of `Owner.sequence`. With a name, `options` are those of `Owner.sequence`, such as
         `company`, `branch` and `spec`. Without `spec`, the first draw creates a gapless sequence of nine digits, and an existing
         sequence is used as it is.
 
-        `after` keeps documents in the order of their numbers. It is the last value that the application has used, read under a
-        lock that lasts until the end of the transaction; "" if there is none yet. The result is larger. A smaller number that
-        came back becomes a declared gap, and a counter that is behind moves on.
+        `after` keeps documents in the order of their numbers. Pass the last number that the application has used, or "" if
+        there is none yet. Read it under a lock that lasts until the end of the transaction. The drawn number is larger than
+        `after`. A smaller number that a rollback has freed is not reused, and is recorded as a gap. If the sequence's
+        counter is below `after`, it skips ahead.
         """
         sequence = sequence_of(sequence, options)
         _must_be_connection(connection)

@@ -141,8 +141,8 @@ class LockLease:
         beat = None
         while True:
             if operation == "lock.lease":
-                # Keep waiting even in an outage. Otherwise the caller would get an error although the lock may have been
-                # leased for hours.
+                # Keep waiting for the answer even in an outage of the cluster. The request may already have taken effect, so
+                # after an error the lock could stay held for hours without the caller's knowledge.
                 yield answer, HEARTBEAT_S
             else:
                 yield from carrier.wait_for(answer, HEARTBEAT_S)

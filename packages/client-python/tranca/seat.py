@@ -1,4 +1,5 @@
-"""A license that belongs to a user's name for a time. Any process takes, renews or ends it, and it outlives the process."""
+"""License seats. A seat is a license that a named user holds for a set time. Any process can take, renew or end a seat, and the
+seat outlives the process that took it."""
 
 from __future__ import annotations
 
@@ -48,8 +49,8 @@ class Seat:
     def acquire(self, duration_ms: float) -> Steps[SeatGrant]:
         """Takes the seat, or keeps the one that the user has. The seat then ends `duration_ms` from now: 1 s to 7 days.
 
-        The call costs one request, and waits in no queue. Its refusals are those of `Owner.license`. After another error, or a
-        cancelation, the seat may be held."""
+        The call costs one request, and waits in no queue. The cluster can refuse it for the same reasons as `Owner.license`.
+        If the call fails in any other way, or is canceled, the cluster may still have granted the seat."""
         if not isinstance(duration_ms, (int, float)) or not DURATION_MIN_MS <= duration_ms <= DURATION_MAX_MS:
             raise ValueError(f"duration_ms: {duration_ms!r}, expected {DURATION_MIN_MS} to {DURATION_MAX_MS}")
         about = {} if self._about is None else {"about": self._about}

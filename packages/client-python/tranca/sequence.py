@@ -6,8 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-# The owner name for numbers that are drawn with only a sequence name, and no owner. The clients of all languages use this
-# name.
+# The owner (holder) name that the client sends when the program draws a number by sequence name, without naming an owner. The
+# clients of all languages use this name.
 NUMBERS_OWNER = "tranca.numbers"
 _OPTIONS = ("company", "branch", "period", "spec", "seed", "has_document")
 

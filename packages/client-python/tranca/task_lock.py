@@ -1,6 +1,8 @@
-"""The lock of a connector, which needs no owner. It excludes every other thread and task, also those of the same process.
+"""Implements `Connector.lock`, for which the program names no owner (the cluster's identity of a lock holder). The lock
+excludes every other thread and task, also those of the same process.
 
-Each outermost `with` block gets a new owner. A nested block uses the same owner, and shares the locks of the blocks around it.
+The client creates a new owner for each outermost `with` block. A nested block uses the same owner, and shares the locks of
+the blocks around it.
 """
 
 from __future__ import annotations
@@ -137,8 +139,8 @@ class TaskLock(Block):
         return held
 
     def _share(self) -> tuple[HeldLock, list[HeldLock]]:
-        """Returns the record of a new `with` block, and the records of the running blocks that enclose it. The new block
-        shares each lock that an enclosing block holds for one of its names."""
+        """Returns the `HeldLock` for a `with` block that is being entered, and those of the running blocks that enclose it. If
+        an enclosing block already holds a lock that the new block wants, the new block shares that lock."""
         # `process` is a different object in a forked child, so the child does not count as inside its parent's `with` blocks.
         process = self._connector._process()
         while True:
@@ -169,8 +171,9 @@ class TaskLock(Block):
             grant.raise_if_lost("lock.acquire")
 
     def _exit(self, has_failed: bool) -> Steps[None]:
-        # Find the calling task's innermost `with` block. If it has none, take the latest block, because a framework may end a
-        # block on another thread than the one that began it.
+        # Find the `with` block that is ending: the innermost one that the calling task has entered. If that task has entered
+        # none, take the block that was entered last, because a framework may end a block on another thread than the one that
+        # began it.
         blocks, task = self._open.copy(), self._caller()
         held = next((block for block in reversed(blocks) if block._task == task), blocks[-1])
         self._open.remove(held)

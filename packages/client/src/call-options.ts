@@ -24,8 +24,9 @@ export function checkCallOptions(
 }
 
 /**
- * Throws unless `options` is an options object. A key, a wait time or a signal that is passed in its place would
- * otherwise be ignored silently. The error does not quote a string, because it may be a lease's key.
+ * Throws unless `options` is an options object. If a caller passes a string, a number or an AbortSignal in its place,
+ * the value would otherwise be ignored silently. The error message never includes a passed string, because the string
+ * may be the secret key of a lock lease.
  */
 export function checkOptions(operation: string, options: unknown, example: string): void {
   const isObject = typeof options === 'object' && options !== null

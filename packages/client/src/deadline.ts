@@ -26,14 +26,15 @@ export interface DeadlineOptions {
 }
 
 /**
- * The client's conservative estimate of when its session expires. A request that a leader has provably answered as
- * leader is a proof that the session is alive. The deadline is the time at which the client **sent** the last such
- * request, plus the TTL, minus a margin. The cluster counts from the time when it received that request, or from when a
- * later leader took over. So the client's deadline always passes first, whatever the network does (rule O6 in
- * docs/internals/invariants.md). Clocks of different machines are never compared.
+ * The client's conservative estimate of when its session expires. An answer proves that the session is alive only if
+ * its sender was certainly still the leader when it answered. The deadline is the time at which the client **sent** the
+ * last request with such an answer, plus the TTL, minus a margin. The cluster counts the TTL from the time when it
+ * received that request, or from when a later leader took over. So the client's deadline always passes first, whatever
+ * the network does (rule O6 in docs/internals/invariants.md). Clocks of different machines are never compared.
  *
- * After the machine has slept, the session is not guaranteed until there is a newer proof. The session is not given up
- * immediately, because a wall clock that was set forward cannot be distinguished from a sleep.
+ * After the client's machine was suspended, the session may have expired, until a newer answer proves that it is alive.
+ * The session is not given up immediately, because a wall clock that was set forward cannot be distinguished from a
+ * suspension.
  */
 export class Deadline {
   readonly #options: DeadlineOptions

@@ -101,9 +101,9 @@ export class Dialer {
 
   /**
    * Sends knocks (empty TCP connections) to the virtual IP address of an unresponsive leader, while that address may be
-   * moving to another machine. Call `expectMove` first. When a running member answers a knock, the endpoint's current
-   * connection is closed, because it may be stuck at the leader's old machine. The endpoint may then be dialed at once,
-   * and `onDue` is called.
+   * moving to another machine. Call `expectMove` first. When a running member answers a knock, the current connection
+   * of `endpoint` (the dialer's record of that address) is closed, because it may still lead to the old leader's
+   * machine. Then `onDue` is called, to tell the caller that the address may be dialed again at once.
    */
   knock(silent: Link, endpoint: Endpoint, onDue: () => void): void {
     this.#knocker.start(silent, this.#moving!, () => {

@@ -14,15 +14,18 @@ const OWN_MEMBERS_MAX = 8
 
 export interface EmptyNamespaceOptions {
   /**
-   * The number of license units for each product id. These products replace those of the sample license. One unit
-   * serves one user of one group.
+   * The licensed products of the test server: the number of license units for each product id. They replace the
+   * default, a sample license for product 4000. One unit serves one user in one business group.
    */
   readonly products?: Readonly<Record<number, number>> | undefined
   /** The date that sequences use to choose their period (such as the year), as `YYYY-MM-DD`. Default: today. */
   readonly date?: string | undefined
 }
 
-/** The connection options for a test's namespace on a member that no other test uses. */
+/**
+ * The addresses and the namespace for a test's `Connector`. The namespace is on a server process that no other test
+ * uses.
+ */
 export interface TestNamespace extends AsyncDisposable {
   readonly addresses: string[]
   readonly namespace: string
@@ -51,11 +54,12 @@ let ownMemberCount = 0
  */
 export function emptyNamespace(): Promise<{ addresses: string[]; namespace: string }>
 /**
- * Returns connection options for a new, empty namespace with the given products and date. These settings apply to a whole
- * cluster, so each call starts a member of its own. Close the result at the end of the test.
+ * Returns connection options for a new, empty namespace with the given licensed products and calendar date. These
+ * settings apply to a whole cluster, so each call starts a separate server (member). Close the result at the end of the
+ * test.
  *
- * @throws TrancaError `invalid` for a wrong option, or if eight results are still open; `levelTooLow` if the command
- *   `tranca` is too old; `unreachable` if the member does not start
+ * @throws TrancaError `invalid` for a wrong option, or if eight namespaces from earlier calls with options are not
+ *   closed yet; `levelTooLow` if the command `tranca` is too old; `unreachable` if the member does not start
  */
 export function emptyNamespace(options: EmptyNamespaceOptions): Promise<TestNamespace>
 export async function emptyNamespace(options?: EmptyNamespaceOptions): Promise<object> {

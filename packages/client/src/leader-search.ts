@@ -86,8 +86,9 @@ export interface SearchOptions extends DialOptions {
  * a leader of a higher term, the client leaves the current leader immediately, because a machine that has lost power
  * does not close its connections.
  *
- * A client that reaches only the virtual address has no standby connections. It probes that address with
- * empty TCP connections instead (see `knocker.ts`).
+ * A client that reaches only the cluster's virtual IP address, which moves with the leader, has no standby connections.
+ * While the leader is unresponsive, the client probes that address with empty TCP connections instead (see
+ * `knocker.ts`).
  */
 export class LeaderSearch implements LinkOwner {
   readonly #options: SearchOptions
@@ -579,11 +580,11 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Marks the unresponsive leader as suspected of having failed, and starts a search for another leader. If a standby
-   * connection is open, new connection attempts are delayed, because that connection will report a new leader. If the
-   * leader is only overloaded, TLS handshakes from all its clients would keep it overloaded. For the same reason, the
-   * virtual address is dialed only when a member answers a knock (an empty TCP connection) there, or after the same
-   * delay.
+   * Marks the unresponsive leader as suspected of having failed, and starts a search for another leader. The leader may
+   * only be overloaded, and TLS handshakes from all its clients would keep it so. New connections are therefore delayed
+   * in two cases. If a connection to another member is already open, that member will report a new leader. If the
+   * client reaches only the cluster's virtual IP address, it probes that address with empty TCP connections, and ends
+   * the delay when a member answers one.
    */
   #suspect(leader: Link): void {
     this.#dialer.expectMove(leader)
@@ -646,9 +647,10 @@ export class LeaderSearch implements LinkOwner {
   }
 
   /**
-   * Returns the time of the next check of an established connection that the search for a leader has opened. If that
-   * time has already come, the caller closes the connection. While calls wait, a connection to a virtual IP address
-   * that may be moving is pinged, so that the client notices when the address leaves that node.
+   * Checks a connection that was opened to search for the leader, and returns when to check it next. If that time has
+   * already come, the caller closes the connection. If the connection goes to the cluster's virtual IP address during a
+   * failover, and calls are waiting, it is also pinged. The client then notices when the address moves to another
+   * machine.
    */
   #watchScout(link: Link, nowMs: number): number {
     if (this.#dialer.isAtMovingAddress(link) && this.#owner.isWaiting())

@@ -52,9 +52,9 @@ export class LeaderSilence {
    * Pings the leader if a ping is due. Returns the time of the next check, or undefined if a ping was not answered in
    * time.
    *
-   * @param mayMove true if the address may move to another machine, and no other member would report that. A waiting
-   *   client then pings every `probeMs`, because after a move the new machine resets the old connection only when it
-   *   receives a packet.
+   * @param mayMove true if `link` goes to the cluster's virtual IP address, which may move to another machine, and no
+   *   other connection would report the move. A client with waiting calls then pings at the short interval `probeMs`,
+   *   because after a move the new machine resets the old connection only when it receives a packet.
    */
   watch(link: Link, nowMs: number, mayMove: boolean): number | undefined {
     const waitProbeMs = mayMove ? this.#limits.probeMs : this.#limits.waitProbeMs

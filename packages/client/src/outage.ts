@@ -122,7 +122,8 @@ export class OutageDetector {
 /**
  * Returns true if a call of this operation may fail at once while the cluster is down. An operation that releases
  * something that the session holds may not: the session may outlive the outage, so the request must still be delivered.
- * Nor may `lock.lease`, because the caller would get an error although the lock may have been leased for hours.
+ * Nor may `lock.lease`, because the request may already have taken effect, and the lock would then stay held for hours
+ * without the caller's knowledge.
  */
 export function mayFailFast(operation: string): boolean {
   return operation === 'seat.release' || !(givesBack.has(operation) || operation === 'lock.lease')

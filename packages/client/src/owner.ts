@@ -54,8 +54,9 @@ export class Owner {
     const within = tokensAround(this.name)
     const inside = namesAround(this.name, list)
     const scoped = form === 'chain' || isScoped in options
-    // The list `inside` may be incomplete. The caller may be the worker of a job queue, and the work of another
-    // `withLock` of this owner may be waiting for it.
+    // Tell the cluster's deadlock detection that `inside`, the list of locks that stay held while this request waits,
+    // may be incomplete. For example, the caller may be the worker of a job queue, and another task of this owner may
+    // hold a lock while it waits for the job.
     const unsure = !(isOfOneTask in options)
     const request = {
       op: 'lock.acquire',

@@ -188,9 +188,10 @@ export class RequestTable {
   }
 
   /**
-   * Marks newly granted semaphore permits or record codes as lost if an `owner.release` for their owner was sent after
-   * their request, and so has already ended them. Permits and codes are released without a token, so releasing them
-   * again could end a later grant of the same owner.
+   * Marks the semaphore permits or record codes that `pending` was just granted as lost, if the client has sent an
+   * `owner.release` (release all that this owner holds) after that request. The cluster has then already ended the
+   * grant. The program must not release it again: such a release does not identify the grant, so it could end a later
+   * grant of the same owner.
    */
   loseIfOwnerReleased(pending: Pending): void {
     const release = this.#laterOwnerRelease(pending)
@@ -198,8 +199,8 @@ export class RequestTable {
   }
 
   /**
-   * Releases what the cluster has granted to an aborted request. Semaphore permits are skipped if an `owner.release`
-   * that was sent later already releases them.
+   * Releases what the cluster has granted to an aborted request. Semaphore permits are not released here if the client
+   * has since sent an `owner.release`, which releases all that their owner holds.
    */
   undo(pending: Pending, result: unknown): void {
     if (this.isClosing) return
@@ -210,8 +211,9 @@ export class RequestTable {
   }
 
   /**
-   * Returns the unanswered `owner.release` of the same owner that was sent after this request, if there is one. Applies
-   * only to requests for semaphore permits, for a record code or for a bundle.
+   * Returns the unanswered `owner.release` (release all that an owner holds) that was sent after the given request for
+   * the same owner, if there is one. Returns undefined unless the given request asks for semaphore permits, a record
+   * code or a bundle (several resources at once).
    */
   #laterOwnerRelease({ id, request }: Pending): Pending | undefined {
     if (request.op !== 'semaphore.acquire' && request.op !== 'code.reserve' && request.op !== 'bundle')

@@ -8,8 +8,8 @@ import { checkEncodable, type RequestOf, type ResultOf } from './operations.ts'
 export interface SeatOptions extends LicenseFor {
   readonly user: string
   /**
-   * Details for lists of license grants, such as the user's full name. They are stored only when the seat gets a new
-   * grant.
+   * Details that an administrator sees in the list of granted licenses, such as the user's full name. They are stored
+   * only when `acquire` takes a new license, and not when it extends the user's existing seat.
    */
   readonly about?: LicenseAbout
 }
@@ -24,7 +24,10 @@ export interface SeatGrant {
   /** The id of the grant in the cluster, as the operation `license.grants` lists it. */
   readonly grant: number
   readonly product: number
-  /** `inUse` if the seat took a license unit, or `waived` if it shares a unit that the user already had. */
+  /**
+   * `inUse` if the seat uses up a license unit. `waived` if it needs no further unit, because it shares one that the
+   * same user already had.
+   */
   readonly status: GrantStatus
   readonly units: number
   /** The serial number of the license unit, which is displayed as L1, L2 and so on. */
@@ -93,7 +96,10 @@ export class Seat {
     return (await this.#send(request, options, ({ seats }) => ({ wasHeld: seats.release(request) }))).wasHeld
   }
 
-  /** Sends a request to the cluster. In emergency mode, returns the result of `locally` instead. */
+  /**
+   * Sends a seat request to the cluster, and returns the answer. In emergency mode (while the cluster is down), calls
+   * `locally` to answer the request in this process instead.
+   */
   #send<R extends SeatRequest>(
     request: R,
     options: CallOptions,

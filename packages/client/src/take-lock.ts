@@ -22,8 +22,9 @@ const unknownHolderMax = 3
  */
 const overdueMs = 10_000
 /**
- * The interval at which a lock call whose task holds a lock tries to overtake the calls ahead of it in the client's local
- * queue. Those calls may wait, through other owners, for the lock that this task holds, and the client cannot see that.
+ * The interval at which a lock call whose task holds a lock tries to overtake the calls ahead of it in the client's
+ * local queue. This prevents a deadlock that the client cannot see: a call ahead may wait for another lock holder, who
+ * in turn waits for the lock that this task holds.
  */
 const overtakeEveryMs = 1_000
 
@@ -48,9 +49,10 @@ export function takeLock(
 }
 
 /**
- * Sends a lock request and returns the lock. The cluster grants a lock again to the owner that holds it, even if the
- * holder is another async task that must be excluded. In that case, this function releases the new grant, and returns
- * the result of `onShared`. That callback gets the lock name, and the value that `place.hadRival` had before the release.
+ * Sends a lock request and returns the lock. The cluster cannot tell the async tasks of one owner apart, so it also
+ * grants a lock that another task of the same owner holds. If the two tasks must not hold the lock together, this
+ * function releases the new grant, and returns the result of `onShared`. That callback gets the lock name, and the
+ * value that `place.hadRival` had before the release.
  */
 function send<T>(
   caller: Caller,

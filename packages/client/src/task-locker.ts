@@ -41,8 +41,9 @@ const userSizeMax = 200
 const enclosingBlocks = new AsyncLocalStorage<readonly Block[]>()
 
 /**
- * Implements `Connector.withLock`. Each outermost call gets a new owner, so the cluster excludes all other tasks. Nested
- * calls share that owner, so the cluster can detect their deadlocks.
+ * Implements `Connector.withLock`. Each outermost call gets a new owner (the cluster's identity of a lock holder), so
+ * the cluster makes all other tasks wait for its lock. Nested calls share that owner, so the cluster can detect their
+ * deadlocks.
  */
 export class TaskLocker {
   readonly #caller: Caller

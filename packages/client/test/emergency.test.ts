@@ -96,7 +96,11 @@ await t.test('in an emergency, a seat is granted each time and journaled once', 
   await world.until(tranca.close())
 })
 
-/** Starts a connector without a cluster at 22:00 of the key's day. `usage` settles its journal on the next noon. */
+/**
+ * Starts a connector while the cluster is down, at 22:00 on the day for which its emergency key (the vendor's
+ * permission to grant licenses without the cluster) is valid. The returned function `usage` reports the recorded
+ * license usage as if at noon of the next day, and returns the total in unit-hours.
+ */
 function lateEmergency(folder: string) {
   const { world, cluster, reach } = fakeCluster()
   for (const node of cluster.nodes) node.isUp = false

@@ -7,7 +7,10 @@ import type { ServerWire } from './world.ts'
 
 const VIRTUAL = 'virtual:5555'
 const handshakeMs = 40
-/** The longest time by which an existing session may get its answer later than a newly connected client would. */
+/**
+ * The most extra delay that the tests allow a connected client after a failover, compared with a client that connects
+ * right after the virtual IP address has moved.
+ */
 const lateMsMax = 150
 
 /** Returns a fake cluster behind a firewall, whose clients can reach only its virtual IP address. */
@@ -74,7 +77,8 @@ function behindVirtualAddress() {
 
 /**
  * Pairs of times in ms: when the old leader's machine drops the virtual IP address, and when the next machine takes it.
- * The pairs cover a short lease on the address, a long lease, and the expiry of the address's lifetime.
+ * The old machine drops the address when its permission to keep it (a short or a long lease) runs out, or, in the last
+ * pair, when the operating system expires the address.
  */
 const moves = [
   [250, 310],

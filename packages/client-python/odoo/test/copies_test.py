@@ -70,8 +70,8 @@ class CopiesTest(unittest.TestCase):
 
     def test_a_clone_that_is_neutralized_without_the_modules_files_counts_alone_and_can_be_ticked(self) -> None:
         copy_by_postgres("clone")
-        # Record the copy's location as the current one, to imitate a clone of the whole machine, whose location looks
-        # unchanged.
+        # Imitate a clone of the whole machine, whose database name and server id are the same as the original's. To do so,
+        # press the button that accepts the copy's name and server id as the recorded ones.
         press("clone", "action_tranca_moved")
         with db_connect("clone").cursor() as cr, patch.object(neutralize, "get_installed_modules", return_value=["base"]):
             neutralize.neutralize_database(cr)

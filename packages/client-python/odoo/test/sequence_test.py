@@ -253,7 +253,7 @@ class ModuleTest(unittest.TestCase):
     def test_only_the_first_draw_waits_for_a_silent_cluster(self) -> None:
         sequence = Sequence()
         with silent_cluster():
-            # Draw as Odoo's data import does, which tries each line in its own savepoint of one transaction.
+            # Draw numbers as Odoo's data import does, which tries each line in its own savepoint of one transaction.
             with transaction() as env:
                 ends = []
                 for _ in range(3):

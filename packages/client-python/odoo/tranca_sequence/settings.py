@@ -46,8 +46,9 @@ def read(connection: Any) -> Settings:
         rows = cursor.fetchall()
     values = {key: value for key, value, _ in rows}
     row_ids = {key: row_id for key, _, row_id in rows}
-    # Odoo's flag for a neutralized database (a test copy) counts only if its row is newer, and so has a larger id, than the
-    # row of the recorded UUID. A test copy can thus get counters of its own by recording its UUID again.
+    # Odoo sets a flag when it neutralizes a database (turns it into a test copy). The flag counts only if its row is newer, and
+    # so has a larger id, than the row in which this module has recorded the database's UUID. A test copy can thus get Tranca
+    # counters of its own by recording its UUID again.
     is_newly_neutralized = row_ids.get(_NEUTRALIZED, 0) > row_ids.get(UUID, 0)
     return Settings(
         addresses=values.get(ADDRESSES, ""),

@@ -3,7 +3,10 @@ import type { Caller, CallOptions } from '../caller.ts'
 import { RefusedError } from '../errors.ts'
 import { type Reservation, Sequence, type SequenceTerms } from '../sequence.ts'
 
-/** The owner name that the cluster's lists show for a number that was drawn with only a sequence name, and no owner. */
+/**
+ * The owner (holder) name that the client sends when the program draws a number by sequence name, without naming an
+ * owner. The cluster shows this name in its lists of reserved numbers.
+ */
 const OWNER = 'tranca.numbers'
 
 /**

@@ -189,8 +189,9 @@ export class SettleQueue {
       ? this.add(number, true)
       : this.#returnSoon(number, mayBeStored, isRowGone)
     const wait = async (): Promise<Settlement> => {
-      // Wait for the query that checks whether the number's row is gone from the database. That query may hold the last
-      // connection of the pool, and the pool would then wrongly look exhausted.
+      // First wait for the query that checks whether the rollback has removed the drawn number's row from the database.
+      // That query may hold the last connection of the pool, and the wait below would then wrongly take the pool for
+      // exhausted.
       await isGone
       return reportIfPending(await this.waitUnlessStalled(queued, () => 'pending'))
     }

@@ -145,7 +145,10 @@ export class Emergency {
   readonly journals: JournalSettler
   readonly database: EmergencyDatabase | undefined
   readonly grants = new Set<EmergencyAwareGrant>()
-  /** For each license that was granted without the cluster, the function that writes its return to the journal. */
+  /**
+   * For each license that this process granted by itself while the cluster was down, a function that records the
+   * license's release in the emergency journal (the local file of license usage).
+   */
   readonly #returnWriters = new WeakMap<EmergencyAwareGrant, () => void>()
   readonly seats = new LocalSeats((owner, event) => this.journals.write(owner, event))
   readonly #closed = new AbortController()
@@ -231,7 +234,8 @@ export class Emergency {
         return new EmergencyAwareGrant(owner, { wanted, options, grant: taken })
       },
       emergency: async () => {
-        // An invalid number of units is left out of the journal, because it would make the usage report invalid.
+        // Record the license in the emergency journal (the local file of license usage), which is later reported to the
+        // cluster. An invalid value of `units` is left out, because it would make that report invalid.
         const { user, units = 1 } = options
         const isCounted = Number.isInteger(units) && units > 1 && units <= wireLimits.unitsMax
         const given = { wanted: JSON.stringify(wanted), user, ...(isCounted && { units }) }
@@ -405,8 +409,9 @@ export class Emergency {
   }
 
   /**
-   * Ends all licenses and emergency seats. Those that were granted without the cluster get a return in the journal,
-   * because they would otherwise count as used until the journal is reported.
+   * Ends all licenses and emergency seats. For those that this process granted while the cluster was down, a release is
+   * written to the emergency journal (the local file of license usage). They would otherwise count as used until that
+   * file is reported to the cluster.
    */
   #endLicenses(reason: RefusedError): void {
     try {

@@ -23,9 +23,11 @@ export class LocalSeats {
   }
 
   /**
-   * Grants a seat, regardless of the contract's limits. Returns true if the seat is new.
+   * Grants a license seat without the cluster, however many licenses the customer has bought. Returns true if the seat
+   * is new.
    *
-   * @param caller the name of the credential that asks. A gateway passes it to keep the seats of its callers apart.
+   * @param caller the name of the credential with which the seat was requested. The HTTP gateway passes it, so that
+   *   programs with different credentials do not share a seat.
    */
   acquire(seat: SeatFields, caller = ''): boolean {
     const { owner, ...line } = lineOf(seat, caller)
@@ -46,8 +48,9 @@ export class LocalSeats {
   }
 
   /**
-   * Ends all seats, and writes their returns to the journal. Call it when an emergency ends before the journal can be
-   * reported, because the seats would otherwise count as used until that report.
+   * Ends all seats, and records each release in the emergency journal (the local file of license usage). Call this if
+   * emergency mode ends while the cluster is still down. The seats would otherwise count as used until that file can be
+   * reported to the cluster.
    */
   releaseAll(): void {
     const seats = [...this.#owners]
@@ -55,7 +58,11 @@ export class LocalSeats {
     for (const [owner, line] of seats) this.#write(owner, { what: 'returned', ...line })
   }
 
-  /** Forgets all seats. Call it when the cluster is back, because the report of the journal then ends their usage. */
+  /**
+   * Forgets all seats without recording their release in the emergency journal (the local file of license usage). Call
+   * this when the cluster is back. The file is then reported to the cluster, and that report counts each unreleased
+   * seat as used until the end of the outage.
+   */
   clear(): void {
     this.#owners.clear()
   }

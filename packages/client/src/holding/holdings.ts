@@ -337,8 +337,9 @@ export class Holdings {
     if (ofOwner === undefined || !some?.delete(holding)) return
     if (some.size === 0) ofOwner.delete(slot)
     if (ofOwner.size === 0) this.#owners.delete(owner)
-    // Wake the waiting calls when the name's last holding ends, and also when a non-reentrant holding ends. Re-entrant
-    // calls wait only for that holding, and the lock of a bundle that was taken inside it can last longer.
+    // Wake the calls that wait in the client's local queue when the owner's last grant of this lock ends, and also when
+    // a non-reentrant grant ends. Re-entrant calls wait only for the non-reentrant grant. Another grant of the same
+    // lock can outlast it, if a bundle (a request for several resources at once) took the lock meanwhile.
     if (kind === 'lock' && (some.size === 0 || holding.granted.isAlone))
       this.lockQueue.freed(owner, key as string)
   }

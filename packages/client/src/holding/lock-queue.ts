@@ -12,7 +12,10 @@ import type { Granted } from './holding.ts'
  */
 export type LockForm = 'reentrant' | 'alone' | 'chain'
 
-/** The number of checks, one a second, after which a queue that has not moved is taken to be stuck. */
+/**
+ * The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has
+ * not moved.
+ */
 const stillChecksMax = 3
 
 type GrantOf = (owner: string, name: string) => Granted | undefined
@@ -32,8 +35,9 @@ export interface LockQueueEntry {
   readonly within: readonly number[]
   isOverdue?: boolean
   /**
-   * True if, since this call's request was last sent, another task of the owner has stopped holding or waiting for one
-   * of its names. It is kept up to date only while no non-reentrant call is ahead in the queue.
+   * True if another task of the same owner has stopped holding or waiting for one of this call's locks since this
+   * call's request was last sent. That task may explain why the cluster's answer shows the lock as already held. The
+   * flag is updated only while no non-reentrant call is ahead of this call in the local queue.
    */
   hadRival?: boolean
   /**
@@ -151,11 +155,12 @@ export class LockQueue {
   }
 
   /**
-   * Checks whether a waiting call whose task holds a lock may be sent, and wakes it if so. Call this once a second.
+   * Lets a lock call overtake the calls ahead of it in the client's local queue, if it may. Call this once a second for
+   * each waiting call whose task already holds a lock.
    *
-   * The calls ahead may wait in the cluster for that lock, and only the cluster can see that. Sending a call early is
-   * fair, unless it overtakes an older call for several names that has not been sent yet. It does that only if no older
-   * call of its owner has ended for `stillChecksMax` checks.
+   * Overtaking prevents a deadlock that the client cannot see: the calls ahead may be waiting in the cluster for the
+   * lock that this task holds. It is unfair only to an older, unsent call that asks for several locks. Such a call is
+   * overtaken only if no older call of the same owner has ended for `stillChecksMax` checks.
    */
   checkNested(place: LockQueueEntry): void {
     const older: LockQueueEntry[] = []

@@ -31,8 +31,9 @@ let enclosingLocks: AsyncLocalStorage<readonly Enclosing[]> | undefined
 export const isScoped = Symbol('isScoped')
 
 /**
- * An option key that marks a lock call whose owner has no re-entrant lock, and is used only by one task and its nested
- * calls. The owners of `Connector.withLock` are such owners.
+ * An option key for a lock call. It states that only one async task and its nested calls use the call's owner (the
+ * cluster's identity of a lock holder), and that this owner has no re-entrant lock. The client then knows all locks
+ * that stay held while the call waits. `Connector.withLock` creates such owners.
  */
 export const isOfOneTask = Symbol('isOfOneTask')
 
@@ -56,9 +57,10 @@ export function tokensAround(owner: string): number[] | undefined {
 }
 
 /**
- * Returns the value of the `inside` field for a lock request: the names of all locks, of any owner, inside whose
- * callbacks the current async task runs. The outermost names are left out if the request could not fit into a frame.
- * Returns undefined if the task holds all requested names already, because such a request never waits.
+ * Returns the names of the locks, of any owner, that the current async task holds through enclosing `withLock` or
+ * `chain` callbacks. A lock request sends them in its field `inside`, for deadlock detection. The outermost names are
+ * left out if the request could not fit into one protocol frame. Returns undefined if the task holds all requested
+ * names already, because such a request never waits.
  */
 export function namesAround(owner: string, requested: readonly string[]): string[] | undefined {
   const held = heldAround()

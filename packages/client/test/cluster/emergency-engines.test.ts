@@ -172,8 +172,9 @@ for (const [server, level] of [
     await t.rejects(post({ stored }), RangeError)
     await post()
     t.strictSame(await invoices(), upTo(53), 'an open emergency number is not settled as used')
-    // An emergency number whose transaction is still open can delay the reports of the other counters to the cluster.
-    // Those reports then finish in the background, so wait for them.
+    // After an outage, the client reports to the cluster which numbers it has issued by itself. A transaction that is
+    // still open with one such number can delay the reports for other sequences too. Those reports then finish in the
+    // background, so wait for them.
     await until('the report of all emergency numbers', async () => (await unsettled()) === 0)
   })
 }

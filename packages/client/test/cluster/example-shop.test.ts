@@ -152,8 +152,8 @@ await t.test('no request fails during a rolling deploy and the loss of the leade
   const end = new AbortController()
   const visit = async (user: User) => {
     await user.buy(user.id % 10 === 0 ? SCARCE.product : undefined)
-    // A quarter of the users stay signed in and send no more requests. If the cluster lost their license seats, no
-    // request would take those seats again and hide the loss.
+    // A quarter of the users stay signed in and send no more requests. A request would acquire the user's license seat
+    // again, so only idle users can show whether the cluster has lost a seat.
     if (user.id % 4 === 0) return
     while (!end.signal.aborted) {
       await user.signOutWhileBuying()

@@ -236,7 +236,8 @@ for (const [engine, server] of [
     const number = await job.play(connection, ['BEGIN', 'draw'])
     const error = await connection.query(typeIn).catch((error: unknown) => error)
     await connection.query('ROLLBACK')
-    // The library's read of the number's row ends only after the first timer of `close` has fired.
+    // After the rollback, the library queries the database for the drawn number's row. Delay the result of that query
+    // until the first timer that `tranca.close()` sets has fired.
     let endRead!: () => void
     const mayEnd = new Promise<void>((resolve) => {
       endRead = resolve

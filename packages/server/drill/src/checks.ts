@@ -5,7 +5,8 @@ import type { Finding } from './report.ts'
 import { numberText, type TaskRequest } from './tasks.ts'
 
 /**
- * A client session of the drill. The cluster must keep the session's locks and licenses while `remainingMs` is above 0.
+ * A client session of the failover drill. `remainingMs` is the time for which the session is still certain not to have
+ * expired. While it is above 0, the cluster must keep the session's locks and licenses.
  */
 export interface Holder {
   readonly remainingMs: number
@@ -97,8 +98,8 @@ export class Checks {
   }
 
   /**
-   * Records that the counter of the sequence `name` stands at `last`. Numbers above `last` that the cluster has already
-   * issued count as lost, up to `highest`.
+   * Handles the finding that the counter of the sequence `name` stands at `last`. If the drill has already received
+   * larger numbers, the cluster has forgotten them, so they count as lost. Numbers above `highest` are not counted.
    */
   counterIsAt(name: string, last: number, highest = Number.POSITIVE_INFINITY): void {
     for (const number of this.#numbersOf(name).given.above(last)) {
@@ -157,7 +158,10 @@ function whenDone<N extends TaskRequest['op']>(check: (result: ResultOf<N>) => v
  * The numbers that one sequence has issued, lost or issued twice. They are kept in sets, so that none is counted twice.
  */
 class Numbers {
-  /** The numbers that a fast sequence has issued, or that a gapless one has confirmed. */
+  /**
+   * The numbers that the cluster has given out for good. For a sequence that may have gaps, these are all issued
+   * numbers. For a gapless sequence, they are only the confirmed ones.
+   */
   readonly given = new NumberSet()
   readonly lost = new NumberSet()
   readonly twice = new NumberSet()

@@ -52,7 +52,8 @@ export class ClusterWatch {
 
   /**
    * Returns true if the cluster would survive the loss of its leader, and every voting member has answered the leader
-   * recently. Answers from before the end of the latest silence (a period without answers to the drill) do not count.
+   * recently. If the cluster has left the drill's requests unanswered for a while, each member must have answered the
+   * leader after that period.
    */
   isReadyForFault({ sinceSilenceMs }: Pick<Load, 'sinceSilenceMs'>): boolean {
     const nowMs = performance.now()

@@ -11,7 +11,10 @@ interface Bucket {
 /** Records the response times of all requests, both as a histogram and as a timeline. */
 export class Delays {
   readonly all = new Histogram()
-  /** The delays since the last call of `beginStep`. */
+  /**
+   * The response times in the current step of a capacity test, which raises the request rate step by step. `beginStep`
+   * resets them.
+   */
   step = new Histogram()
   #stepMs: number = limits.firstStepMs
   #buckets = new Map<number, Bucket>()

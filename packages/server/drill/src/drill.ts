@@ -39,7 +39,10 @@ export interface Progress {
   readonly leader: string
   /** True if the leader runs on the drill's own machine, so that pulling its network cable also cuts off the drill. */
   readonly isLeaderHere: boolean
-  /** How long the cluster has currently left the drill's requests unanswered. It is 0 below `limits.silenceMinMs`. */
+  /**
+   * For how long the cluster has now left the drill's requests unanswered. A time shorter than `limits.silenceMinMs` is
+   * reported as 0.
+   */
   readonly silentMs: number
   readonly silences: number
   readonly lost: number
@@ -69,8 +72,9 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   await checkPreconditions(admin, watch, { mode, namespace, product, role })
   const ownMembers = new Set<number>()
   for (const { id, client } of status.members) if (await options.isOwnAddress(client)) ownMembers.add(id)
-  // The cluster raises an alarm when a production session stops responding. So the drill opens production sessions only
-  // if it must take a license.
+  // A session declares whether it belongs to a production or a development installation of the ERP. The cluster raises
+  // an alarm when a production session stops responding. So the drill declares `production` only if it must take a
+  // license.
   const installation = product === undefined ? 'development' : 'production'
   const session = { ...options.connection, namespace, installation, ttlMs: limits.sessionTtlMs } as const
   const sessions = await openSessions(session)
@@ -220,8 +224,8 @@ function whyNoFault({ watch }: Run, wasReady: boolean): Reason[] {
 }
 
 /**
- * Runs the part of the drill that depends on its mode. Returns the measured rate steps in the mode `capacity`, and an
- * empty list in the other modes.
+ * Runs the part of the drill that depends on its mode, such as causing faults. The mode `capacity` raises the request
+ * rate step by step, and returns the measurements of each step. The other modes return an empty list.
  */
 async function causeFaults(options: DrillOptions, { load, trials }: Run): Promise<Step[]> {
   const { command, durationMs, mode, signal } = options
@@ -268,7 +272,10 @@ function progressOf({ namespace, load, trials, watch, ownMembers }: Run): Progre
   }
 }
 
-/** Writes a line to the cluster's history. Returns false if that fails, for example at a member of release 0.5.0. */
+/**
+ * Adds a line to the cluster's history of administrative events. Returns false if that fails, for example because the
+ * server runs release 0.5.0, which lacks this operation.
+ */
 async function note(admin: Admin, line: Omit<RequestOf<'history.note'>, 'op'>): Promise<boolean> {
   try {
     await admin.request({ op: 'history.note', ...line })

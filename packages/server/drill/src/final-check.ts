@@ -33,7 +33,8 @@ export async function checkCounters(
 
 /**
  * Returns true if the cluster's history shows that sequences of the namespace were removed. This can happen if this
- * drill is disconnected until its sessions expire: another drill then takes it for dead, and removes its namespace.
+ * drill is disconnected until its sessions expire: another drill then assumes that this one was killed, and removes
+ * this drill's namespace.
  */
 async function wasRemoved(admin: Admin, namespace: string): Promise<boolean> {
   const { lines } = await admin.request({ op: 'history.list' })

@@ -6,13 +6,19 @@ export const limits = {
    * The time to live of a drill's session. The namespace of a killed drill cannot be removed until its sessions expire.
    */
   sessionTtlMs: 15_000,
-  /** How long the removal of a namespace waits for its lost sessions to expire. */
+  /**
+   * How long the cleanup waits for a drill's abandoned sessions to expire. The drill's namespace cannot be removed
+   * before they have expired.
+   */
   removalWaitMs: 22_000,
   /** The most tasks that one session runs at once. The drill skips further tasks while all sessions are at this limit. */
   tasksMax: 256,
   /** The number of lock names for which the tasks compete. */
   locks: 16,
-  /** How long a session keeps its long-held lock or license before it releases it and acquires one again. */
+  /**
+   * How long a drill session holds a lock or license before it releases it and acquires one again. Sessions do this in
+   * a loop, so that something is held when a fault happens.
+   */
   holdMs: 1_000,
   tickMs: 5,
   /** The shortest period without answers that is reported as a silence. A change of the leader is always reported. */
@@ -46,8 +52,8 @@ export const limits = {
   /** How long the drill waits for a fault after the user's command has ended. */
   faultWaitMs: 10_000,
   /**
-   * The duration that the drill sets when it drains a member. The cluster then ends the drain by itself, so a killed
-   * drill leaves no member drained.
+   * The duration that the drill sets when it drains a member (makes it hand over the leadership, as before
+   * maintenance). The cluster then ends the drain by itself, so a killed drill leaves no member drained.
    */
   drainMs: 30_000,
   /** The most steps that the search for the capacity takes. Each step doubles the rate. */

@@ -30,7 +30,10 @@ public final class QuotaTest {
     }
   }
 
-  /** Opens sessions without connections under this client name, as many as the credential may have. */
+  /**
+   * Uses up the credential's quota of sessions. Each session is opened with `session.begin`, so it needs no connection of its
+   * own, and has `client` as its program name.
+   */
   private static void fill(Tranca tranca, String client) {
     Caller session = tranca.owner(client).session;
     List<Pending> sent = new ArrayList<>();

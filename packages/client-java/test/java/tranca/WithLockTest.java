@@ -163,7 +163,10 @@ public final class WithLockTest {
     });
   }
 
-  /** Starts the call in another thread, and returns when the cluster's queue for the name has grown, or the call has ended. */
+  /**
+   * Starts the call in another thread, and returns when one more request waits in the cluster for the lock `name`, or when the
+   * call has ended.
+   */
   private FutureTask<String> queueFor(String name, Callable<String> call) {
     int before = ((List<?>) stateOf(name).get("queue")).size();
     FutureTask<String> task = inOtherThread(call);
