@@ -90,8 +90,8 @@ export class Load {
   }
 
   /**
-   * The time since the end of the latest silence, which is a period without answers. It is 0 during a silence, and
-   * infinite before the first.
+   * The time since the cluster resumed answering after its latest silence (a period without answers). The value is 0
+   * during a silence, and infinite if there has been no silence yet.
    */
   get sinceSilenceMs(): number {
     if (this.silentMs >= limits.silenceMinMs) return 0
@@ -168,8 +168,8 @@ export class Load {
     while (!signal.aborted) {
       const hold = () => pause(limits.holdMs, signal)
       const outcome = await this.#attempt(task({ ...this.#clientOf(lane, owner), hold }))
-      // Stop asking for a license after a refusal, because the cluster would count each further one as a user whom it
-      // could not serve.
+      // Stop asking for a license after a refusal. The cluster would count each further refusal as a user who got no
+      // license.
       if (outcome === 'refused' && task === tasks.license) return
       if (outcome !== 'done') await pause(limits.pollMs, signal)
     }

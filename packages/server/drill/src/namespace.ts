@@ -22,7 +22,10 @@ const TENANT = { name: '*', isTenant: true } as const
 export interface Access {
   readonly admin: Admin
   readonly connection: Omit<SessionOptions, 'namespace'> & { readonly deadlineMs: number }
-  /** This callback runs once for each namespace whose removal has to wait until a lost session expires. */
+  /**
+   * This callback runs once for each namespace that cannot be removed yet, because a session that a drill has left open
+   * in it must expire first.
+   */
   readonly onRemovalWaits: (namespace: string, withinMs: number) => void
 }
 
@@ -42,7 +45,7 @@ export async function defineSequences(session: Session, deadlineMs: number): Pro
   }
 }
 
-/** Returns a counter of a drill, or undefined if the cluster does not have its sequence. */
+/** Returns the state of the drill's counter in the sequence `name`, or undefined if that sequence does not exist. */
 export async function counterOf(
   admin: Admin,
   namespace: string,
@@ -62,7 +65,8 @@ export async function counterOf(
  */
 export async function removeOwn(access: Access, namespace: string): Promise<Leftover | undefined> {
   const cause = await removeWhenIdle(access, namespace, async () => false)
-  // The cause `empty` is no failure, because another drill may have removed the namespace a moment ago.
+  // The cause `empty` means that the namespace had nothing to remove. That is no failure, because another drill may
+  // have removed the namespace a moment ago.
   return cause === undefined || cause === 'empty' ? undefined : { kind: 'namespace', name: namespace, cause }
 }
 
@@ -76,8 +80,8 @@ export async function removeEarlier(access: Access, own: string): Promise<string
   try {
     for await (const namespace of drillNamespaces(access.admin)) {
       if (namespace === own) continue
-      // A running drill is recognized by its advancing counter. Open sessions prove nothing, because a killed drill has
-      // sessions too, until they expire.
+      // A namespace belongs to a running drill if the next number of its fast sequence keeps changing. Open sessions
+      // prove nothing, because the sessions of a killed drill stay open until they expire.
       const lastOf = async () => (await counterOf(access.admin, namespace, sequencesOf(namespace).fast))?.next
       let first: string | undefined
       const isInUse = async () => {
@@ -161,8 +165,8 @@ async function remove({ connection }: Access, namespace: string): Promise<undefi
   const within = { deadlineMs: connection.deadlineMs }
   await withSession({ ...connection, namespace }, async (session) => {
     const closed = await session.request({ op: 'sequence.close', ...TENANT }, within)
-    // A removal needs the digest of the audit records that were exported. The drill exports none, because its numbers
-    // are on no document, so it sends the digest of empty input.
+    // The cluster removes sequences only if it gets the hash of an export of their audit records. The drill's numbers
+    // are on no document, so the drill exports nothing and sends the hash of empty input.
     const request = { op: 'sequence.remove', ...TENANT, ...closed, digest: EMPTY_DIGEST } as const
     let after: string | undefined
     do {

@@ -90,7 +90,10 @@ export interface Silence {
   readonly lengthMs: number
   readonly oldLeader: string | null
   readonly newLeader: string | null
-  /** The state of the new leader's hardlock. `none` means that the cluster requires no hardlock. */
+  /**
+   * Whether the new leader has proved that it has its hardlock (a USB or TPM key that the license requires). `none`
+   * means that the cluster requires no hardlock.
+   */
   readonly hardlock: 'proved' | 'notProved' | 'none' | 'unknown'
 }
 

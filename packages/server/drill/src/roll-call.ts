@@ -3,8 +3,8 @@ import { votersOf } from '@tranca/health/internal'
 import { limits } from './limits.ts'
 
 /**
- * The index of the leader's last log entry, with the time at which the drill asked for it. A member that stores a later
- * entry has answered the leader after that time.
+ * The index of the last entry in the leader's log, and the time at which the drill requested this index. If a member
+ * stores an entry with a higher index, the member must have been in contact with the leader after `atMs`.
  */
 interface Mark {
   readonly atMs: number

@@ -25,7 +25,7 @@ export interface TrialsContext {
 export class Trials {
   readonly faults: Fault[] = []
   readonly leftBehind: Leftover[] = []
-  /** The reason why the trials have ended early. */
+  /** The reason why the drill stopped causing faults earlier than planned, if it did. */
   reason: Reason | undefined
   /** True while the drill has been waiting unusually long (over three times `limits.calmMs`) for a healthy cluster. */
   isWaitingForHealth = false
@@ -38,7 +38,10 @@ export class Trials {
     this.#workingCount = workingIn(context.watch.status).length
   }
 
-  /** Promotes and drains each member that may lead, and then gives the leadership back to the first leader. */
+  /**
+   * Makes each eligible member the leader in turn, and then drains that member, which forces it to hand the leadership
+   * over. At the end, the original leader leads again.
+   */
   async planned(): Promise<void> {
     const { watch } = this.#context
     const first = { id: watch.status.node, name: watch.status.name }
@@ -48,7 +51,7 @@ export class Trials {
     while (remaining.size > 0) {
       const member = [...remaining].find(follows) ?? [...remaining][0]!
       remaining.delete(member)
-      // A member that leads already can be promoted only after another one has taken over.
+      // Promoting the current leader would test nothing, so make another member the leader first.
       if (!follows(member) && !(await this.#promote(members.find(follows)!))) return
       if (!(await this.#promote(member)) || !(await this.#drain(member))) return
     }
@@ -56,9 +59,9 @@ export class Trials {
   }
 
   /**
-   * Runs the user's command up to `count` times, and waits for a healthy cluster before each run. After each run, it
-   * waits for a fault to show. That wait ends after `limits.faultWaitMs`, or at `untilMs` since the drill's start if
-   * that is later.
+   * Runs the user's command that causes a fault, up to `count` times, and waits for a healthy cluster before each run.
+   * After each run, the drill waits until it observes the fault. It gives up after `limits.faultWaitMs`, or at
+   * `untilMs` since the drill's start if that is later.
    */
   async commanded(command: FaultCommand, count: number, untilMs: number): Promise<void> {
     const { load, signal, watch } = this.#context
@@ -102,7 +105,8 @@ export class Trials {
   async #drain({ id, name }: Member): Promise<boolean> {
     const { admin, load, watch } = this.#context
     if (!(await this.#whenHealthy())) return false
-    // An administrator has drained this member meanwhile, and the drill must not end that drain.
+    // Skip a member that an administrator has drained (taken out of leadership) meanwhile. The drill ends each of its
+    // own drains afterwards, and would thereby undo the administrator's.
     if (watch.status.members.some((member) => member.id === id && member.drained)) return true
     const atMs = load.now()
     const request = admin.request({ op: 'member.drain', id, forMs: limits.drainMs })

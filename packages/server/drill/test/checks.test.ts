@@ -4,8 +4,8 @@ import { NumberSet } from '../src/number-set.ts'
 import { numberText, SCOPE } from '../src/tasks.ts'
 
 /**
- * Returns functions that report requests of two sessions to a `Checks` object. Each of them returns another function,
- * with which the test delivers the answer.
+ * Returns a `Checks` object, which detects lost and duplicate answers, and helper functions that feed it simulated
+ * requests of two sessions. A helper such as `draw` returns a function with which the test delivers the answer later.
  */
 function scene() {
   const checks = new Checks(() => 0)

@@ -3,7 +3,10 @@ import type { DrillReport, Silence, Timeline } from '../src/report.ts'
 const DURATION_MS = 60_000
 const STEP_MS = 100
 
-/** Returns a timeline with response times of a few milliseconds, and a long one at the end of each of the `silences`. */
+/**
+ * Returns sample response times for a drill's report. They are a few milliseconds, except for one long response time at
+ * the end of each period without answers in `silences`.
+ */
 function timelineWith(silences: readonly Silence[]): Timeline {
   const points = Array.from({ length: DURATION_MS / STEP_MS }, (_, step) => {
     const atMs = step * STEP_MS

@@ -100,8 +100,8 @@ export function findingTitle({ name, detail }: Line, style: Style): string | und
 function withoutEqualReports(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const kept: TimelineEntry[] = []
   const placeByText = new Map<string, number>()
-  // Findings of these two kinds are problems that a member reports about itself. The loop below takes the latest end
-  // first, so merging only ever moves the start of a kept entry.
+  // The findings `complaint` and `warning` are problems that a member reports about itself. The loop below visits them
+  // by descending end time, so merging one into an entry in `kept` can only make that entry start earlier.
   const isReport = ({ kind, name }: Line) =>
     kind.startsWith('finding.') && ['complaint', 'warning'].includes(name)
   for (const entry of entries.filter(isReport).sort((a, b) => endOf(b) - endOf(a) || 0)) {

@@ -22,8 +22,8 @@ export function withoutAdvice(style: Style): Style {
   const factOf = (problem: SentenceData): string => {
     const map = (change: (name: string) => string) =>
       Object.fromEntries(Object.keys(problem.values).map((name) => [name, change(name)]))
-    // Get the message's template by rendering it with the placeholders themselves as values. An unknown code gives an
-    // empty text.
+    // Recover the message's template by rendering the message with `{name}` as the value of each placeholder `name`.
+    // The result is empty if this release does not know the message's code.
     const blank = sentenceOf(
       { code: problem.code, values: map((name) => `{${name}}`), text: '' },
       problemCatalogs,

@@ -91,8 +91,9 @@ export const bundle: SessionCommand<'bundle'> = {
 }
 
 /**
- * Records in the history the users of the license check-outs in a bundle (several requests that succeed or fail
- * together), when the bundle was refused before its parts were checked.
+ * Records in the cluster's history that the user of each license check-out in a bundle got no license. A bundle is a
+ * group of requests that succeed or fail together. Call this if the bundle was refused as a whole, before its requests
+ * were checked.
  */
 export function noteRefusedBundle(
   { licenses }: State,

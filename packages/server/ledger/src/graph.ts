@@ -48,7 +48,10 @@ export class Session implements Row {
    * keys that the callers choose.
    */
   readonly detached: boolean
-  /** True if the ledger has opened this session itself, to hold seats. See `session/keepers.ts`. */
+  /**
+   * True if the ledger has opened this session itself, to hold seats (licenses that a user keeps for a fixed time). See
+   * `session/keepers.ts`.
+   */
   readonly isKeeper: boolean
   /** The cluster time before which the session does not expire. 0 if the session has no minimum life. */
   livesUntilMs = 0
@@ -444,9 +447,9 @@ export abstract class ResourceHold extends Holding {
    */
   isOfTask = false
   /**
-   * True if the client tracks which task (a concurrent flow of work) holds this lock, and lists the lock in each
-   * lock request of that task: by token if `isOfTask` is set, and by name for a re-entrant lock. Several tasks may hold
-   * a re-entrant lock, and the client must track all of them.
+   * True if the client knows exactly which of its tasks (concurrent flows of work) hold this lock, and says so in every
+   * further lock request of these tasks. The request names the lock by its fencing token if `isOfTask` is set, and by
+   * its name if the lock is re-entrant. Several tasks may hold a re-entrant lock, and the client must know all of them.
    */
   isScoped = false
   previousOfResource: ResourceHold | undefined = undefined
@@ -547,14 +550,16 @@ export abstract class Waiter implements Row, Timed {
   readonly waitMs: number
   readonly priority: number
   /**
-   * The cluster time at which the wait times out, or Infinity if it has no timer. A wait without a time limit may also
-   * have a deadline. Such a wait does not end at its deadline, but is checked for deadlocks again with a stricter rule
-   * (see `wait/overdue.ts`). While `laterMs` is set, this field is the time of the next periodic check instead.
+   * The cluster time at which this waiting request's timer fires, or Infinity if it has no timer. Normally the request
+   * then times out. There are two exceptions:
+   * - While `laterMs` is set, the timer only starts a periodic check for deadlocks.
+   * - A request without a time limit keeps waiting, and is checked for deadlocks with stricter assumptions (see
+   *   `wait/overdue.ts`).
    */
   deadlineMs: number
   /**
-   * The waiting request's real deadline while `deadlineMs` is the time of a periodic check, and otherwise
-   * undefined. See `wait/checks.ts`.
+   * The waiting request's own deadline, which is saved here while `deadlineMs` is borrowed for the time of the next
+   * periodic deadlock check. Undefined at other times. See `wait/checks.ts`.
    */
   laterMs: number | undefined = undefined
   /**
@@ -575,8 +580,9 @@ export abstract class Waiter implements Row, Timed {
   /** The names of the locks that the requesting task holds while this request waits, or undefined if they are unknown. */
   readonly inside: ReadonlySet<string> | undefined
   /**
-   * True if `inside`, the request's list of the locks that stay held while it waits, may be incomplete. For example,
-   * the request may come from a worker thread for which the holder of a re-entrant lock waits. See `wait/overdue.ts`.
+   * True if the client cannot be sure that `inside` names all locks that stay held while this request waits. For
+   * example, a thread holds lock A and waits for a worker thread, which requests lock B without knowing about A. See
+   * `wait/overdue.ts`.
    */
   readonly isUnsure: boolean
   readonly claims: Claim[] = []

@@ -98,16 +98,16 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * The description of the log entries that the last restore, or a start from old data, may have lost. Undefined if
-   * neither has happened.
+   * The record of the latest possible data loss: the cluster was restored from a backup, or was started from outdated
+   * data files. Undefined if neither has happened.
    */
   get loss(): Loss | undefined {
     return this.#core.loss
   }
 
   /**
-   * The secret key with which leaders sign marks (records of how far the cluster has come, which clients keep).
-   * Undefined below feature level 6.
+   * The secret key with which leaders sign the log positions that they give to clients. A client shows such a position
+   * later, so that the cluster can detect that it has lost data. Undefined below feature level 6.
    */
   get markKey(): string | undefined {
     return this.#core.lineage?.key
@@ -133,8 +133,9 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Checks a mark (a signed record of a log position) that is not part of this cluster's log. Returns true if the mark
-   * comes from a copy of the cluster that ran in parallel, and so is no sign of data loss.
+   * Decides why a client knows a signed log position (`mark`) that this cluster's log does not contain. Returns true if
+   * the position comes from a copy of the cluster that ran in parallel. False means that this cluster may have lost
+   * data.
    */
   isOfCopy(mark: OtherHistory, nowMs: number): boolean {
     return isOfCopy(this.#core, mark, nowMs)
@@ -149,9 +150,9 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * The report that the cluster has started from old data and lost log entries, for as long as an administrator must
-   * still act. The administrator must unblock all counters, or accept the loss if there is no counter. Undefined if no
-   * action is needed.
+   * The details of a data loss that an administrator must still resolve, after the cluster was started from outdated
+   * data files. Such a loss blocks the counters of document numbers. It is resolved when the administrator has
+   * unblocked them all, or has accepted the loss if there is no counter. Undefined if no action is needed.
    */
   get unresolvedSetBack(): ResultOf<'status'>['status']['setBack'] {
     const { loss } = this.#core
@@ -162,8 +163,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Returns whether the session has no connection and `key` is its secret key, or undefined if the session does not
-   * exist. The leader calls this to keep other callers from using the session.
+   * Returns whether `key` lets a caller use this session. That requires a session that is tied to no connection, as for
+   * HTTP callers, and whose secret key is `key`. Returns undefined if the session does not exist.
    */
   opensSession(session: number, key: Uint8Array): boolean | undefined {
     const found = this.#state.sessions.table.get(session)
@@ -215,8 +216,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Returns the namespaces of the license grant, borrowed unit, named-user unit or site that a request refers to. `''`
-   * means all namespaces.
+   * Returns the namespaces that a caller must have access to for this license request. For example, a request that
+   * names a license grant needs the namespace of that grant. `''` means all namespaces.
    */
   namespacesOfLicense(request: { readonly op: string }, session: number): readonly string[] {
     return namespacesOfLicense(this.#state, request, session)
@@ -231,8 +232,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Begins a preview of which users would lose access through a new license key, new rules or a new share of units for
-   * a site. It changes no state.
+   * Begins to compute which users would lose their licenses if `change` were applied. The change is a new license key,
+   * new license rules, or a new number of license units for a branch site. This method changes no state.
    */
   preview(change: LicenseChange, options: PreviewOptions): PreviewRun | Refusal {
     return beginPreview(this.#state, change, options)
@@ -352,8 +353,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * The count of sequence numbers that are no longer offered, because they may already be on a document. If they were
-   * offered, each attempt to use them would fail and block their counters.
+   * The count of document numbers that are withheld from clients, because a stored document seems to have them already.
+   * If such a number were issued again, each attempt to save its document would fail, and the numbering would be stuck.
    */
   get numbersSetAside(): number {
     return this.#state.sequences.doubts.setAside
@@ -379,16 +380,16 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Returns the namespaces in use in which no new counter may begin, because an administrator has not yet accepted the
-   * last restore for them.
+   * Returns the namespaces in use that may not start new counters of document numbers. A restore from a backup blocks
+   * new counters in each namespace, until an administrator accepts the possible data loss for that namespace.
    */
   closedNamespaces(): string[] {
     return closedNamespaces(this.#state)
   }
 
   /**
-   * Returns the ERP databases, of all namespaces, that lack confirmed numbers or need an administrator for another
-   * reason.
+   * Returns the ERP databases, of all namespaces, that need an administrator's attention. An example is a database that
+   * has no record of document numbers that were confirmed as used.
    */
   troubledDatabases(wallMs: number): DatabaseView[] {
     return troubledDatabases(this.#state, wallMs)
@@ -453,9 +454,10 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Returns the license key in force (its serial number, canonical JSON and signature), and the time by which its
-   * validity is judged. It is called on every timer tick. `hardlockFile` is a newer license key, present if the
-   * hardlocks (USB or TPM keys) that it lists apply instead of those of the key in force.
+   * Returns the license key in force (its serial number, canonical JSON and signature), and `nowMs`, the current time
+   * for checking whether the key is valid. This method runs on every timer tick. A license key lists the hardlocks (USB
+   * or TPM devices) that the cluster needs. If the list of a newer key applies already, `hardlockFile` is that newer
+   * key.
    */
   licenseKey(): { serial: number; body: string; signature: string; nowMs: number; hardlockFile?: KeyFile } {
     const { validity } = this.#state.licenses
@@ -476,8 +478,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Returns the report of `license.usage` for one part of the license use: either the part that counts for the
-   * contract, or that of homologation (test) installations.
+   * Answers a `license.usage` request. `part` selects the license use to report: the use that counts toward the
+   * customer's contract, or the use by test (homologation) installations.
    */
   usageOf(read: RequestOf<'license.usage'>, part: UsagePart): ResultOf<'license.usage'> {
     return usageOf(this.#state.licenses, { ...read, part })

@@ -105,9 +105,10 @@ export const DECLARED_LEVEL = 8
 export const PASSING_LEVEL = 8
 
 /**
- * From this feature level on, a lock request lists the names that its task holds (`inside`). The deadlock search uses
- * the list for re-entrant locks, and a request whose task holds a lock may overtake requests that wait for that task
- * (see `wait/hidden-waits.ts`). A request may also say that its list may be incomplete (`unsure`).
+ * From this feature level on, a lock request names the locks that its task (a concurrent flow of work in the client)
+ * already holds, in the field `inside`. The deadlock search learns from this list which task holds a re-entrant lock. A
+ * request may also overtake queued requests that wait for its own task (see `wait/hidden-waits.ts`). The field `unsure`
+ * says that the list may be incomplete.
  */
 export const INSIDE_LEVEL = 9
 
@@ -438,8 +439,9 @@ export const FORBIDDEN_LEVEL = 6
 export const SUCCESSION_LEVEL = 5
 
 /**
- * From this feature level on, lock leases are counted apart from the sessions of programs, so that leases cannot keep a
- * program from opening a session. See `session/counts.ts`.
+ * From this feature level on, the limit on sessions applies separately to the sessions of programs and to those that
+ * only hold a lock for a fixed time (lock leases). Many leases then cannot keep a program from opening a session. See
+ * `session/counts.ts`.
  */
 export const LEASES_APART_LEVEL = 9
 

@@ -9,7 +9,10 @@ const SILENCE_COLOR = '#f3c9c4'
 /** The plot is drawn once for each width, because text in a shrunken plot is too small for a phone. */
 const widths = { wide: 720, narrow: 340 }
 
-/** Returns an HTML figure of the delays, silences and faults over time, or an empty string if no answer arrived. */
+/**
+ * Returns an HTML figure that plots the response times, the periods without answers and the faults of a drill. Returns
+ * an empty string if the drill got no answer.
+ */
 export function delayFigure(report: DrillReport, { language, say }: PageWords): string {
   const isLong = report.durationMs > SECONDS_UP_TO_MS
   const unitMs = isLong ? 60_000 : 1_000

@@ -256,9 +256,9 @@ function withReservation({ name, scope }: Values, result: Values): Values {
 const holdsNothing: ReadonlySet<OperationName> = new Set(['license.metric', 'seat.acquire', 'seat.release'])
 
 /**
- * Opens a session for a single command that a script sent without a session. The session's lifetime is the command's
- * `leaseMs`. An administrator's command, a `license.metric` or a command for a seat needs no lease, because the session
- * holds nothing afterwards.
+ * Opens a session for a single command that a script sent without a session. The command's `leaseMs` says how long the
+ * session, and so any lock or license that it takes, lasts. An administrator's command, `license.metric`,
+ * `seat.acquire` and `seat.release` may omit `leaseMs`, because they leave nothing held by the session.
  */
 async function oneShot(
   exchange: Exchange,

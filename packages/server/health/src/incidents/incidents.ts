@@ -73,7 +73,10 @@ interface Period {
   readonly toMs: number
 }
 
-/** Returns the periods in which an outage can cause other timeline entries. */
+/**
+ * Returns the periods near which other timeline entries are attributed to this outage. For a stop of a service, that is
+ * its whole duration. For a member's absence, it is only the first and the last moment.
+ */
 function periodsOf(outage: TimelineEntry): Period[] {
   if (stopOf(outage)) return [{ fromMs: outage.atMs, toMs: endOf(outage) }]
   return [outage.atMs, endOf(outage)].map((ms) => ({ fromMs: ms, toMs: ms }))
@@ -85,8 +88,9 @@ function incidentOf(group: readonly TimelineEntry[], { lines, open = [] }: Histo
   // an outage by weeks.
   const serious = entries.filter((entry) => isOutage(entry) || entry.severity === 'bad')
   const untilMs = Math.max(...(serious.length > 0 ? serious : entries).map(endOf))
-  // While users are still being refused, the history keeps their entry open, and its `untilMs` is only the time of the
-  // latest refusal. If the incident includes a stop of a service, the refusals are taken to end with that stop.
+  // While users are still being refused licenses, the `untilMs` of their `users.refused` entry is only the time of the
+  // latest refusal, so the incident has not ended. But if the incident includes a stop of a service, the refusals are
+  // assumed to end when the service is back.
   const isStillRefusing =
     !entries.some(stopOf) &&
     entries.some(

@@ -3,9 +3,9 @@ import type { TimelineEntry } from '../timeline.ts'
 import { stopOf } from './stops.ts'
 
 /**
- * Returns true if an incident was caused on purpose and did no harm. The incident must have entries about members or
- * the leader, and a drained member or `tranca drill` must explain each of them. Other entries, such as the finding that
- * a vote is missing, are only consequences.
+ * Returns true if an incident was caused on purpose and did no harm. The incident must include an event about a member
+ * or the leader, such as an absence or an election. Each such event must result from draining a member for maintenance,
+ * or from `tranca drill`. Other harmless entries, such as a warning about a missing voter, need no explanation.
  *
  * @param lines the cluster's history, the latest line first
  */
@@ -40,8 +40,8 @@ function isOfDrainedMember(event: TimelineEntry, lines: readonly TimelineEntry[]
 }
 
 function beganInDrill(event: TimelineEntry, lines: readonly TimelineEntry[]): boolean {
-  // `isDuringDrill` compares the ids of history lines, but a member's absence has the id of the line that ended it.
-  // Make up an id that sorts at the beginning of the event instead.
+  // `isDuringDrill` orders events by their ids in the history. A member's absence has the id of the member's return,
+  // which is too late. So make up an id just after that of the last history line before the event began.
   const id = (lines.find(({ atMs }) => atMs < event.atMs)?.id ?? 0) + 0.5
   return isDuringDrill({ ...event, id }, lines)
 }

@@ -4,7 +4,10 @@ import type { TimelineEntry } from '../timeline.ts'
 /** What a fault has stopped: only the licenses, or numbers and locks too. */
 export type Stopped = 'licenses' | 'all'
 
-/** Maps the code of each finding or member's problem that stops a service for everybody to the services that it stops. */
+/**
+ * The codes of the faults that stop a service for all users, each with the services that stop. A code is that of a
+ * health finding, or of a problem that a member reports about itself.
+ */
 const STOPPED_BY_CODE: ReadonlyMap<string, Stopped> = new Map([
   ['disksHang', 'all'],
   ['noHardlockOver', 'all'],

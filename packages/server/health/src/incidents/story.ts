@@ -4,9 +4,9 @@ import { endOf, findingTitle, type TimelineEntry } from '../timeline.ts'
 import { type Incident, isAbsence } from './incidents.ts'
 import { type Stopped, stopOf } from './stops.ts'
 
-/** The limit on the causes, and on the groups of affected users, that the summary of an incident names. */
+/** The summary of an incident lists at most this many causes, and at most this many groups of affected users. */
 const NAMED_MAX = 4
-/** The limit on the names in one sentence that joins the users of several entries. */
+/** History entries about affected users are merged only if the result has at most this many user names. */
 const JOINED_NAMES_MAX = 50
 
 /** The summary of an incident, in the words of one language. */
@@ -43,8 +43,8 @@ export function storyOf({ entries }: Incident, texts: Wording, style: Style): St
   const causes = listOf([
     ...(stops.length > 0 ? stops.map(({ cause }) => cause) : isAboutUsers(main) ? [] : [main]),
     ...ranked.filter(isAbsence),
-    // A transfer of leadership counts as a cause only if it did not come after the main entry. A later one is part of
-    // the recovery.
+    // A transfer of leadership counts as a cause of the incident only if it did not come after `main`, the entry that
+    // describes the incident best. A later transfer is part of the recovery.
     ...ranked.filter(({ kind, atMs }) => kind === 'leader.handedOver' && atMs <= main.atMs),
   ]).join('; ')
   const title =

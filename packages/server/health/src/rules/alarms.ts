@@ -43,7 +43,10 @@ export function checkAlarms({ best, patients }: Facts): Finding[] {
 }
 
 export interface AlarmOutline {
-  /** The names of the members whose alarm job runs and has a target. Empty if no alarm would be sent. */
+  /**
+   * The names of the members that run the periodic job that sends alarms, and have at least one recipient configured.
+   * Empty if no alarm would be sent.
+   */
   readonly senders: readonly string[]
   /**
    * The names of the alarm targets, such as mail addresses. The alarm jobs of release 0.5.0 and older do not report

@@ -6,7 +6,7 @@ type Refusals = NonNullable<NonNullable<NodeHealth['service']>['refusedUsers']>[
 
 interface EverybodyRefused {
   readonly users: number
-  /** The cause for which most of the users are refused. */
+  /** The most common cause for which the users were refused a license. */
   readonly cause: string
   readonly sinceMs: number
 }
@@ -21,8 +21,8 @@ const USERS_MIN = 3
  */
 const WORKING_MS = 60_000
 /**
- * The causes of refusals that an administrator's rule or decision produces. Such refusals may be intended, so they
- * never prove a stop.
+ * The causes of license refusals that come from an administrator's rule or decision. Such refusals may be intended, so
+ * they never prove that the license service has stopped working.
  */
 const BY_RULE = ['excluded', 'overMax', 'reservedForOthers', 'notAssigned', 'coolDown']
 
@@ -35,9 +35,9 @@ export function everybodyRefused(service: NodeHealth['service']): EverybodyRefus
 }
 
 /**
- * Like {@link everybodyRefused}, but also counts the refusals that leave it unknown whether licenses work. Refusals of one
- * program while another works may come from a test program or from a freshly updated ERP. Refusals by a rule while
- * nobody holds a license may be intended or a mistake.
+ * Like {@link everybodyRefused}, but also counts two kinds of license refusal that may be harmless:
+ * - One client program is refused while another gets licenses. It may be a mere test program, or a freshly updated ERP.
+ * - An administrator's rule refuses users while nobody holds a license. The rule may be intended, or a mistake.
  */
 export function everybodyMayBeRefused(service: NodeHealth['service']): EverybodyRefused | undefined {
   return refusedAmong(service, () => true)
@@ -62,8 +62,8 @@ function refusedAmong(
 }
 
 /**
- * Returns true if the refusals with one cause come from a single program, while another program works. The refused
- * program is then taken for a faulty test program, however many users it makes up.
+ * Returns true if these license refusals all hit one client program, while another program holds a license or got one
+ * recently. The refused program is then assumed to be a faulty test program, however many user names it has sent.
  */
 function isFromTestProgram({ otherGrantAgeMs = WORKING_MS, otherHolders, programs }: Refusals): boolean {
   return programs === 1 && (otherHolders > 0 || otherGrantAgeMs < WORKING_MS)

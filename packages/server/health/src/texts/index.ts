@@ -48,8 +48,8 @@ export interface Style {
    */
   said(sentence: string, problem?: SentenceData): string
   /**
-   * Transforms the phrase that replaces a code in a placeholder such as `{cause:said}`. Without this function, the
-   * phrase is used as it is.
+   * An optional hook that edits the text for a code before the text is inserted into a message, for example to cut off
+   * its advice. It applies to placeholders such as `{cause:said}`, whose value is a code.
    */
   phrase?(text: string): string
 }

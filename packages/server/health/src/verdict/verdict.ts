@@ -173,9 +173,10 @@ function evidenceFromLeader(
 }
 
 /**
- * Returns evidence for the verdict if everybody who asks for a license is refused. Licenses are never reported as
- * totally stopped, because another kind of request might still be granted. If the refusals may come from a faulty test
- * program or from an intended rule, the state of licenses is only reported as unknown.
+ * Returns a reason for the cluster's health verdict if everybody who asks for a license is refused. The reason never
+ * says that licenses are totally stopped, because another kind of request might still be granted. If the refusals may
+ * be harmless (only a test program is refused, or an administrator's rule refuses), the reason says only that the state
+ * of the license service is unknown.
  */
 function evidenceFromRefusals(service: NodeHealth['service'], clients: readonly string[] = []): Evidence[] {
   const proven = everybodyRefused(service)

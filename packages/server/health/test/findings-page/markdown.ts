@@ -15,7 +15,10 @@ const CODE = new RegExp(
   'g',
 )
 
-/** The words that stand for a value in a command. Any other placeholder becomes its own name in capitals. */
+/**
+ * The words that replace placeholders in the commands that the manual shows, in English and Portuguese. For example,
+ * `{site}` becomes SITE or FILIAL. A placeholder that is not listed becomes its own name in capitals.
+ */
 const ARGUMENTS: Readonly<Record<string, Both>> = {
   name: ['NAME', 'NOME'],
   leader: ['NAME', 'NOME'],

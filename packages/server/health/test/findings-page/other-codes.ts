@@ -67,7 +67,10 @@ export const problems: Readonly<Partial<Record<ReportCode, readonly FindingCode[
   gapsOverdue: ['gapsOverdue'],
 }
 
-/** Matches the codes of a member's texts that are only fragments of other messages. They get no entry in the manual. */
+/**
+ * Matches the codes of texts that a member only inserts into its other messages, and never reports alone. The manual's
+ * list of findings has no entry for these codes.
+ */
 export const PARTS =
   /^([A-Z_]+|\w+Count|mistakeHidden|counter|unheard\w*|stranger|answersElsewhere|other(Version|Authority)|noAnswer\w+|closed\w*|troubles?)$/
 

@@ -65,8 +65,9 @@ function entryText(entry: Entry, column: 0 | 1): string {
 }
 
 /**
- * Builds the manual's entry for a problem that a member reports. A catalog exposes only its English templates, so the
- * message is rendered in each language with the placeholders themselves as values.
+ * Builds the manual's entry for a problem that a member reports. The entry needs the message's template in both
+ * languages, but a message catalog exposes only the English one. So the templates are recovered by rendering the
+ * message with each placeholder as its own value.
  */
 function problemEntry(
   catalog: typeof reports | typeof silences,

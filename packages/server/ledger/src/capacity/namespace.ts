@@ -39,7 +39,8 @@ export const rowBytes = {
   line: 8,
   waiter: 600,
   /**
-   * The estimated bytes for each lock name that a waiting request lists as already held, not counting the name's text.
+   * A waiting lock request lists the names of the locks that its caller already holds. This is the estimated memory for
+   * each such name, in bytes, without the name's text.
    */
   heldName: 60,
   claim: 500,
@@ -96,7 +97,8 @@ export class Namespace {
   reportedBytes = 0
   sessionCount = 0
   /**
-   * The number of sessions that exist only to hold a lock lease or license seats. They are included in `sessionCount`.
+   * The number of sessions that exist only to hold a lock or licenses for a fixed time (a lock lease, or seats),
+   * independently of any process. They are included in `sessionCount`.
    */
   leaseCount = 0
   /**

@@ -41,9 +41,10 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
 }
 
 /**
- * Returns the limit that keeps an owner from reserving one more record code, or undefined if the owner may reserve one.
- * A session often serves all users of a server, so from feature level 9 on the default `codesMax` applies to each owner
- * separately. Any other `codesMax` applies to the whole session.
+ * Returns the limit on reserved record codes (keys of ERP records) that an owner has reached, or undefined if the owner
+ * may reserve one more. An owner is one user or thread of a session, and a session often serves all users of a server.
+ * So from feature level 9 on, a `codesMax` that has the default value applies to each owner separately. Any other value
+ * applies to the whole session.
  */
 function reachedLimit(
   level: number,

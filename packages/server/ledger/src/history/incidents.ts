@@ -127,9 +127,10 @@ export class Incidents {
   }
 
   /**
-   * Adds users of a production session to an incident, because they have lost their licenses or got none. An incident
-   * for a shortage of licenses stays active until the leader reports its end. For `users.refused`, the subject is the
-   * cause of the refusal, and each cause has its own incident.
+   * Records in the cluster's history that these users have lost their licenses or got none. The users are added to the
+   * current incident of this kind. Only production sessions count. An incident for a shortage of licenses stays open
+   * until the leader reports its end. For the kind `users.refused`, `subject` is the cause of the refusal, and each
+   * cause has its own incident.
    */
   hit(kind: (typeof HIT_KINDS)[number], session: Session, subject: string, users: readonly string[]): void {
     const isRefusal = kind === 'users.refused'

@@ -118,7 +118,10 @@ function give(licenses: Licenses, asked: LicenseRequest, pool: Pool, request: Ch
     : giveTo(licenses, asked, owner, terms)
 }
 
-/** Grants the units of an accepted check-out to an owner, in the pool that was chosen for the check-out. */
+/**
+ * Creates the license grant for a check-out that has passed all checks, and gives it to `owner`. The license units come
+ * from the pool `asked.chosen`.
+ */
 export function giveTo(
   licenses: Licenses,
   asked: LicenseRequest,

@@ -11,8 +11,9 @@ import type { LicenseRequest } from './asked.ts'
 import { checkCheckout, giveTo, grantedFields, isWhole, lookAtCheckout } from './checkout.ts'
 import type { Grant } from './grant.ts'
 
-// `seat.acquire` and `seat.release` take and end timed grants, which the API calls seats. A timed grant is an ordinary
-// license grant. Its owner is named after the user, has an owner lease, and is in a session that the ledger manages.
+// `seat.acquire` and `seat.release` take and end a seat: a license that a user keeps for a fixed time, whether or not a
+// program runs. The ledger calls it a timed grant, and stores it as an ordinary license grant in a session that the
+// ledger opens itself. The grant's owner is named after the user, and is released by a timer (`OwnerLease`).
 
 type SeatFields = Omit<RequestOf<'seat.release'>, 'op'>
 
@@ -22,7 +23,10 @@ type SeatFields = Omit<RequestOf<'seat.release'>, 'op'>
  */
 interface Located extends Found {
   readonly owner: string
-  /** The ledger's internal session in which the seat's owner has a lease. Undefined if the owner has no lease. */
+  /**
+   * The ledger's internal session that holds this user's seat (a license for a fixed time). Undefined if the user has
+   * no seat, or its time is over.
+   */
   readonly keeper: Session | undefined
   /**
    * The user's current license grant. It may be undefined while the seat's lease still runs, because an administrator
@@ -32,7 +36,7 @@ interface Located extends Found {
 }
 
 interface Acquirable extends Located {
-  /** The accepted check-out for a new grant. Undefined if the user has a grant already. */
+  /** The license check-out that has passed all checks and can be granted. Undefined if the user has a grant already. */
   readonly asked?: LicenseRequest
 }
 

@@ -8,9 +8,12 @@ import type { Waiters } from '../wait/waiters.ts'
 import { Lock, LockDelay, LockHold } from './lock.ts'
 
 /**
- * The holder of a lock, as the deadlock search treats it: the whole owner (`owner`), one of the owner's concurrent
- * tasks (`task`), a task whose locks the client tracks exactly (`scope`), or all such tasks that hold a re-entrant lock
- * (`scopes`).
+ * Says who holds a lock, so that the deadlock search knows which waiting requests delay its release. An owner (a user
+ * or thread of a session) may run several concurrent tasks.
+ * - `owner`: the owner as a whole.
+ * - `task`: one task, whose later requests may fail to mention the lock.
+ * - `scope`: one task, whose later requests always mention the lock.
+ * - `scopes`: one or more tasks that share a re-entrant lock, and whose later requests always mention it.
  */
 export type Belonging = 'owner' | 'task' | 'scope' | 'scopes'
 
@@ -52,8 +55,9 @@ export class Locks {
     const hold = lock.firstHold === undefined ? undefined : lock.holdOf(owner)
     if (hold !== undefined) {
       if (belonging === 'owner' && hold.isScoped && !hold.isOfTask) {
-        // The client does not track the task of the new grant. So from here on, every wait of the owner delays the
-        // release of the lock, which may close a deadlock cycle.
+        // The owner takes its re-entrant lock again, and this time the client does not know which of the owner's
+        // concurrent tasks holds it. From now on, any waiting request of the owner may delay the lock's release, so
+        // search for a deadlock again.
         hold.isScoped = false
         this.waiters.suspect(owner)
       }

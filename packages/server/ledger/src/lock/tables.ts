@@ -17,8 +17,8 @@ const shape = rowOf({
    */
   delay: optional(tuple(ms, count)),
   /**
-   * The ids (`order`) of the lock's holds that belong to a task whose locks the client tracks exactly. Those that are
-   * not in `ofTasks` are re-entrant.
+   * The ids (`order`) of this lock's holds that have `isScoped` set: the client knows exactly which of its concurrent
+   * tasks hold the lock. A hold that is listed here but not in `ofTasks` is re-entrant.
    */
   scoped: optional(list(count)),
   /**

@@ -199,7 +199,10 @@ export class Emergencies {
     return alarms
   }
 
-  /** Returns the alarms that stop counters. Numbers that were issued twice, or for a removed counter, stop nothing. */
+  /**
+   * Returns the alarms about numbers that clients issued without the cluster (in emergency mode), if the alarm blocks a
+   * counter. Alarms about numbers that were issued twice, or for a removed counter, block nothing and are left out.
+   */
   unsettled(): EmergencyAlarm[] {
     return this.alarms().filter(({ twice, afterEnd }) => twice === undefined && afterEnd === undefined)
   }

@@ -1,7 +1,10 @@
 import type { Namespace } from '../capacity/namespace.ts'
 import { LEASES_APART_LEVEL } from '../levels.ts'
 
-/** Returns true for the session of a lock lease. Every client library opens such a session under the name `lease`. */
+/**
+ * Returns true if the session exists only for a lock lease: a lock that is held for a fixed time, even if its process
+ * ends. Every client library opens such a session with the client name `lease`.
+ */
 export function isLeaseSession({
   detached,
   client,
@@ -13,8 +16,9 @@ export function isLeaseSession({
 }
 
 /**
- * Returns the two counts of a namespace to which the limit `sessionsMax` applies: the sessions of programs, and those
- * of lock leases and seats. Below feature level 9, both counts are the number of all its sessions.
+ * Returns the two session counts of a namespace, each of which may reach the limit `sessionsMax`. `programs` counts
+ * ordinary sessions, and `leases` counts those that only hold a lock or licenses for a fixed time. Below feature level
+ * 9, both are the number of all sessions in the namespace.
  */
 export function sessionCountsOf(
   level: number,

@@ -2,12 +2,14 @@ import { KEEPER_KEY_PREFIX, Session } from '../graph.ts'
 import { TTL_MS_MAX } from '../limits.ts'
 import type { Sessions } from './sessions.ts'
 
-// A keeper is a session that the ledger opens itself, to hold the seats (timed license grants) of one namespace. No
-// client can send commands in a keeper. A keeper never expires, and is closed when its last owner lease ends.
+// A seat is a license that a user keeps for a fixed time, whether or not a program runs. Every license grant needs a
+// session, so the ledger opens a session itself for the seats of a namespace, and calls it a keeper. No client can send
+// commands in a keeper. A keeper never expires, and is closed when its last seat has run out or was released.
 
 /**
- * Returns the keepers (the ledger's own sessions for seats) with the caller's namespace and installation type, oldest
- * first. There are several only if a new license key has given keepers of different types the same type.
+ * Returns the keepers (internal sessions that hold users' timed licenses) that have the same namespace and installation
+ * type, such as production or test, as the given session. The oldest comes first. There is normally at most one, but a
+ * new license key can change the types of existing keepers, and so make two of them equal.
  */
 export function keepersFor({ keepers }: Sessions, { namespace, installation }: Session): Session[] {
   return keepers.get(namespace)?.filter((keeper) => keeper.installation === installation) ?? []
@@ -34,7 +36,10 @@ export function openKeeper(sessions: Sessions, { namespace, installation }: Sess
   return keeper
 }
 
-/** Closes the session if it is a keeper (the ledger's own session for seats) that has no owner lease left. */
+/**
+ * Closes a keeper (an internal session that holds users' timed licenses) once all these licenses have run out or were
+ * released. Does nothing for any other session.
+ */
 export function closeKeeperIfEmpty(sessions: Sessions, session: Session): void {
   if (!session.isKeeper || session.leases.size > 0) return
   session.alive = false

@@ -37,7 +37,10 @@ export function renewLease(
   setLease(core, session, owner, { leaseMs, deadlineMs: silentMs + leaseMs })
 }
 
-/** Sets the cluster time at which an owner is released, and creates the owner's lease if it has none. */
+/**
+ * Sets the cluster time at which an owner (a user or thread of a session) loses its locks and licenses. Creates the
+ * timer for that, an `OwnerLease`, if the owner has none.
+ */
 export function setLease(
   core: Core,
   session: Session,

@@ -26,8 +26,9 @@ export const sessionOpen: OpeningCommand<'session.open'> = (state, operation) =>
 }
 
 /**
- * A namespace at its memory limit may still open a session for a program if it has more than this number of lock-lease
- * sessions for each session of a program. Leases alone then cannot keep all programs from connecting.
+ * A lock lease (a lock that is held for a fixed time) has its own session, so many leases can fill a namespace's memory
+ * limit. A program may then still open a session, as long as the namespace has more than this many leases for each
+ * session of a program. Leases alone thus cannot keep all programs from connecting.
  */
 const LEASES_PER_EXEMPT_PROGRAM = 10
 

@@ -9,7 +9,10 @@ export class Sessions {
   readonly core: Core
   readonly table = new Map<number, Session>()
   readonly byKey = new Map<string, Session>()
-  /** The open sessions that the ledger has opened itself to hold seats, by namespace and in the order of their ids. */
+  /**
+   * The sessions that the ledger has opened itself to hold seats (licenses that a user keeps for a fixed time). The map
+   * has one list for each namespace, sorted by session id.
+   */
   readonly keepers = new Map<string, readonly Session[]>()
   /** The sessions that have ended, but whose holdings a background job is still releasing. */
   readonly ending = new Map<number, Session>()

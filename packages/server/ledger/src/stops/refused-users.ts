@@ -112,8 +112,9 @@ export class RefusedUsers {
   }
 
   /**
-   * Returns true if this license grant belongs to a working user of a production system. That excludes grants for
-   * tests, for a mere query, for a leased block of units, and for the processor cores of a server.
+   * Returns true if this license grant shows that a user is working in a production system. These grants do not: one
+   * for a test installation, one from a check-out that only asked whether a license is available (`query`), one for a
+   * block of units that a client hands out itself, and one that licenses a server's processor cores.
    */
   #isOfUser({ owner: { session }, pool, status, taken }: Grant): boolean {
     if (status === 'query' || taken !== undefined || pool.spec.nature === 'processing') return false

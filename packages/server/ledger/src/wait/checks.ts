@@ -1,15 +1,16 @@
 import type { Waiter } from '../graph.ts'
 import { OVERDUE_MS } from './overdue.ts'
 
-// Some wait cycles can be found only after a delay, so two kinds of lock request are checked periodically while they
-// wait. A request whose task holds a lock is checked every second (see `hidden-waits.ts`). Any other request is checked
-// every `OVERDUE_MS` if it is `unsure`, which means that its list of held locks may be incomplete (see `overdue.ts`).
+// Some deadlocks can be found only after a delay, so two kinds of waiting lock request are checked periodically:
+// - every second, if the caller already holds another lock (see `hidden-waits.ts`);
+// - otherwise every `OVERDUE_MS`, if the caller may hold locks that the request does not list (see `overdue.ts`).
 
 const SECOND_MS = 1_000
 
 /**
- * Moves a waiting request's deadline to its next check, if it needs checks and the check comes first. A check is at a
- * whole second, so that one log entry serves all waiting requests.
+ * Schedules the next periodic deadlock check of a waiting lock request, if the request needs one before its deadline.
+ * The time of the check goes into `deadlineMs`, and the request's own deadline is saved in `laterMs`. The time is
+ * rounded up to a whole second, so that one log entry triggers the checks of many requests.
  */
 export function planCheck(waiter: Waiter, nowMs: number): void {
   if (!waiter.inside?.size && !waiter.isUnsure) return

@@ -4,22 +4,26 @@ import { nameOf } from '../names.ts'
 import { hasLasted } from './overdue.ts'
 import type { QueueShortcuts } from './shortcuts.ts'
 
-// The deadlock search cannot see a task that holds a lock as one owner and waits as another, or a task that waits
-// inside its client. A request ahead in a queue may wait for such a task forever. This file finds these cycles. They are
-// a reason to overtake a queue, and never a reason to refuse a request.
+// This file finds wait cycles that the ordinary deadlock search misses. That search follows owners (the users or
+// threads in whose name locks are held). It cannot see a task (a concurrent flow of work in a client) that holds a lock
+// under one owner name and waits under another, or that waits inside its client without sending a request. A queued
+// request may wait for such a task forever, while the task's own request is queued behind it. A cycle that is found
+// here lets the later request overtake the queue, and never causes a refusal.
 //
-// A program that takes its locks in one fixed order therefore always ends. Each of its cycles has a request that waits
-// only for its place in a queue, and not for a holder. That request overtakes the queue.
+// So a program that takes its locks in one fixed order never hangs. In such a program, every cycle includes a request
+// that is blocked only by the requests ahead of it, and not by a holder. That request overtakes the queue.
 
 /**
- * The time after which a queue that has not moved is taken to be stuck. It is well below `OVERDUE_MS`, so that the
- * queue moves again before its requests are suspected of a deadlock.
+ * A lock's queue is assumed to be stuck once a request has waited, and the lock has been held, for this long. The
+ * request may then be allowed to overtake the queue. The time is well below `OVERDUE_MS`, after which waiting requests
+ * may be refused as deadlocked.
  */
 const STILL_MS = 3_000
 
 /**
- * Returns true if a request whose task holds a lock waits only for its place in the queues, and the requests ahead wait,
- * directly or through others, for that task.
+ * Returns true if the request `start` is queued behind requests that wait, directly or through others, for its own
+ * caller, and no holder blocks `start`. For example, Ana holds lock A, and Bia waits for A and B. Ana's request for the
+ * free lock B is then queued behind Bia, who waits for Ana.
  */
 export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core, shortcuts: QueueShortcuts): boolean {
   if (!start.inside?.size || start.claims.some((claim) => blockingHolds(claim).length > 0)) return false
@@ -42,7 +46,8 @@ export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core, shortcu
         steps += waiter.stepWeight * waiting.size
         if (steps > limits.deadlockStepsMax) break
       }
-      // An unfinished search counts as a cycle after a long wait, so that the request cannot hang.
+      // The search has hit its step limit. If the request has waited for `STILL_MS`, assume that there is a cycle, so
+      // that the request overtakes the queue and cannot hang.
       if (steps > limits.deadlockStepsMax) return isLate
     }
   }
@@ -50,10 +55,11 @@ export function isBehindOwnTask(start: Waiter, { limits, wallMs }: Core, shortcu
 }
 
 /**
- * Returns true if the holder of a lock may be unable to release it until the given request ends.
+ * Returns true if the holder of a lock may be unable to release it until the request `waiter` ends.
  *
- * @param isStill true if both the hold and the request under check are at least `STILL_MS` old. The holder may then be
- *   waiting inside its client, for a lock of any other task of its session.
+ * @param isStill true if the lock has been held, and the request that started the search has waited, for at least
+ *   `STILL_MS`. The holder is then suspected of waiting inside its client, unseen by the cluster, for a lock that any
+ *   other task of the same session holds.
  */
 function mayKeep(waiter: Waiter, hold: ResourceHold, isStill: boolean): boolean {
   if (hold.isKeptBy(waiter)) return true

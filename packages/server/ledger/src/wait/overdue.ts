@@ -1,16 +1,18 @@
 import { type Owner, ResourceHold, type Waiter } from '../graph.ts'
 
-// `OVERDUE_MS` is the wait after which the deadlock search uses stricter rules for two kinds of lock request.
+// After a lock request has waited for `OVERDUE_MS`, the deadlock search assumes that its caller holds more locks than
+// the request lists. Otherwise an incomplete list could hide a deadlock forever. There are two cases.
 //
-// Each request lists the locks that its task holds (`within`). A client cannot always detect which task holds a lock,
-// so the list may be incomplete, and a deadlock could remain undetected forever. So if a request has no time limit, the
-// search assumes after this wait that its task holds every lock that the owner took before the request. Locks whose
-// task the client tracks exactly are excepted.
+// 1. The request has no time limit. Its field `within` lists the locks that its task (a concurrent flow of work in the
+//    client) holds, but a client cannot always tell which task holds a lock. The search assumes that the task holds
+//    every lock that its owner (the user or thread) took before the request, except locks whose task the client knows
+//    exactly.
 //
-// A request that is `unsure` may come from a worker thread for which the holder of a re-entrant lock waits. Once such a
-// request has waited for the same time, the search assumes that it keeps held each re-entrant lock that its owner has
-// had for that long. When a request's time limit ends, the search assumes this regardless of age. To let a
-// request overtake a queue, it assumes this as soon as a request begins to wait.
+// 2. The request has the flag `unsure`. It may come from a worker thread, while the thread that holds a re-entrant lock
+//    waits for that worker. The search assumes that the owner's re-entrant locks stay held until the request ends, if
+//    they too have been held for `OVERDUE_MS`. The assumption applies without these delays in two situations: when the
+//    time limit of a request ends, and when the search only decides whether a new request lets some request overtake a
+//    queue.
 
 export const OVERDUE_MS = 10_000
 
@@ -20,8 +22,9 @@ export type KeepRule = (hold: ResourceHold, waiter: Waiter) => boolean
 export const knownKeeps: KeepRule = (hold, waiter) => hold.isKeptBy(waiter)
 
 /**
- * Returns a rule for the deadlock search that also assumes that an `unsure` request keeps its owner's re-entrant locks
- * held.
+ * Returns a cautious rule for the deadlock search. A request with the flag `unsure` may not list all locks that its
+ * caller holds. The rule therefore assumes that all re-entrant locks of the request's owner stay held while the request
+ * waits.
  *
  * @param counts limits the assumption to the requests and holds for which it returns true
  */

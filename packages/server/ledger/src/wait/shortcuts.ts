@@ -4,11 +4,11 @@ import type { Claim, Waiter } from '../graph.ts'
 export type AheadRule = (claim: Claim) => Iterable<Claim>
 
 /**
- * Lets the periodic checks skip most of a long lock queue. All its requests are checked in one log entry, so walking
- * the whole queue for each would take quadratic time.
+ * Lets the periodic deadlock checks skip most of a long lock queue. All requests in a queue are checked at the same
+ * moment, so walking the whole queue for each of them would take quadratic time.
  *
- * A search skips a request ahead that asks only for this lock, in the same or a weaker mode. Every holder that blocks
- * such a request also blocks the request behind it, so the search still reaches the same holders.
+ * A search from request R skips an earlier request that asks only for the same lock, unless that request is exclusive
+ * and R is shared. Every holder that blocks the skipped request also blocks R, so the search reaches the same holders.
  */
 export class QueueShortcuts {
   /**
@@ -26,7 +26,10 @@ export class QueueShortcuts {
     if (this.#stops.shared.size > 0) this.#stops.shared.clear()
   }
 
-  /** Yields the earlier places in a claim's queue, as `Claim.ahead` does, without those that a search can skip. */
+  /**
+   * Yields the entries ahead of `claim` (a request's entry in a wait queue) that a deadlock search must visit. Unlike
+   * `Claim.ahead`, it skips entries that would lead the search to no further holder of the lock.
+   */
   *ahead(claim: Claim): Generator<Claim> {
     if (claim.resource.kind !== 'lock') return yield* claim.ahead()
     if (!claim.queues()) return
@@ -37,7 +40,8 @@ export class QueueShortcuts {
   }
 
   /**
-   * Returns a variant of `ahead` that never skips the request `start`. A search for a cycle through `start` needs it.
+   * Returns a function that lists the earlier entries of a wait queue, as the method `ahead` does, but never skips the
+   * request `start`. A deadlock search that begins at `start` finds a cycle only by reaching `start` again.
    */
   backTo(start: Waiter): AheadRule {
     const own = new Map(start.claims.map((claim) => [claim.resource, claim]))

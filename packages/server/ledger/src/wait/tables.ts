@@ -23,7 +23,10 @@ const shape = rowOf({
   within: optional(list(count)),
   inside: optional(list(text)),
   unsure: optional(flag),
-  /** The waiting request's real deadline while its timer is set for a periodic check, or -1 if it has none. */
+  /**
+   * The waiting request's own deadline, or -1 if it has no deadline. The field is present only while `deadlineMs` holds
+   * the time of a periodic deadlock check instead.
+   */
   laterMs: optional(ms),
   overdue: optional(flag),
   passing: optional(flag),

@@ -73,9 +73,10 @@ export class Waiters {
   }
 
   /**
-   * Lets a request overtake its queues if that breaks a suspected deadlock cycle through the given request. The search
-   * assumes that each `unsure` request delays the release of its owner's re-entrant locks. A refusal on that assumption
-   * comes only after `OVERDUE_MS`. Overtaking refuses no request, so it happens at once.
+   * Searches for possible deadlocks that involve `waiter`, and breaks them by letting a request overtake its queues. A
+   * request with the flag `unsure` may not list all locks that its caller holds, so the search assumes that all
+   * re-entrant locks of its owner stay held. That guess may be wrong, so it justifies a refusal only after
+   * `OVERDUE_MS`. Overtaking makes no request fail, so it happens at once.
    */
   #passInAssumedCycles(waiter: Waiter): void {
     const keeps = assumedKeeps(() => true)
@@ -176,14 +177,17 @@ export class Waiters {
   }
 
   /**
-   * Resolves the deadlock cycles through a request under the rule `keeps`, which assumes that `unsure` requests keep
-   * more locks held than they list. The victim is never a request whose client knows all locks of its task.
+   * Breaks the possible deadlocks that involve `waiter`. The rule `keeps` guesses which locks a caller holds beyond
+   * those that its request lists. Because of that guess, the request that is refused to break a cycle is never one
+   * whose list is known to be complete.
    *
-   * @param isEnding true if the request's time limit is over. It is then the victim, so that no second request fails.
+   * @param isEnding true if the time limit of `waiter` is over. `waiter` is then the request to refuse, because it
+   *   fails anyway.
    */
   #breakAssumedCycles(waiter: Waiter, keeps: KeepRule, isEnding: boolean): void {
     if (waiter.knowsItsLocks || !this.#search.canClose(waiter.owner)) return
-    // A quick search comes first. It shows whether there is a cycle, but skips requests that could be the victim.
+    // A quick search first shows whether there is a deadlock at all. It skips some queued requests, so the full search
+    // below must choose the request to refuse.
     if (this.#search.find(waiter.owner, waiter, keeps, this.#shortcuts.backTo(waiter)) === undefined) return
     const choose = (victim: Waiter) => (isEnding || victim.knowsItsLocks ? waiter : victim)
     this.#breakCycles(waiter.owner, waiter, keeps, choose)

@@ -40,7 +40,9 @@ const jump: Completion = (_, { random, member }) =>
 
 const oneNumber: Completion = ({ from }, { random }) => (random.chance(0.5) ? { to: from } : {})
 
-/** Completes a random request for a license or a seat, so that it names exactly one feature, product or module. */
+/**
+ * Adjusts a randomly generated license request of the test, so that it names exactly one feature, product or module.
+ */
 const oneWanted: Completion = ({ feature, product, module }, { random, word }) => {
   const none = { feature: undefined, product: undefined, module: undefined }
   if (module !== undefined && random.chance(0.1)) return { ...none, module }
