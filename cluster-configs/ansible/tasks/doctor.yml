@@ -23,8 +23,8 @@
     - name: Show the result
       ansible.builtin.debug:
         msg:
-          # The findings are one text and not a list, because Ansible would wrap long list items and so break the
-          # commands that the findings recommend.
+          # The problems that `tranca doctor` has found are printed as one text and not as a list, because Ansible would
+          # wrap long list items and so break the commands that they recommend.
           doctor: |
             {% for problem in problems %}- {{ problem.text }}
             {% else %}No problem was found.

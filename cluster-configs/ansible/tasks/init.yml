@@ -13,7 +13,8 @@
       changed_when: tranca_first.rc == 0 and (tranca_first.stdout | from_json).changed
       failed_when: tranca_first.rc != 0 and tranca_first.stderr is not search(error_line, multiline=true)
 
-    # In the previous task, a machine may have compared its options with the outdated files of another machine.
+    # `tranca init` compares this machine's options and secret with those of the other machines. In the previous task,
+    # another machine may still have answered with its old files, so a reported difference is checked again.
     - name: Compare again, now that all machines have the new files
       ansible.builtin.command: "{{ init }} -o json"
       register: tranca_second
@@ -30,9 +31,9 @@
         tranca_is_waiting: "{{ answer.state | default('') == 'waiting' }}"
         tranca_applied: "{{ tranca_applied | default([]) + answer.applied | default([]) }}"
 
-    # A machine that is not a member yet is called empty. If the set-up of one was refused, the other empty machines
-    # would wait for it in vain, so they stop now. If an existing member refuses an option, the run fails only at its
-    # end.
+    # An empty machine is one that is not a cluster member yet. If `tranca init` has failed on one, the other empty
+    # machines would wait for it in vain, so they stop now. If `tranca init` refuses an option on an existing member,
+    # the playbook fails only at its end.
     - name: Stop if the set-up of an empty machine was refused
       vars:
         refused: "{{ tranca_empty_hosts | map('extract', hostvars) | selectattr('tranca_refusal') | map(attribute='inventory_hostname') | list }}"

@@ -15,8 +15,9 @@
     tranca_folder: >-
       {{ tranca_hidden if tranca_visible is not exists and (tranca_hidden is exists or tranca_has_inventory_folder) else tranca_visible }}
 
-# Secrets are looked for in the cluster's folder and in its hidden variant (.NAME). A secret that exists in either
-# folder is never generated again.
+# The cluster's secret and the user's password file are looked for beside the inventory, in the folder that is named
+# after the cluster, and in its hidden variant (such as `erp` and `.erp`). A file that exists in either is never
+# generated again.
 - name: Find the secrets on the controller
   vars:
     is_exposed: "{{ tranca_has_inventory_folder and tranca_folder == tranca_visible }}"

@@ -158,8 +158,8 @@ export function columnsOf(
   rows: readonly (readonly string[])[],
   ownMinor: readonly ColumnName[],
 ): FittedColumn[] {
-  // The ranking lists the columns that a narrow terminal may leave out. It includes `name` if the product's number
-  // identifies the row.
+  // The ranking lists the columns that a narrow terminal may leave out. If the table has the column `product`, its
+  // column `name` is among them, because the product's number is enough to identify a row.
   const ranking = [...ownMinor, ...(names.includes('product') ? ['name'] : []), ...minor]
   const rankOf = (name: ColumnName, at: number): number | undefined => {
     if (at === 0) return undefined

@@ -36,8 +36,8 @@ export async function applyDevSettings(
     }
     if (wallMs !== undefined) {
       await cluster.setDate(wallMs)
-      // Open and close a session to write a log entry. Reads take their date from the latest entry, so only then do
-      // they see the new date.
+      // Open and close a session, only to add an entry to the Raft log. A read request takes the current date from the
+      // latest log entry, so it would otherwise still see the old date.
       await withSession(
         { addresses: cluster.addresses, namespace: 'dev', ...cluster.network },
         async () => {},

@@ -50,8 +50,11 @@ export class DevVendor {
   }
 
   /**
+   * Signs and installs a license key for the development cluster. Without `products`, an installed key stays if it
+   * covers all members and does not expire soon.
+   *
    * @param members the names of the members
-   * @param products the products that replace those of the installed key
+   * @param products the license units of each product in the new key. Default: the sample products.
    */
   install(admin: Admin, members: readonly string[], products?: Products): Promise<void> {
     return repeated(() => this.#install(admin, members, products))

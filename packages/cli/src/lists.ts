@@ -9,10 +9,11 @@ import { warnOfMore } from './pages.ts'
 const PROGRESS_ROWS = 10_000
 
 /**
- * Wraps `collect`, which reads all pages of a list, with messages for people. A terminal shows how many rows have been
- * read. If the list is empty in this namespace, a message names the other namespaces that have entries.
+ * Wraps `collect`, which reads all pages of a list (such as the locks), with messages for people. A terminal shows how
+ * many rows have been read. If the list is empty in the requested namespace, a message names the namespaces in which it
+ * is not.
  *
- * @param listsAll true if the caller lists the other namespaces itself
+ * @param listsAll true to leave out that message, because the caller prints the lists of all namespaces
  */
 export function collectFor(context: Context, listsAll = false): typeof collect {
   const { io, out, texts } = context

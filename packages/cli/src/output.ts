@@ -15,8 +15,8 @@ interface TableOptions {
   /** The columns that a narrow terminal may leave out of this table, besides the usual ones. */
   readonly minor?: readonly ColumnName[]
   /**
-   * The namespace to put after `-n` in the hint on how to see all columns. The hint pipes the command, and a piped
-   * command lists only one namespace.
+   * If a narrow terminal leaves out columns, a hint says to add `-n NAMESPACE | more` to see them all. This is the
+   * namespace in that hint. It is needed because a command whose output is piped lists only one namespace.
    */
   readonly namespace?: string | undefined
 }

@@ -11,7 +11,10 @@ interface Row {
   readonly when: string
   readonly what: readonly string[]
   readonly by: string
-  /** The lines that a terminal shows below the row. */
+  /**
+   * Further lines that a terminal shows below this row of the timeline: one for each event of an incident that has
+   * several.
+   */
   readonly details?: readonly string[]
 }
 
@@ -72,9 +75,10 @@ function printRows({ io, out, texts }: Context, rows: readonly Row[]): void {
 }
 
 /**
- * Returns the phrases that describe a timeline entry.
+ * Returns the phrases that describe one event in the cluster's timeline.
  *
- * @param startMs the start of the entry's incident, if the entry is listed below that incident
+ * @param startMs if the event is printed as part of an incident (a group of related events), the time at which that
+ *   incident began. The event's end is then shown without its date if it is on the same day.
  */
 function partsOf(entry: TimelineEntry, texts: Texts, startMs?: number): string[] {
   const { incident, namespace } = entry

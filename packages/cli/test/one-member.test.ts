@@ -47,7 +47,9 @@ const ERP = `
   await tranca.close()
   await db.destroy()`
 
-/** Starts the ERP with the three files that `init` wrote for it. */
+/**
+ * Starts the sample ERP program. It connects with the TLS key and the two certificates that `tranca init` wrote for it.
+ */
 function startErp(t: Test, machines: Machines, members: readonly number[]) {
   const file = (name: string) => machines.file(`appserver-1/${name}`)
   const settings = {

@@ -1,5 +1,6 @@
 // Needs: cluster
-// A clerk answers the questions about December's files, and pastes the printed commands, before and after a restore.
+// Tests that the commands that `tranca sequence reconcile` recommends work when a user pastes them, before and after
+// the cluster is restored from a backup. The user answers the prompts about one month's invoice files.
 import { copyFileSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'
@@ -46,7 +47,7 @@ const invoices = folderWith('dez', [1])
 const report = join(state, 'rel-dez.csv')
 const rows = DECEMBER.map((number) => `${number};${number === 28 ? 'Rejeitada' : 'Autorizada'}\n`)
 writeFileSync(report, `Numero;Situação\n${rows.join('')}`)
-// A file that is dated in the future counts as made just now.
+// `sequence reconcile` takes a file's modification time as the time of its export. A time in the future counts as now.
 utimesSync(report, new Date('2100-01-01'), new Date('2100-01-01'))
 const COMPARE = ['sequence', 'reconcile', 'nf', report, '--grace', '0s']
 

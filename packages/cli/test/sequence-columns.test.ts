@@ -78,7 +78,8 @@ await t.test('a repair at a terminal waits for nobody if no column is in doubt',
 
 await t.test('a person changes a doubtful column before a repair', async (t) => {
   const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
-  // The answers choose the role `number`, then the second column, and then accept the columns.
+  // The user's replies to the prompts: change which column has the document number (1), choose the file's second column
+  // (2), and accept the columns (Enter).
   const typed = ['1', '2', '']
   const args = [...command('Numero;Documento\n70;1\n80;2\n90;3\n'), '--repair', '--rows', '3']
   t.equal(await run(args, { ...io, ask: async () => typed.shift()! }), 0)
@@ -87,7 +88,8 @@ await t.test('a person changes a doubtful column before a repair', async (t) => 
 
 await t.test('the command that a settlement suggests repeats the answers about columns', async (t) => {
   const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
-  // The answers leave the column unused, accept the columns, explain the unknown status, and confirm number 4.
+  // The user's replies to the prompts: do not read the column "Sér." as the series (2), accept the columns (Enter),
+  // count the unknown status "Impressa" as a document (1), and confirm the number 4 (yes).
   const typed = ['2', '', '1', 'yes']
   const text = 'Numero;Sér.;Situação\n1;1;Autorizada\n2;1;Autorizada\n3;1;Impressa\n4;2;Autorizada\n'
   const args = [...command(text), '--settle', '--rows', '4']

@@ -27,7 +27,8 @@ for (let count = 0; count < 6; count += 1) {
 function command(name: string, text: string): string[] {
   const path = join(state, name)
   writeFileSync(path, text)
-  // A file that is dated in the future counts as made just now, and so as newer than all confirmations.
+  // `sequence reconcile` takes a file's modification time as the time of its export. A time in the future counts as
+  // now, so the file is newer than every number that the test has confirmed.
   utimesSync(path, new Date('2100-01-01'), new Date('2100-01-01'))
   return ['sequence', 'reconcile', 'nf', path, '--grace', '0s']
 }
@@ -84,6 +85,7 @@ await t.test('a settlement takes the range from a question or from options', asy
   })
   t.equal((await tranca([...script, '--range', 'listed', '--forget'], here)).code, 0)
   t.equal(await differences(), 0)
-  // The answers accept the columns, and then the range.
+  // The user's replies to the prompts accept the columns that the command has recognized in the file, and then the
+  // range of numbers that it proposes to compare.
   t.match(await atTerminal([...report, '--settle'], ['', 'yes', 'yes']), { code: 0, text: COVERED })
 })

@@ -37,15 +37,18 @@ async function draw(name: string, op: 'sequence.confirm' | 'sequence.rollback' =
   return Number(value)
 }
 
-/** Draws three numbers, and returns a function that compares them with two authorized invoices and the file `third`. */
+/**
+ * Draws three numbers, and writes a folder with authorized invoices for the first two and a file with the XML `third`.
+ * Returns a function that runs `sequence reconcile` on that folder.
+ */
 async function prepare(name: string, third: string, end?: 'sequence.rollback') {
   for (const op of [undefined, undefined, end]) await draw(name, op)
   const folder = join(state, name)
   mkdirSync(folder)
   for (const [at, text] of [invoice(1, 100), invoice(2, 100), third].entries())
     writeFileSync(join(folder, `${at}.xml`), text)
-  // The command dates a folder of invoices at the start of its own process, so it must run in a process that starts
-  // after the numbers were drawn.
+  // `sequence reconcile` assumes that XML invoices were exported when its own process started. So it must run in a new
+  // process, which starts after the numbers were drawn.
   const command = [BIN, 'sequence', 'reconcile', name, folder, '--grace', '0s']
   return (...more: string[]) => startProcess(process.execPath, [...command, ...more], here).ended
 }

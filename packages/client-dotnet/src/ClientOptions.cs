@@ -28,10 +28,11 @@ namespace Tranca
         public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(30);
 
         /// <summary>
-        /// If true, calls of a <see cref="Connector"/> fail at once with <c>unreachable</c> while the cluster is known to be down, so
-        /// that an outage does not fill the application's workers. That state lasts from the moment at which one call has waited the
-        /// whole <see cref="Patience"/> without reaching a leader until the cluster answers again. A failover and a wait for a busy
-        /// lock are no outage. While the gateway is in emergency mode, only licenses and seats work.
+        /// If true, calls of a <see cref="Connector"/> fail at once with <c>unreachable</c> while the cluster is known to be
+        /// down, so that waiting calls do not use up the application's workers. The cluster counts as down from the moment at
+        /// which one call has waited the whole <see cref="Patience"/> without reaching a leader, until it answers again. A
+        /// failover and a wait for a busy lock are no outage. While the HTTP gateway works without the cluster (emergency mode),
+        /// only licenses and seats work.
         /// </summary>
         public bool FailFast { get; set; }
 

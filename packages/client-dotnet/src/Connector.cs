@@ -150,7 +150,10 @@ namespace Tranca
             return EndAsync();
         }
 
-        /// <summary>Runs work under locks. A gateway in emergency mode grants no lock, so the call is then refused with <c>emergencyOnly</c>.</summary>
+        /// <summary>
+        /// Runs the work under locks. While the HTTP gateway works without the cluster (emergency mode), it grants no lock, so
+        /// the call is refused with <c>emergencyOnly</c>.
+        /// </summary>
         private async Task<T> RunLockedAsync<T>(
             IEnumerable<string> names, Func<LockScope, Task<T>> work, string user, TimeSpan? wait, bool shared, CancellationToken cancellation)
         {

@@ -5,7 +5,10 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>The numbers of one call of <c>Numbers.DrawManyAsync</c>. They are verified and settled together.</summary>
+    /// <summary>
+    /// The document numbers that one call of <c>Numbers.DrawManyAsync</c> has drawn. They are handled together: verified before
+    /// the database COMMIT, and confirmed or given back to their sequence after the transaction.
+    /// </summary>
     public sealed class DrawnNumbers : IReadOnlyList<DrawnNumbers.Entry>
     {
         private readonly List<Entry> entries;

@@ -38,12 +38,15 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Makes a namespace with settings. Units and the date belong to a whole cluster, so each such namespace starts a separate
-        /// member, which takes a few seconds. <see cref="Dispose"/> ends that member, and at most eight may run at once.
+        /// Makes a test namespace with its own licensed products or date. Both apply to a whole cluster, so each such namespace
+        /// starts a separate member (server process), which takes a few seconds. <see cref="Dispose"/> ends that member, and at
+        /// most eight may run at once.
         /// </summary>
-        /// <param name="products">The units of each product id, in place of the sample product.</param>
+        /// <param name="products">The number of license units for each product id. They replace the sample license's product.</param>
         /// <param name="date">The date by which sequences choose their period. Timeouts, leases and seats follow the real time.</param>
-        /// <exception cref="TrancaException"><c>invalid</c>; <c>levelTooLow</c> if the command <c>tranca</c> is too old.</exception>
+        /// <exception cref="TrancaException">
+        /// <c>invalid</c> for a wrong value or a ninth member; <c>levelTooLow</c> if the command <c>tranca</c> is too old.
+        /// </exception>
         public EmptyNamespace(IDictionary<int, int> products = null, DateTime? date = null)
         {
             if (products == null && date == null)

@@ -15,7 +15,8 @@ namespace Tranca
         /// <summary>A lock that re-entrant calls of its owner do not enter.</summary>
         internal bool IsAlone;
         /// <summary>
-        /// True if this lock was taken by a re-entrant lock call, and that call has accepted the grant as its result.
+        /// True if this lock was granted to a re-entrant lock call, and <see cref="Holdings.TryKeep"/> has found that the call
+        /// may keep the lock, and need not release it and wait again.
         /// </summary>
         internal bool IsReentrant;
         /// <summary>

@@ -23,12 +23,14 @@ namespace Tranca
         /// <summary>The tokens of the locks that its task holds; null: it does not wait.</summary>
         internal long[] Within;
         /// <summary>
-        /// True if this lock call was sent before, collided with another call of its owner, and is now queued again.
+        /// True if this lock call is queued in the client again, because its earlier request was refused or had to be undone, as
+        /// when another call of the same owner got the same lock first.
         /// </summary>
         internal bool IsRepeated;
         /// <summary>
-        /// True if another lock grant or sent lock call of the same owner, for one of the same names, has ended since this
-        /// call was allowed to send its request.
+        /// True if, since this lock call was allowed to send its request, the same owner has released or lost one of the
+        /// requested locks, or has finished another request for one. That other use of the lock may explain why this call did not
+        /// get it.
         /// </summary>
         internal bool HasOutlivedRival;
         /// <summary>
@@ -48,8 +50,9 @@ namespace Tranca
     internal sealed class Holdings
     {
         /// <summary>
-        /// The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has
-        /// not moved. A call whose task holds locks may then overtake an older call for several names.
+        /// Lock calls of one owner wait in a queue in the client, and a call whose task holds locks checks that queue once per
+        /// second. After this many checks without progress, it may overtake even an older call that asks for several locks at
+        /// once.
         /// </summary>
         private const int StillChecksMax = 3;
 
@@ -113,8 +116,8 @@ namespace Tranca
                     foreach (var older in same.Where(one => one.Token < holding.Token).ToList()) Lose(older, "unknown", name);
                     holding.IsFirstPermits = holding.Kind == "semaphore";
                 }
-                // Answers can arrive out of order. If a newer grant has already shown that the owner had no other permits of
-                // this semaphore, these older permits have been released, and are marked as lost.
+                // Answers can arrive out of order. If a later grant of the same semaphore says that the owner had no permits
+                // before it, then the permits in this answer have been released meanwhile. Mark them as lost.
                 var rivals = holding.Entries.Keys.SelectMany(name => table[Tuple.Create(holding.Kind, holding.Owner, name)]);
                 if (rivals.Any(one => one.IsFirstPermits && one.Token > holding.Token)) Lose(holding, "unknown");
                 if (EndError != null) Lose(holding, EndError.Code);
@@ -242,8 +245,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Puts a lock call that must wait again back into its owner's local queue, and returns the new queue entry. A
-        /// re-entrant call goes to the end of the queue, and any other call to the front.
+        /// Queues a lock call in the client again after its request has collided with another use of the lock by the same owner.
+        /// Returns the new queue entry. A re-entrant call goes to the end of the owner's queue, and any other call to the front.
         /// </summary>
         internal Turn Repeat(Turn before)
         {
@@ -259,9 +262,10 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Lets a queued lock call whose task already holds a lock send its request ahead of older calls, unless a lock that
-        /// its owner holds blocks it. An older, unsent call for several locks, which include one of this call's, is overtaken
-        /// only when the queue is stuck: no older call of the owner has ended during <see cref="StillChecksMax"/> checks.
+        /// Lets a lock call that waits in the client's queue, and whose task already holds a lock, send its request ahead of
+        /// older calls. The call keeps waiting if its owner must first release one of the requested locks. It also waits behind
+        /// an older, unsent call for several locks that include a requested one, until the number of older calls has stayed the
+        /// same for <see cref="StillChecksMax"/> checks.
         /// </summary>
         internal void CheckNested(Turn turn)
         {
@@ -277,8 +281,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Returns true if another lock call of the same owner may have held one of this call's names while this call's
-        /// request was in flight. <paramref name="turn"/> is this call's entry in the local queue, and <paramref name="own"/>
+        /// Returns true if, while a lock call's request was in flight, another call of the same owner may have held one of the
+        /// requested locks. <paramref name="turn"/> is the first call's entry in the client's queue, and <paramref name="own"/>
         /// is the grant that its request got, or null.
         /// </summary>
         internal bool HadRival(Turn turn, Holding own)
@@ -293,8 +297,8 @@ namespace Tranca
             {
                 var isHeld = table.TryGetValue(Tuple.Create("lock", owner, name), out var same);
                 if (isHeld && same.Any(one => one.IsAlone)) return true;
-                // Let the call proceed if its owner holds this lock re-entrantly. The call may come from the task that holds
-                // the lock, and would otherwise wait for itself.
+                // A re-entrant lock call need not wait if its owner already holds the lock through another re-entrant call. Both
+                // calls may come from the same task, which would otherwise wait for itself.
                 if (isHeld && same.Any(one => one.IsReentrant && one.IsOpen)) return false;
                 if (!turns.TryGetValue(owner, out var queue)) return false;
                 Func<Turn, bool> bars = one => one.Form == LockForm.Alone && one.Names.Contains(name);
@@ -304,9 +308,11 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Accepts a new lock grant. Returns false instead if the grant is shared with another task of the owner that must be
-        /// excluded. <paramref name="reentered"/> has the names that the owner already held. <paramref name="turn"/> is the
-        /// call's entry in the local queue, and must not have left the queue yet. It may be null for a re-entrant call.
+        /// Decides whether a lock call may keep the lock that the cluster has just granted. The cluster lets an owner take its
+        /// own lock again, so two tasks of one owner can both get it. If that has happened and one of the two calls needs the
+        /// lock for itself, the result is false, and the caller must release the lock and wait. <paramref name="reentered"/> has
+        /// the lock names that the owner already held. <paramref name="turn"/> is the call's entry in the client's queue, and
+        /// must still be queued. It may be null for a re-entrant call.
         /// </summary>
         internal bool TryKeep(Holding holding, IEnumerable<string> reentered, Turn turn)
         {
@@ -354,8 +360,9 @@ namespace Tranca
             foreach (var name in turn.Names)
             {
                 if (!table.TryGetValue(Tuple.Create("lock", turn.Owner, name), out var same)) continue;
-                // Mark all grants with this token as non-reentrant. That includes a grant that a concurrent re-entrant call
-                // of the owner has got for the same lock, which that call is about to release.
+                // A non-reentrant call has got this lock, so mark every grant with the same fencing token as closed to re-entrant
+                // calls. A concurrent re-entrant call of the same owner may have got such a grant too, and is about to release
+                // it.
                 foreach (var holding in same.Where(one => one.Token == token)) holding.IsAlone = true;
             }
         }

@@ -72,7 +72,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Notes that a call waits for the session to open, and returns how long that call may wait.</summary>
+        /// <summary>
+        /// Returns how many milliseconds a call may wait for the session to open. The first such call starts the countdown after
+        /// which the cluster counts as down.
+        /// </summary>
         internal long BeginOpeningWait()
         {
             lock (guard)

@@ -36,8 +36,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// True if this owner was created for one call of <c>Connector.WithLockAsync</c> and the calls nested in it. Such an
-        /// owner has no re-entrant locks.
+        /// True if this owner (the name under which the cluster records locks) was created for one call of
+        /// <c>Connector.WithLockAsync</c> and the calls nested in it. Such an owner never takes a re-entrant lock.
         /// </summary>
         internal bool IsOfOneTask { get; set; }
 
@@ -87,10 +87,10 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Runs the work while holding the lock. The request tells the cluster which task holds the lock, so the cluster does
-        /// not mistake the wait of another task of this owner for a deadlock. For a re-entrant lock, that needs feature level
-        /// 9. The other task's wait may still be refused with <c>deadlock</c> once it has lasted for 10 seconds or has
-        /// reached its time limit.
+        /// Runs the work while holding the lock. Several tasks may share this owner, so the request tells the cluster which task
+        /// holds the lock. If another task of this owner then waits for a lock, the cluster does not mistake that wait for a
+        /// deadlock. For a re-entrant lock, this needs a cluster at feature level 9 or later. The waiting task may still be
+        /// refused with <c>deadlock</c> after 10 seconds or at its time limit, because the holder might be waiting for that task.
         /// </summary>
         public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {
@@ -146,8 +146,8 @@ namespace Tranca
             var inside = TaskLocks.Names(names.Length);
             if (!isScoped && inside.Length == 0) return fields;
             fields["inside"] = new JArray(inside);
-            // Tell the cluster that `inside`, the list of the locks that this task holds, may be incomplete. Another task of
-            // this owner may hold a lock while it waits for this task, as it would for a worker of a pool.
+            // `inside` lists the locks that this task holds, for the cluster's deadlock detection. `unsure` says that more locks
+            // may depend on this request: another task of this owner may hold a lock while it awaits this task.
             if (!IsOfOneTask) fields["unsure"] = true;
             return fields;
         }

@@ -92,8 +92,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Accepts a new lock grant. Returns false instead if the grant is shared with another task of this owner that must
-        /// be excluded.
+        /// Returns true if this call may keep the lock that the cluster has just granted. Returns false if the same owner already
+        /// held the lock through another call, and one of the two calls is not re-entrant and needs the lock for itself.
         /// </summary>
         private bool TryKeep(Held held, string[] names, Turn turn)
         {

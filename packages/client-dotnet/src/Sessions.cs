@@ -110,8 +110,9 @@ namespace Tranca
         {
             if (request.IsConfirmation) return await ConfirmAsync(request).ConfigureAwait(false);
             var client = await WithClusterAsync(cancellation, request.PatienceMs).ConfigureAwait(false);
-            // Decide whether an outage may end the wait for this request. It never ends `lock.lease`, because the caller
-            // would get an error although the lock may have been leased for hours.
+            // `mayLeave` is true if the call may stop waiting for its answer, and fail, once the cluster is known to be down. A
+            // `lock.lease` must keep waiting: the cluster may have granted it, and the lock would stay held for hours without the
+            // caller's knowledge.
             var mayLeave = request.Method == HttpMethod.Get || (request.IsDetached && request.Path != "/v1/ops/lock.lease");
             var answer = mayLeave ? client.Caller.SendUnlessDownAsync(request, cancellation) : client.Caller.SendAsync(request, cancellation);
             return await answer.ConfigureAwait(false);

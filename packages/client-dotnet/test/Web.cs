@@ -141,8 +141,8 @@ internal static class Web
         await UntilAsync(async () => await HoldersAsync("x") + await HoldersAsync("y") == 2);
         tasks.AddRange(new[] { hold(one, "y"), hold(two, "x") });
         await UntilAsync(async () => tasks.Any(task => task.IsCompleted) || await QueuedAsync("x") + await QueuedAsync("y") == 2);
-        // Send one more lock request with a short time limit. The cluster cannot tell its task from a worker for which the
-        // holder of the lock "y" waits.
+        // Ask for "x" from a third task of the second server, with a short time limit. The task that holds "y" might be awaiting
+        // this new task, which would be a real deadlock, and the cluster cannot rule that out.
         var brief = new LockOptions { Wait = TimeSpan.FromMilliseconds(50) };
         var ofWorker = await CodeAsync(two.Owner("app").WithLockAsync(brief, held => Task.CompletedTask, CancellationToken.None, "x"));
         mayEnd.SetResult(true);
@@ -175,8 +175,9 @@ internal static class Web
     }
 
     /// <summary>
-    /// Tests that a re-entrant call leaves the client's local queue once its owner has the lock. Ana's third call waits there
-    /// behind her second one, which is not re-entrant, only until her first call gets the lock.
+    /// Tests that a re-entrant lock call stops waiting in the client's queue once its owner has the lock. The owner "ana" asks
+    /// for the lock C three times, and only the second call is not re-entrant. The third call waits behind the second, but only
+    /// until the first gets the lock.
     /// </summary>
     private static async Task ReentrantCallAsync()
     {

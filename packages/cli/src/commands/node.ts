@@ -13,8 +13,8 @@ import { becomeUser, nodeProcess } from '../node-process.ts'
 import { tellReady } from '../service-manager.ts'
 
 /**
- * Receives the messages with which a development cluster moves the date of this member, and acknowledges each one.
- * Returns a function that gives the latest shift in milliseconds.
+ * Lets `tranca dev`, the parent process, shift this member's date for a test. Each message from the parent is sent back
+ * as its acknowledgment. Returns a function that gives the latest shift in milliseconds.
  */
 function followDateShift(): () => number {
   let shiftMs = 0

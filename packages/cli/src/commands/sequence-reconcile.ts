@@ -32,7 +32,10 @@ import { rowLimit, warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 import { settle } from './sequence-settle.ts'
 
-/** The kinds of differences that `--settle` cannot resolve, so that a person must act. */
+/**
+ * The kinds of differences between the ERP's documents and the cluster's numbers that `--settle` cannot repair, such as
+ * one number on two documents. A person must resolve them in the ERP or with the tax authority.
+ */
 const NEED_PERSON: ReadonlySet<string> = new Set(['twice', 'conflict', 'rejected', 'unanswered'])
 
 /** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
@@ -188,9 +191,10 @@ async function run(
 }
 
 /**
- * Prints the result of a comparison, with advice.
+ * Prints the differences between the ERP's documents and the numbers that the cluster has issued, with advice.
  *
- * @param again the command-line arguments that repeat this comparison, including the person's answers
+ * @param again the command-line arguments that repeat this comparison, with options in place of the answers that the
+ *   user typed at its prompts
  */
 function show(context: Context, result: Reconciliation, limit: number, again: readonly string[]): void {
   const { out, texts } = context
@@ -241,8 +245,9 @@ function show(context: Context, result: Reconciliation, limit: number, again: re
     out.line('')
     paragraph(`reconcile.do.${word}`)
   }
-  // Suggest `sequence declare` only for numbers without a gap record. That command skips a number whose gap record
-  // marks it as used, and only `--settle` makes such a number a gap.
+  // `tranca sequence declare` records unused numbers as a gap in the numbering. Suggest it only for numbers that have
+  // no gap record yet. It skips a number whose record says that a document has used it, and only `--settle` makes such
+  // a number a gap.
   const declarable = differences.slice(0, limit).filter(({ gap }) => gap === undefined)
   out.raw(
     declareAdvice(

@@ -162,12 +162,13 @@ function answersOf(context: Context, { answer = [], rows, range, forget }: Recon
 }
 
 /**
- * Collects the facts that a settlement needs. A list of documents belongs to one namespace. Without a list, all
- * namespaces are read, unless `--namespace` names one.
+ * Reads what `sequence reconcile --settle` needs to correct the cluster's numbers: the state of the sequences, and the
+ * list of the ERP's documents if files or standard input supply one. Such a list belongs to one namespace. Without a
+ * list, all namespaces are read, unless `--namespace` names one.
  *
- * @param picked receives the counters that the person assigns to invoices, as values for `--answer`
- * @returns the facts in `all`. `isPiped` is true if the list came from standard input without an argument that says so.
- *   `chosen` has the person's answers about the files, as options.
+ * @param picked receives, as values for `--answer`, the counter that the user chooses for each group of invoices
+ * @returns `all` has the data of each namespace. `isPiped` is true if the list came from standard input although no
+ *   argument asked for that. `chosen` has the user's answers to the prompts about the files, as command-line options.
  */
 async function gather(
   context: Context,

@@ -9,7 +9,10 @@ import { paragraphFor } from '../numbering/wrapped.ts'
 const ERASE_LINE = '\r\u001b[K'
 /** Matches the space before a `tranca` command in advice. The command gets its own line, so that it is not wrapped. */
 const BEFORE_COMMAND = / (?=tranca [a-z])/
-/** The drill shows no warning for this long after its start, because it needs time to confirm that the members are up. */
+/**
+ * For this long after its start, `tranca drill` does not warn that it still waits for members, because even healthy
+ * members need a moment to answer.
+ */
 const FIRST_PROOF_MS = 2_000
 
 /**

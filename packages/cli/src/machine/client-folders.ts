@@ -30,7 +30,8 @@ export async function writeClient(
   const { ca, certs } = memberFiles(config)
   const kept = certificateFiles(certs).client(name).cert
   const own = { cert: join(folder, `${name}.crt`), key: join(folder, `${name}.key`) }
-  // If both files exist, an earlier run has already written this client's folder before it was interrupted.
+  // If the member's copy of the certificate and the client's key both exist, an earlier, interrupted run of this
+  // command has already written the client's folder.
   if (existsSync(kept) && existsSync(own.key)) return
   for (const file of [own.key, own.cert, join(folder, 'ca.crt')]) removeDraftsOf(file)
   const authority = await openAuthority(certs)

@@ -24,7 +24,10 @@ interface Subject {
   readonly folder: string
   readonly config: Config
   readonly cluster: ClusterFacts | undefined
-  /** The alarm settings to compare the options with. If undefined, the settings in alarm.yml are used. */
+  /**
+   * The alarm settings against which the given command-line options are checked. If undefined, those in alarm.yml are
+   * used.
+   */
   readonly alarms: Partial<AlarmSettings> | undefined
 }
 

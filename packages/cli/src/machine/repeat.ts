@@ -14,14 +14,15 @@ import { connectedTo } from './service.ts'
 import type { AlarmChange } from './setup/alarm-change.ts'
 
 /**
- * Handles a command that creates a member, when the machine already is a member. It checks that the given options match
- * the current configuration, so it needs no record of the first run. A current setting that was not given stays, with a
- * warning, because it may have been added later.
+ * Checks a repeated set-up command, such as `tranca init`, on a machine that already is a member. The given options are
+ * compared with the current configuration, so no record of the first run is needed. A setting that is configured but
+ * was not given stays, with a warning, because someone may have added it since.
  *
- * @param form the variant of the command: `folders` and `add` start nothing, `join` and `add` take few options, and
- *   `declared` also installs a first license and adds clients
+ * @param form the kind of set-up command. With `folders` and `add`, the member is not started, so the cluster is not
+ *   asked. `join` and `add` take few options, so settings that were not given cause no warning. With `declared`, the
+ *   caller itself installs a first license key and adds clients, so those are no differences.
  * @param alarmChange the change that the caller is going to write to alarm.yml
- * @throws CliError `setupDiffers` with each difference, and the step that changes it
+ * @throws CliError `setupDiffers`, which lists each option that differs, and how the user can apply it
  */
 export async function mustBeAsGiven(
   context: Context,
@@ -88,7 +89,10 @@ async function clusterFacts(connected: Context): Promise<ClusterFacts | undefine
   }
 }
 
-/** Returns the command lines that apply an option by hand. They contain the given values, so that they work when pasted. */
+/**
+ * Returns the commands with which the user can apply a set-up option to an existing member, such as `tranca key install
+ * FILE` for `--license`. The commands contain the option's values, so that they work when pasted.
+ */
 function commandsFor(
   step: string,
   folder: string,

@@ -104,8 +104,8 @@ export async function startMember(context: Context, folder: string): Promise<voi
 }
 
 /**
- * Starts the alarm job for a running member, under systemd or Windows. In a container, the supervisor notices alarm.yml
- * by itself.
+ * Starts the background job that sends a running member's alarms, under systemd or as a Windows service. In a container
+ * nothing is done, because the process that supervises the member starts the job when alarm.yml appears.
  */
 export async function startAlarms({ io }: Context, folder: string): Promise<void> {
   if (hasSystemd(folder)) await runProgram(['systemctl', 'enable', '--now', 'tranca-alarm.timer'])

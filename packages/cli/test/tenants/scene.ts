@@ -139,8 +139,8 @@ async function plantLostSessions(provider: Provider): Promise<void> {
   for (const client of [`${B}-laptop`, `${B}-till`]) {
     const wire = await provider.connect(`${B}-client`, { localAddress: ADDRESS_OF_B })
     await wire.open(B, client, 'session.open', 2_000)
-    // Close the connection now. If it stayed open, the health finding would depend on how many other sessions exist
-    // when this one expires.
+    // Close the connection now, and leave the session to expire. With an open connection, the health check could report
+    // the client as cut off, depending on how many other sessions exist at that moment.
     wire.close()
   }
 }
@@ -264,8 +264,8 @@ async function plantCredentials({ authority, dial }: Provider, { asRoot }: Tenan
   await asRoot('credential.revoke', { name: `${B}-revoked`, force: true })
   await asRoot('user.set', { name: `${B}-clerk`, role: 'keyUser', password: `$argon2id$${B}-hash` })
   const daysOf = { ending: 15, ended: 5, revoked: 100 }
-  // The valid certificate (`ending`) connects first, because a member forgets a program's refused connections once it
-  // accepts that program.
+  // All three certificates connect under one program name, and a member forgets a program's refused connections once it
+  // accepts that program. So the only valid certificate (`ending`, which expires soon) connects first.
   for (const [state, days] of Object.entries(daysOf)) {
     const pair = await authority.issue(
       { kind: 'client', name: `${B}-${state}` },

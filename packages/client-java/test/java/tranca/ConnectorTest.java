@@ -23,7 +23,7 @@ import org.junit.Test;
 import org.junit.function.ThrowingRunnable;
 import org.junit.rules.Timeout;
 
-/** Tests seats, `failFast`, and the empty namespace with products and a date. */
+/** Tests license seats, the option `failFast`, and the test helper `EmptyNamespace` with its own licensed products and date. */
 public final class ConnectorTest {
   private static final String ADDRESS = System.getProperty("addresses");
   private static final Duration HOUR = Duration.ofHours(1);

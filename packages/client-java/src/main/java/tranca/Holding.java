@@ -26,8 +26,9 @@ final class Holding implements Holdable {
   /** By {@link Guarantee#elapsedNs}; null: it has no time to live. */
   volatile Long expiresNs;
   /**
-   * True for a re-entrant lock of {@link Owner#withLock}, which several threads of one owner may hold together. A later lock
-   * request of the thread lists such a lock by name (in the field `inside`), but not by token (in the field `within`).
+   * True for a re-entrant lock of {@link Owner#withLock}, which several threads of one owner may hold together. For deadlock
+   * detection, each lock request lists the locks that its thread already holds. A lock with this flag appears there by name (in
+   * the field `inside`), but not by fencing token (in the field `within`).
    */
   boolean isSharedByThreads;
   /**

@@ -202,7 +202,7 @@ final class Holdings {
 
   // -- the table -----------------------------------------------------------------------------------------------
 
-  /** Marks everything that a released owner holds as lost. */
+  /** Marks all locks and other grants of this owner as lost, because the request `owner.release` ends them all in the cluster. */
   void loseOwner(String owner) {
     of(owner).forEach(one -> lose(one, "ownerReleased"));
   }

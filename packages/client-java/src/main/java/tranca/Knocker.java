@@ -8,13 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Finds out when a running member has the cluster's virtual IP address again, while the leader at that address is
- * unresponsive.
+ * Detects that the cluster's virtual IP address has moved from an unresponsive leader to a running member.
  *
  * <p>The machine of a frozen leader still accepts connections. An ordinary connection attempt would wait there for its whole
- * timeout, although the address has moved meanwhile, and repeated attempts would load a leader that is only slow with TLS
- * handshakes. So the client sends knocks. A knock is a TCP connection that ends without a byte, and a running member answers
- * it by closing its own side.
+ * timeout, even if the address moves meanwhile. Repeated attempts would burden a leader that is only slow with TLS handshakes. So
+ * the client sends knocks. A knock is a TCP connection that ends without a byte, and a running member answers it by closing its
+ * own side.
  */
 final class Knocker {
   private final CountDownLatch stopped = new CountDownLatch(1);

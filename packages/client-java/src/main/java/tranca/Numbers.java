@@ -34,8 +34,8 @@ public final class Numbers implements AutoCloseable {
   /** The connections that are inside {@link #transaction}, and each thread that is, with its pool. */
   private static final Set<Object> ENTERED = ConcurrentHashMap.newKeySet();
   /**
-   * The owner of the numbers that are drawn without an owner argument. It has no session of its own: its requests use the
-   * session of the `Numbers` object.
+   * The owner that the cluster records for a document number if the application draws it without naming an owner. This object
+   * only supplies the name, so its session is null: requests use the session of the `Numbers` object.
    */
   private static final Owner DEFAULT_OWNER = new Owner(null, "tranca.numbers");
   /**

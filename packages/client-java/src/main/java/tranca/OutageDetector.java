@@ -97,7 +97,10 @@ final class OutageDetector {
     return leftNs() <= 0;
   }
 
-  /** Notes that a call waits for the session to open, and returns how long that call may wait. */
+  /**
+   * Returns how many nanoseconds a call may wait for the session to open. The first such call starts the countdown after which
+   * the cluster counts as down.
+   */
   long beginOpeningWait() {
     if (opened.isDone()) return patienceNs;
     latest.compareAndSet(null, new Awaited(opened, clock.getAsLong(), patienceNs));

@@ -27,7 +27,10 @@ public final class Owner implements AutoCloseable {
   private final EmergencyGateway gateway;
   private final String name;
   private final boolean isReentrant;
-  /** True for the copy of an owner that {@link #withLock} uses. The locks of that copy never leave the thread that took them. */
+  /**
+   * True if {@link #withLock} has made this object, as a copy of the application's `Owner`. A lock that is taken through the copy
+   * is released by the same thread, and never handed to another.
+   */
   private final boolean isForBlock;
 
   Owner(Caller session, String name) {
@@ -161,8 +164,8 @@ public final class Owner implements AutoCloseable {
         try {
           lock = lockOf(request, mode, patience, names);
         } catch (RefusedException refusal) {
-          // The cluster refused because another thread of the same owner got one of the locks first, in shared mode. Try
-          // again, so that this call waits for that thread in the client's local queue.
+          // If another thread of the same owner got one of the locks first, in shared mode, the cluster refuses this request. Try
+          // again in that case, so that this call waits in the client's queue until that thread releases the lock.
           if (turn.hasRival && turn.mayWait && List.of("upgrade", "held").contains(refusal.code())) continue;
           throw refusal;
         }
@@ -190,8 +193,8 @@ public final class Owner implements AutoCloseable {
     }
     Map<String, Object> asked = new HashMap<>(Map.of("owner", name, "locks", locks, "waitMs", waitMs));
     if (form != Turns.Form.REENTRANT) asked.put("ofTask", true);
-    // A lock is scoped if the client knows which thread holds it. That is not known for a re-entrant lock from the method
-    // `lock`, because such a lock may be handed to another thread.
+    // The request's field `scoped` tells the cluster that the client knows which thread holds this lock. The client does not know
+    // that for a re-entrant lock from the method `lock`, because such a lock may be handed to another thread.
     boolean isScoped = form != Turns.Form.REENTRANT || isForBlock;
     if (isScoped) asked.put("scoped", true);
     List<Long> within = ThreadLocks.tokensOf(live, name);

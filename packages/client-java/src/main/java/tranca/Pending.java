@@ -31,7 +31,10 @@ final class Pending {
   long alarms;
   int reissues;
   boolean isAbandoned;
-  /** True if an {@code owner.release} that was sent after this request ends the permits or the code that it was granted. */
+  /**
+   * True if this request was granted semaphore permits or a reserved code, but the client has since sent {@code owner.release},
+   * which frees everything that the request's owner holds.
+   */
   boolean isOwnerReleased;
   /** What stands behind the head. Packed before the first sending, so that a request that is sent again has the same bytes. */
   private byte[] body;

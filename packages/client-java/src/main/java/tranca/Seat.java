@@ -31,7 +31,10 @@ public final class Seat {
       return (Long) result.get("grant") == 0;
     }
 
-    /** Returns the licensed product. For a feature, that is one of the products in the feature's list. */
+    /**
+     * Returns the id of the product whose license the seat uses. If the seat was asked for by feature, which is a name for a list
+     * of products, this is the product that the cluster chose from that list.
+     */
     public long product() {
       return (Long) result.get("product");
     }

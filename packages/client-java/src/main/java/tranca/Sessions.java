@@ -49,8 +49,8 @@ final class Sessions implements Caller {
   @Override
   public Session live(Wait wait) {
     Session session = current();
-    // If the session was lost just before `close`, no new session replaces it. Report the closing to later calls, and not
-    // that loss.
+    // A session that was lost just before `close` is never replaced. A call after `close` must still get `ClosedException`, and
+    // not the error of the lost session.
     if (isClosed && session.isLost()) throw new ClosedException();
     long leftNs = session.beginOpeningWait(patienceNs);
     if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, leftNs)))) return session;

@@ -102,7 +102,10 @@ public final class Tranca implements AutoCloseable {
       return set("lockDelayMs", delay.toMillis());
     }
 
-    /** How many codes the session may reserve at a time. Default: 20, which from feature level 9 on counts for each owner. */
+    /**
+     * Limits how many codes (record keys, such as a new customer's id) the session may have reserved at a time. Default: 20. In a
+     * cluster at feature level 9 or later, the value 20 applies to each owner, and any other value to the whole session.
+     */
     public Builder codesMax(int codes) {
       return set("codesMax", codes);
     }

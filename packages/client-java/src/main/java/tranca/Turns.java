@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 final class Turns {
   private static final int OF_OWNER_MAX = 10_000;
   /**
-   * The number of checks, one per second, after which the client's local queue of lock calls counts as stuck if it has not
-   * moved. A call whose thread holds locks may then overtake an older call for several names.
+   * Lock calls of one owner wait in a queue in the client, and a call whose thread holds locks checks that queue once per second.
+   * After this many checks without progress, it may overtake even an older call that asks for several locks at once.
    */
   private static final int STILL_CHECKS_MAX = 3;
   private static final String OWN_LOCK =
@@ -136,12 +136,12 @@ final class Turns {
   }
 
   /**
-   * Lets a lock call in the client's local queue send its request ahead of older calls, unless a lock that its owner holds
-   * blocks it. The older calls may be waiting in the cluster for a lock that the calling thread holds, and only the cluster
-   * can resolve that.
+   * Lets a lock call in the client's local queue send its request ahead of older calls, unless its owner must first release one
+   * of the requested locks. The older calls may be waiting in the cluster for a lock that the calling thread holds, and only the
+   * cluster can resolve that.
    *
-   * <p>An older, unsent call for several locks, which include one of this call's, is overtaken only when the queue is stuck:
-   * no older call of the owner has ended during `STILL_CHECKS_MAX` checks.
+   * <p>The call still waits behind an older, unsent call for several locks that include a requested one, until the number of
+   * older calls has stayed the same for `STILL_CHECKS_MAX` checks.
    */
   void overtake(Turn turn) {
     if (turn.ready.isDone()) return;

@@ -9,8 +9,8 @@ final class View {
   final Object cluster;
   final Long node;
   /**
-   * True if the connection goes through the cluster's virtual IP address. The client can tell from the server's greeting: the
-   * leader's address in it is not in the list of the members' own addresses.
+   * True if the connection goes through the cluster's virtual IP address. The client concludes this when the server's first
+   * message gives an address for the leader that is not among the members' own addresses.
    */
   final boolean isVirtual;
   List<?> members;
