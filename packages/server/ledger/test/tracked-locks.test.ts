@@ -4,7 +4,10 @@ import { LockClaim } from '../src/lock/lock.ts'
 import { granted, lockOperation, outcome, World } from './kit.ts'
 import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
 
-/** Returns the lock request that a re-entrant `withLock` sends for `names` while its task holds the locks `inside`. */
+/**
+ * Returns the lock request that the client's re-entrant `withLock` sends for the locks `names`. `inside` names the
+ * locks that the calling task already holds in enclosing `withLock` calls.
+ */
 function block(names: string[], inside: string[] = [], more: object = {}): CommandRequest {
   const locks = names.map((name) => ({ name, mode: 'exclusive' }))
   return { ...lockOperation('app', '', -1), locks, scoped: true, inside, ...more } as CommandRequest

@@ -35,8 +35,9 @@ export async function playIncident(directory: string) {
 }
 
 /**
- * Issues numbers, and restores a member from a backup that lacks some of them. `early` and `late` have one counter
- * name, such as `nf|0101`, for each number to issue before and after the backup. Without `late`, nothing is restored.
+ * Starts a one-member cluster and issues document numbers: one for each entry of `early`, which names a counter such as
+ * `nf|0101`. If `late` is given, it then takes a backup, issues the numbers of `late`, and restores the backup, so that
+ * the cluster has forgotten those numbers.
  */
 export async function playRestore(directory: string, early: readonly string[], late?: readonly string[]) {
   const cluster = await startDevCluster({
@@ -65,8 +66,8 @@ export async function playRestore(directory: string, early: readonly string[], l
       return rows
     })
   const before = await post(early)
-  // Move the cluster's date forward, because a comparison ignores the numbers of the last minute unless a restore came
-  // after them.
+  // Move the cluster's date forward, because a comparison with the ERP's documents ignores numbers that were issued in
+  // the last minute. That is not needed if the cluster is restored from a backup after they were issued.
   if (late === undefined) await cluster.setDate(Date.now() + 120_000)
   const hash = await hashPassword(password)
   await asErp(async (session) => {

@@ -13,8 +13,8 @@ const namespace = 'production'
 const answers = { latest: 'yes', complete: 'yes', nothingNew: 'yes' }
 
 /**
- * Starts a settlement of files with these contents. The returned `plan` sends the files whenever the server asks for
- * them.
+ * Starts a settlement (a comparison of the ERP's documents with the issued numbers) for files with these contents. The
+ * returned function `plan` requests the proposed corrections, and uploads the files if the server asks for them.
  */
 async function begin(contents: readonly string[], start: object) {
   const files = contents.map((text) => ({ name: 'a', size: Buffer.byteLength(text) }))

@@ -682,9 +682,9 @@ export const limits = {
   addressLeaseElections: 1.4,
   addressLeaseMsMin: 700,
   /**
-   * The longest round-trip time to a member at which the virtual IP address has a short lease. The helper process
-   * extends that lease with an empty TCP connection, which takes two round trips and must leave time for a second
-   * attempt.
+   * The longest round-trip time between the leader and a member that still allows a short lease (a faster failover) on
+   * the virtual IP address. The leader's machine extends that lease by opening and closing a TCP connection to each
+   * member, which takes two round trips and must leave time for a second attempt.
    */
   addressKnockRoundTripMsMax: 35,
   /** A lower bound on the time that a member's process needs to start and become the leader. */

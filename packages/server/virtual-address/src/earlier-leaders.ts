@@ -2,7 +2,7 @@ import { Followed } from './followed.ts'
 import { limits } from './limits.ts'
 import type { Claim, LeaseAnswer } from './messages.ts'
 
-/** The member id that stands for an unknown leader, which a member may have followed before its process started. */
+/** A placeholder for the id of a leader that a member may have followed before its last restart, and has forgotten. */
 const UNKNOWN = 0
 
 /**
@@ -25,7 +25,10 @@ export interface EarlierLeadersOptions {
   readonly lifetimeMs: number
   /** The time at which this process started. The member does not remember which leaders it followed before then. */
   readonly startedMs: number
-  /** If false, this member ignores the leases of earlier leaders, and waits for the virtual address's whole lifetime. */
+  /**
+   * If false, this member as a new leader does not trust that an earlier leader drops the virtual IP address when its
+   * lease ends. It waits for the longer `lifetimeMs`, after which that leader's kernel has removed the address.
+   */
   readonly reliesOnLeases: boolean
   /**
    * True if this member counts the empty TCP connections ("knocks") by which a leader's helper process extends its
@@ -50,8 +53,8 @@ export class EarlierLeaders {
    */
   readonly #followed = new Map<number, Ends & { readonly atMs: number }>()
   /**
-   * The arrival time of the latest connection that may be a knock: an empty TCP connection by which a leader's helper
-   * extends its short lease.
+   * When this member last accepted a connection at its port for members. Any such connection may be a "knock", by which
+   * a leader's machine extends its short lease on the virtual IP address.
    */
   #knockedMs = Number.NEGATIVE_INFINITY
   /**
@@ -104,15 +107,15 @@ export class EarlierLeaders {
 
   /** Records what the follower `from` reports about earlier leaders. */
   learn(from: number, answer: LeaseAnswer, nowMs: number): void {
-    // A member that still has the virtual address is recorded as a leader until now, with a lease that has no known
-    // end. This is needed because no other member that answers may have followed it.
+    // If the follower itself still has the virtual IP address, record it as a leader until now, whose lease has no
+    // known end. The other members' reports may not mention it, because they may never have followed it.
     if (answer.holds) {
       this.#before.bound(from, from, nowMs)
       this.#leases.bound(from, from, Number.POSITIVE_INFINITY)
       this.#shortLeases.bound(from, from, Number.POSITIVE_INFINITY)
     }
-    // The answer gives times relative to when it was sent. Counting them from its arrival makes them later, which is
-    // safe.
+    // The follower's answer gives times relative to when it was sent. Counting from its arrival instead is safe,
+    // because this leader then only waits longer before it takes the virtual IP address.
     const leases = new Map(answer.leases)
     const shortLeases = new Map(answer.shortLeases ?? answer.leases)
     for (const [member, agoMs] of answer.followed) {
@@ -131,8 +134,9 @@ export class EarlierLeaders {
   }
 
   /**
-   * Records that the process of `member` has ended. `sinceMs` is a time before that end, or between the end and the
-   * process's next start.
+   * Records that the process of `member` has ended, so that a new leader need not wait for the leases on the virtual IP
+   * address that `member` got up to `sinceMs`. `sinceMs` must not be later than that member's next start, because a
+   * restarted member may have got a new lease.
    */
   gone(member: number, sinceMs: number): void {
     this.#gone.set(member, Math.max(sinceMs, this.#gone.get(member) ?? sinceMs))
@@ -175,8 +179,9 @@ export class EarlierLeaders {
     })
     if (owners.length > 0 && !this.#options.reliesOnLeases) return [Number.POSITIVE_INFINITY]
     const shortEnds = owners.map(({ member, leasedMs, shortMs }) => {
-      // A leader extends its short lease by connecting to each member that it knows. If this member never followed that
-      // leader, it may not get those connections, and so must wait for the full lease.
+      // An earlier leader extends its short lease on the virtual IP address by connecting to each member that it knows.
+      // If this member never followed that leader, it may not see those extensions, and so must wait until the leader's
+      // longer, full lease ends.
       const isKnockedAt = this.#options.acceptsKnocks && this.#followed.has(member)
       return isKnockedAt ? Math.min(leasedMs, Math.max(shortMs, this.#knockedMs + SHORT_WAIT_MS)) : leasedMs
     })

@@ -44,9 +44,9 @@ export interface KeeperOptions {
   /** Shorter than the lifetime. Only for a machine whose helper enforces it, and whose probes can see another owner. */
   readonly leaseMs?: number | undefined
   /**
-   * Returns the `host:port` at which a leader's helper can knock at this member. A knock is an empty TCP connection
-   * that extends the short lease; the caller reports each one with `knocked`. Without this option, the member neither
-   * asks for a short lease nor relies on one.
+   * Returns this member's `host:port`, as reachable from the machine of `leader`. That machine extends its short lease
+   * on the virtual IP address by opening an empty TCP connection there, and each such connection must be reported to
+   * `AddressKeeper.knocked`. Without this option, the member neither asks for a short lease nor relies on one.
    */
   readonly knockAt?: ((leader: number) => string | undefined) | undefined
   readonly nowMs: number
@@ -72,20 +72,21 @@ interface Heard {
 }
 
 /**
- * Decides when the address may be at this machine. It has no clock, network or system. Time comes with each call, and
- * its orders are effects.
+ * Decides when this machine may have the virtual IP address. The class does no I/O and reads no clock: each call gets
+ * the current time, and returns the actions (`Effect`) that the caller must carry out.
  *
- * Two machines never have the address, because of three rules:
+ * Two machines never have the address at the same time, because of three rules:
  *
- * 1. A leader has it for one lifetime at most. The lifetime begins when the leader **asks** a majority whether they
- *    follow it.
+ * 1. A leader has the address for at most `lifetimeMs` (the lifetime) without a renewal. The lifetime begins when the
+ *    leader **asks** a majority whether they follow it.
  * 2. A member that follows a leader no longer follows leaders of lower terms. It tells the new leader which leaders it
  *    followed before, and when.
  * 3. A new leader first asks a majority. So it learns of each leader that may have the address. It takes the address
  *    only after one of these events: the old leader says that it dropped the address; the process of the old leader is
  *    gone and nobody answers at the address; the lease that the old leader named has ended, and since then nobody
- *    has answered at the address; or the lifetime has passed. A short lease counts like a lease, but each knock of
- *    the old leader's helper begins it again.
+ *    has answered at the address; or the lifetime has passed. A lease is a leader's promise to drop the address
+ *    before the lifetime ends. A short lease counts like a lease, but begins again with each "knock": an empty TCP
+ *    connection from the old leader's helper process.
  *
  * The rules compare only the speed of clocks, never their time.
  */
@@ -122,7 +123,10 @@ export class AddressKeeper {
    * virtual address. The list is set whenever this leader asks its followers for a short lease.
    */
   #knockAtOthers: readonly string[] = []
-  /** True if the helper said at the last renewal that it enforces short leases. An older helper does not say so. */
+  /**
+   * True if the helper process, which adds and removes the virtual IP address, said at the last renewal that it drops
+   * the address when the short lease ends. An older version of the helper does not say so.
+   */
   #helperKeepsShortLease = false
   /** The latest question that a majority has confirmed, and until when this leader names no lease because of a gap. */
   #confirmedMs = 0
@@ -297,9 +301,10 @@ export class AddressKeeper {
   }
 
   /**
-   * Records that this member has accepted a connection that may be a knock: an empty TCP connection by which a leader's
-   * helper process extends its short lease on the virtual address. If a connection was waiting when a probe of the
-   * address began, call this method before passing the probe's result to `did`.
+   * Records that this member has accepted a TCP connection, by which the old leader may have extended its short lease
+   * on the virtual IP address. The result of a probe (a check of who answers at the address) may let this member take
+   * the address. So report any connection that was waiting when a probe began before passing the probe's result to
+   * `did`.
    */
   knocked(nowMs: number): void {
     this.#earlier.knocked(nowMs)
@@ -435,9 +440,9 @@ export class AddressKeeper {
   }
 
   /**
-   * Returns the address of each other member for the helper's knocks, the empty TCP connections that extend a short
-   * lease. Returns undefined if a knock would fail, because a short lease would then make this leader lose the virtual
-   * address the next time that its node stalls.
+   * Returns the `host:port` of each other member, to which this leader's helper process connects to extend the short
+   * lease on the virtual IP address. Returns undefined if the helper could not reach them all. The leader must then ask
+   * for no short lease, because it would lose the address the next time that its server process stalls.
    */
   #whereToKnock(nowMs: number): string[] | undefined {
     if (this.#state !== 'held' || !this.#helperKeepsShortLease) return undefined

@@ -19,8 +19,8 @@ export const limits = {
    */
   shortLeaseMs: 270,
   /**
-   * The time before the end of the short lease at which the helper begins to knock, that is, to open empty TCP
-   * connections to the other members. A timely renewal comes earlier, and prevents the knocks.
+   * How long before the end of the short lease on the virtual IP address the helper process begins to extend it, by
+   * opening empty TCP connections to the other members. Normally the server process has renewed the lease by then.
    */
   knockBeforeMs: 120,
   /**

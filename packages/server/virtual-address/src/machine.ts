@@ -17,9 +17,9 @@ export interface AddressMachine {
   /** How often the process that does this died alone, and was started again; absent: there is none. */
   readonly restarts?: number
   /**
-   * Finds out which machine answers at the virtual address. An implementation that enforces short leases must resolve
-   * only after this process has accepted any connection that was waiting at its member port when the probe began,
-   * because such a connection may have extended the old leader's lease.
+   * Finds out which machine answers at the virtual IP address. An implementation that enforces short leases must not
+   * resolve until this process has accepted every TCP connection that was waiting at its port for members when the
+   * probe began. The old leader extends its lease on the address by such connections, so it may still have the address.
    */
   probe(): Promise<Outcome>
   /**

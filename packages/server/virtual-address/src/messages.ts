@@ -29,7 +29,10 @@ export interface LeaseAnswer {
   readonly followed: readonly (readonly [member: number, agoMs: number])[]
   /** When all that the sender granted to each of them ends, in ms from now. Absent: a lifetime after it was followed. */
   readonly leases?: readonly (readonly [member: number, leftMs: number])[] | undefined
-  /** The time left of each earlier leader's short lease, in ms. If absent, the short leases end with `leases`. */
+  /**
+   * For each earlier leader in `followed`: the milliseconds until its short lease on the virtual IP address ends. If
+   * this field is absent, the times in `leases` apply.
+   */
   readonly shortLeases?: readonly (readonly [member: number, leftMs: number])[] | undefined
   /**
    * The `host:port` to which the receiver's helper can open an empty TCP connection to extend a short lease. The field

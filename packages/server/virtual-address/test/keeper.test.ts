@@ -227,8 +227,8 @@ test('never two members have the address when a leader is cut off, also during a
     pass(900 + random(100))
     if (random(2) === 0) world.freeze(old, 2_000)
     if (random(3) === 0) world.freeze(next, random(400))
-    // The next leader may lose contact with the old leader before the other members do. It then learns of the old
-    // leader's last lease only from their reports.
+    // Sometimes cut the link between the old and the next leader first. The next leader then learns only from the other
+    // members when the old leader's last lease on the virtual IP address ends.
     if (random(3) === 0) world.cut(old.id, next.id)
     pass(random(400))
     const hadIt = world.owners().includes(old.id)

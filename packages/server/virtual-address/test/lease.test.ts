@@ -23,7 +23,9 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
     tells: (): Partial<LeaseAnswer> | undefined => ({}),
     isOccupied: (): boolean => false,
     helperBackMs: 0,
-    /** The fields that member 3 adds to its answers. While this is undefined, member 3 does not answer. */
+    /**
+     * Extra fields for the answers that the simulated member 3 sends to the leader. If undefined, it sends no answers.
+     */
     third: undefined as Partial<LeaseAnswer> | undefined,
     isHelperOld: false,
     /** True if the leader's latest claim message asked for a short lease. */

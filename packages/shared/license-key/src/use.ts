@@ -15,7 +15,10 @@ export function isCounted(nature: string | undefined): boolean {
   return nature !== undefined && nature !== 'enabling' && nature !== 'onDemand'
 }
 
-/** Adds up the units that production uses, and the connections (grants) of all installations. */
+/**
+ * Adds up the license use of all products. `units` counts only production installations, and only products that are
+ * licensed by units. `connections` counts the licenses granted in every type of installation.
+ */
 export function totalUseOf(products: readonly ProductInUse[]): { units: number; connections: number } {
   const counted = products.filter(
     ({ nature, installation }) => installation === 'production' && isCounted(nature),

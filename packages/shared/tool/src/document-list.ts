@@ -94,7 +94,10 @@ export class DocumentList {
     return !isQuery && this.tables.some(({ isPlain }) => !isPlain)
   }
 
-  /** What a person has answered about the files during `read`, as options for another run. */
+  /**
+   * The user's answers to the questions that `read` asked about the files, in the form of options. A later run with
+   * these options need not ask again.
+   */
   get answers(): DocumentChoices & { columns: ColumnChoices; statuses: Record<string, WordState> } {
     const { all, words } = this.#tables
     return {
@@ -186,8 +189,8 @@ export class DocumentList {
     this.groups = groups
     this.notes.push(...notes)
     for (const { files, numbers, invoices, counter } of chosen) {
-      // `rows` is compared with the count of invoices that the user expects. Voided numbers are not counted, because
-      // they could hide that invoices are missing.
+      // `this.rows` is later compared with the count of invoices that the user expects. Add only invoices, and not
+      // numbers that were voided at the tax authority, which could make up for missing invoices in that count.
       this.rows += invoices
       for (let at = 0; at < numbers.length; at += ROWS_EACH)
         yield numbers.slice(at, at + ROWS_EACH).map((one) => ({

@@ -39,13 +39,13 @@ export interface SettlementStart {
   /** `plan` asks for bytes and choices as it reads: see {@link Wanted}. Otherwise `upload` sends the files beforehand. */
   readonly isInteractive: boolean
   /**
-   * True if the `plan` call of an interactive settlement may also show the columns of each table for review, and ask
-   * the user to choose among several series or fiscal models.
+   * True if the server may also ask the user to review the columns of each uploaded table, and to choose among several
+   * invoice series or fiscal models. The questions come in replies to `plan`, and only if `isInteractive` is set.
    */
   readonly showsColumns?: boolean
   /**
-   * The column titles that the caller gives in advance for each role, such as the series. An empty title means that
-   * there is no such column.
+   * The title of the column from which to read each field of a document, such as `{ series: 'Serie' }`. An empty title
+   * means that the uploaded table has no such column.
    */
   readonly columns?: ColumnChoices
   /** The states that the caller gives in advance for unknown words in the status column. */
@@ -75,7 +75,7 @@ export interface ColumnsView {
     readonly picked: number
   }[]
   readonly options: readonly { readonly title: string; readonly examples: readonly string[] }[]
-  /** Warnings about unused columns that may hold, for example, the series or the status. */
+  /** Warnings about columns that are not read, but may hold a field that matters, such as the invoice's series. */
   readonly doubts: readonly string[]
 }
 
@@ -89,8 +89,8 @@ export type Asked = { readonly choice: Choice } | { readonly columns: ColumnsVie
 export type Wanted = { readonly offset: number } | Asked
 
 /**
- * A range of confirmed numbers whose invoices the tax authority has rejected or not answered. A person may declare the
- * range a gap.
+ * A range of document numbers that the ERP has confirmed as used, but whose invoices the tax authority has rejected or
+ * not answered. A person may declare the range a gap in the numbering.
  */
 export interface Unsent extends Pick<LastNumber, 'name' | 'scope'> {
   readonly namespace: string
@@ -128,7 +128,7 @@ export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes'
   readonly unusedColumns: readonly string[]
   /** Which columns or invoices were read, and what was left out. */
   readonly fileNotes?: readonly string[]
-  /** Doubts about columns, and options that have no effect on these files. */
+  /** Warnings about unclear columns in the uploaded files, and about options that have no effect on those files. */
   readonly warnings?: readonly string[]
   readonly questions: readonly QuestionView[]
   readonly lastNumbers: readonly LastNumber[]

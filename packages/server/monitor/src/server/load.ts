@@ -17,9 +17,9 @@ const stepMs = 10_000
 
 /** Merges the samples that the members have taken between `fromMs` and `toMs` into one series. */
 export function loadOf(members: MemberFacts, fromMs: number, toMs: number): Load {
-  // Sort the samples so that the best one for each moment comes last. The leader's sample is best, because only the
-  // leader measures `delayMs`. Next comes the member with the most samples, because a restarted member also counts the
-  // commands that it catches up on.
+  // Several members have a sample for the same moment, and the last one in this order is used. The leader's sample
+  // comes last, because only the leader measures `delayMs`. Among the others, the member with the most samples wins:
+  // one with fewer may have restarted, and its rate of commands then includes those that it replayed to catch up.
   const samples = [...members.values()]
     .map(({ examination }) => examination?.load ?? [])
     .toSorted((one, other) => one.length - other.length)

@@ -26,8 +26,8 @@ type Sample = readonly [atMs: number, units: number | null, connections: number 
 export const recentMs = 10 * 60_000
 const everyMs = 1_500
 /**
- * If no page was open for this long, the monitor drops its own samples of license use, and shows the members' samples
- * instead.
+ * The longest allowed pause between the monitor's samples of license use, which it takes only while a page is open.
+ * After a longer pause, the chart shows the samples of the cluster's members instead.
  */
 const holeMs = 60_000
 

@@ -49,8 +49,8 @@ export interface Shortages {
   /** Of all shortages, each product once; absent: more units would not help. */
   readonly wanted?: readonly WantedUnits[]
   /**
-   * License units that would ease a shortage, and that the customer has bought but not distributed to any installation.
-   * The shortages that they cover are left out of `wanted`.
+   * License units that the customer has bought but not yet assigned to any installation, and that would let refused
+   * users in. `wanted` (the additional units that are needed) leaves out the shortages that these units cover.
    */
   readonly undistributed?: Undistributed
 }

@@ -121,8 +121,9 @@ export class ActivationHandler {
   }
 
   /**
-   * Asks the vendor's service whether a refresh of the license key would bring more units. The request only confirms
-   * the installed key again, so nothing is written to the Raft log. Returns undefined if the service does not say.
+   * Asks the vendor's license service whether a new license key would have more units than the cluster's current key.
+   * The question is part of a request that confirms the current key, so nothing is written to the Raft log. Returns
+   * undefined if the service does not say.
    */
   async hasMoreUnits(): Promise<boolean | undefined> {
     const choice = this.#vendor()

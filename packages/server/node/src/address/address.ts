@@ -88,9 +88,9 @@ export class Address implements Part, FollowsLeader {
     const { config, environment, logger, members, storage } = this.#context
     const { address, prefix, interface: device } = addressPlace(this.#config)
     const times = addressTimes(this.#config, config.timing)
-    // Use a short lease on the virtual IP address, which speeds up a failover, only if the ordinary lease is at its
-    // minimum. An administrator who has raised the election timeout or set a lifetime for the address wants the cluster
-    // to tolerate longer delays.
+    // A leader that loses contact drops the virtual IP address when its lease ends. An additional, shorter lease speeds
+    // up the failover. Use it only if the ordinary lease is at its minimum: an administrator who has raised the
+    // election timeout or set a lifetime for the address wants the cluster to tolerate longer delays.
     const hasShortLease = times.leaseMs === limits.addressLeaseMsMin
     this.#address = new VirtualAddress({
       self: config.id,

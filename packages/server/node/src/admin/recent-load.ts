@@ -66,7 +66,8 @@ export class RecentLoad implements Part {
       nowMs: this.#context.environment.clock.nowMs(),
       applied: this.#appliedCommands(),
       answered: commands,
-      // The time of the stage `log` (the write to the leader's disk) is left out, because it overlaps with `replicate`.
+      // Add up the time that commands spent in each stage. `totalMs.log` (the write to the leader's disk) is left out,
+      // because that write runs at the same time as the replication.
       delayMs: totalMs.queue + totalMs.replicate + totalMs.apply + totalMs.answer,
     }
   }

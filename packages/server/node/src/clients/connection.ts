@@ -295,7 +295,10 @@ export class Connection extends FramedConnection {
     )
   }
 
-  /** Sends a refusal. After a refused `session.open` or `session.resume`, the client may ask for another session. */
+  /**
+   * Sends an error response to the request `id`. If that request was `session.open` or `session.resume`, the connection
+   * stays without a session, and the client may try again.
+   */
   override refuse(id: number, cause: Cause, detail?: object): void {
     if (id === this.#binding?.id && this.#session === 0) this.#binding = undefined
     super.refuse(id, cause, detail)

@@ -109,7 +109,10 @@ export abstract class FramedConnection implements Worker {
   /** Handles a decoded request. `body` is the request in its encoded form. */
   protected abstract admit(request: DecodedRequest, body: Buffer): void
 
-  /** Records the id of a received request. This class calls it for a request that cannot be decoded. */
+  /**
+   * Records the id of a received request, so that the client may later acknowledge its response. This class calls the
+   * method only for a request that cannot be decoded, which never reaches `admit`.
+   */
   protected abstract noteRequestId(id: number): void
 
   get isClosed(): boolean {
@@ -290,8 +293,8 @@ export abstract class FramedConnection implements Worker {
   }
 
   /**
-   * Ends a watch because its event at `revision` cannot be encoded, and skipping the event would leave a gap. The
-   * client is notified that a new watch must begin after that event, which would otherwise fail again.
+   * Ends a watch (a subscription to changes) whose event at `revision` cannot be encoded, because the client must not
+   * miss an event unnoticed. The client is told to watch again from the next revision, since this one would fail again.
    */
   #endWatch(watch: number, revision: number): void {
     this.endWatch(watch)

@@ -22,8 +22,8 @@ export function forbiddenFor(
   const ledger = host.ownerships()
   if (session === undefined) return forbiddenIn(operation, restriction, connection, ledger)
   const namespace = ledger?.namespaceOf(session)
-  // An unknown session has no namespace to check. Skipping the check is safe, because a call for an unknown session
-  // is refused later, before it is proposed.
+  // If the target session does not exist, there is no namespace to check the client's rights against. Allowing the
+  // request here is safe, because it is refused later for the unknown session, before it reaches the Raft log.
   return namespace === undefined
     ? undefined
     : forbiddenIn(operation, restriction, { session, namespace }, ledger)

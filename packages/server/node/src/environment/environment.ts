@@ -43,8 +43,8 @@ export interface Environment {
   /** Returns the last known state of the company's LDAP servers, as observed by the HTTP gateway in this process. */
   readonly directoryServers?: () => readonly object[] | undefined
   /**
-   * Returns the milliseconds that are added to the date of new log entries, from which sequences take their periods.
-   * Only the temporary cluster of an application's test sets this.
+   * Returns the milliseconds that are added to the date of new Raft log entries. That date decides the period, such as
+   * the year, in which a document number is issued. Only a temporary cluster for testing an application sets this.
    */
   readonly dateShiftMs?: () => number
   /**

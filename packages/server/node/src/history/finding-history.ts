@@ -23,8 +23,8 @@ const FOLLOWED_MAX = { warn: 50, bad: 80 }
  */
 const NEW_LEADER_MS = 90_000
 /**
- * The findings that every new cluster has until its members have joined and its first backup is written. They are
- * recorded only once they have lasted for `graceMs`.
+ * The health warnings that every new cluster has until its members have joined and its first backup is written. The
+ * cluster's history records such a warning only once it has lasted for `graceMs`.
  */
 const SETUP = { codes: ['neverBackedUp', 'votesSingle', 'votesInvited', 'memberNotJoined'], graceMs: 600_000 }
 
@@ -108,8 +108,9 @@ export class FindingHistory implements Part {
 }
 
 function isOfSetup({ code, values }: RoundFinding, { findings }: FindingRound): boolean {
-  // While a new cluster is set up, the finding `votesNone` (no voter may fail) is normal: after the first member has
-  // joined, there are only two voters. It counts as part of the setup if all voters run and a member has yet to join.
+  // The health warning `votesNone` means that the cluster would not survive the loss of one voting member. That is
+  // normal while a new cluster has only two, so it counts as part of the setup if all voters run and an invited member
+  // has yet to join.
   if (code === 'votesNone')
     return values.there === values.all && findings.some((one) => one.code === 'memberNotJoined')
   return SETUP.codes.includes(code)

@@ -91,8 +91,9 @@ export class Helper implements AddressMachine {
 
   async probe(): Promise<Outcome> {
     const outcome = await this.#ask('probe', (number) => ({ number, op: 'probe' }))
-    // After a stall, a connection that extended the old leader's short lease may still wait at this member's port. The
-    // event loop must accept it before the caller takes the address because of this result.
+    // If this process was stalled, a TCP connection by which the old leader extended its lease on the virtual IP
+    // address may still wait to be accepted. Let the event loop accept it first. Otherwise the caller could take the
+    // address while that lease still runs.
     await nextTurn()
     return outcome
   }

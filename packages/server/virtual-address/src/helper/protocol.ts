@@ -7,8 +7,9 @@ import type { ShortLease } from '../machine.ts'
  * requests are carried out in order. The answer is an `Outcome` with the number of the request. The address and the
  * interface are fixed when the helper starts, so a request cannot name others.
  *
- * - `renew`: take or keep the address until the given moment of the machine's monotonic clock. The kernel enforces
- *   `untilMs`. The helper enforces `leasedMs` and `short`, which end earlier. A helper of 0.5.0 ignores `short`.
+ * - `renew`: take or keep the address until the given moment of the machine's monotonic clock. The kernel removes
+ *   the address at `untilMs`. The helper removes it earlier, when the lease (`leasedMs`) or the still shorter lease
+ *   (`short`) ends. A helper of release 0.5.0 ignores `short`.
  * - `drop`: remove the address.
  * - `probe`: find out which machine answers at the address, and whether this machine could take it.
  */

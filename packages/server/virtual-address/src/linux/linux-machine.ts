@@ -107,9 +107,9 @@ export class LinuxMachine implements AddressMachine {
   }
 
   async #renew(untilMs: number, leasedMs: number, short: ShortLease | undefined): Promise<Outcome> {
-    // While this machine has the virtual address, `short.untilMs` is ignored here, because `ShortLeaseGuard` may have
-    // extended the short lease. Once the address was dropped, taking it again requires a short lease that has not
-    // ended.
+    // `endMs` is when the permission to have the virtual IP address ends. If this machine has the address already, the
+    // short lease's end (`short.untilMs`) is ignored, because `ShortLeaseGuard` may have extended that lease. Otherwise
+    // the machine may take the address only before that time.
     const endMs = this.#isHere ? leasedMs : Math.min(leasedMs, short?.untilMs ?? leasedMs)
     // Whole seconds, rounded down, because the kernel may remove it up to a second late.
     const seconds = Math.floor((untilMs - monotonicMs()) / 1_000)

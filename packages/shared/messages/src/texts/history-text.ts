@@ -47,8 +47,9 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
   if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
   // Where a kind has a text that ends with a dot, it is for lines without a value.
   const variants = [...(reason === '' ? [] : [`.${reason}`]), ...(value === '' ? ['.'] : []), '']
-  // `tranca drill` removes its namespace in the same way as a tenant is removed, but the history text for it says
-  // "namespace". The text does not name the drill, because anybody can give a namespace a name like a drill's.
+  // The command `tranca drill` removes its temporary namespace with the operations that remove a tenant. For such a
+  // namespace, choose the text variant `.drill`, which says "namespace" instead of "tenant". That text does not claim
+  // that a drill ran, because anybody can give a namespace such a name.
   const isAboutAll = name === '*' && (kind === 'sequence.removed' ? reason === 'tenant' : value === '')
   if (isAboutAll && isDrillNamespace(namespace)) variants.unshift('.drill')
   const keys = variants.map((variant) => `history.${kind}${variant}`)

@@ -282,8 +282,9 @@ export const sessionFields = {
 }
 
 /**
- * A field of a session that was added in a later release. It is not part of `sessionFields`, because it would then
- * shift the position of the field `lost` in the result of `session.get`.
+ * The field that marks a session which holds seats (licenses that belong to a user's name for a time). It was added
+ * after the list `sessionFields` was released. Fields are encoded by position, so adding it to that list would shift
+ * the field `lost`, which follows the list in the result of `session.get`.
  */
 export const holdsSeats = optional(
   boolean,

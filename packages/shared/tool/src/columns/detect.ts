@@ -21,8 +21,8 @@ export interface Sample {
 
 interface Wishes {
   /**
-   * True if a column titled `sequence` is known to hold the names of sequences. A table with two such columns is then
-   * refused. Otherwise both columns are ignored.
+   * True if a column titled `sequence` is known to hold the name of each row's numbering sequence. This matters for a
+   * table with two columns of that title: if true, the table is refused; if false, both columns are ignored.
    */
   readonly hasSequences?: boolean
   readonly series?: string | undefined
@@ -110,8 +110,9 @@ function chosenPlaces({ titles, plain, numberAt }: Sample, chosen: ColumnChoices
 }
 
 /**
- * Returns true if a column numbers the items of each document from 1. A column titled `Item` may instead count the
- * report's rows or name a product. Joining rows by such a column would hide a number that is on two documents.
+ * Returns true if the column `items` seems to hold each item's position in its document: most documents have an item 1.
+ * A column titled `Item` may instead count the report's rows or name a product. If rows were merged into documents by
+ * such a column, two documents with the same number would look like one.
  */
 function arePositions(items: readonly string[], numbers: readonly string[]): boolean {
   const documents = new Set(numbers.filter(Boolean))

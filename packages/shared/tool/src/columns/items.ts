@@ -11,8 +11,9 @@ export class Items {
   #older = new Map<string, string>()
 
   /**
-   * Returns true if a row with this document number and item begins a document. If the first item of a number appears
-   * again, the row begins a second document with the same number.
+   * Returns true if a report's row is the first row of a document, and false if it is a further item. For example, the
+   * items 1, 2, 1 under one document number give true, false, true: the repeated first item begins a second document
+   * with the same number.
    */
   isFirst(document: string, item: string): boolean {
     const first = this.#recent.get(document) ?? this.#older.get(document)

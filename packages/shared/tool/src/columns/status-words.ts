@@ -52,8 +52,8 @@ export class StatusWords {
     if (this.#unknown.has(cell) || this.#unknown.size >= UNKNOWN_MAX) return undefined
     const word = excerpt(cell)
     const text = say('word', { word, line, title })
-    // Users copy the example from the advice, so it names the safest state: `unanswered` neither hides a gap nor lets a
-    // number be issued again.
+    // The message shows an example of how to assign a state to the unknown status word. Users copy that example, so it
+    // names the safest state: `unanswered` neither hides a gap in the numbering nor lets a number be issued again.
     const advice = { text, example: `${word}=unanswered` }
     if (!isChanging) {
       this.#unknown.set(cell, say('wordAdvice', advice))

@@ -79,7 +79,7 @@ export function judgeStatus(title: string, values: readonly string[]): 'sure' | 
     return 'sure'
   const others = (areCodes ? all : words).filter((word) => (stateOf(word) ?? 'document') !== 'document')
   if (isFiscal || areCodes) return others.length > 0 ? 'maybe' : undefined
-  // Only words about a rejection or a transmission point to the tax authority here. An ERP may use `pending`, `not
-  // sent` and `voided` with its own meanings.
+  // The column has no clear word or code of the tax authority. Suspect it of holding the tax status only if it mentions
+  // a rejection or a transmission, because an ERP may use `pending`, `not sent` and `voided` with its own meanings.
   return !isCommercial && others.some((word) => /reje|transmit/.test(word)) ? 'maybe' : undefined
 }

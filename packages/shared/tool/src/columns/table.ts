@@ -131,8 +131,9 @@ export class Table {
   }
 
   /**
-   * Returns the column titles that the options and the person's answers give for each role. The option for the number
-   * column is left out, because `QueryOutput` has already applied it.
+   * Returns the title of the column to read for each role (series, status and so on), from the options and the user's
+   * answers. The option `columns.number` is left out, because the file's parser has already used it to find the column
+   * of document numbers.
    */
   #chosen(): ColumnChoices {
     return { ...this.#options.columns, number: undefined, ...this.answers }

@@ -35,8 +35,8 @@ export class Tables {
   }
 
   /**
-   * Yields the documents of one file in batches. At the end it returns `output`, which has the counts of rows, and
-   * `table`, which is undefined if the file has no rows.
+   * Yields the documents of one file in batches. The generator's return value has the file's parser (`output`), which
+   * has counted the rows, and the choice of columns (`table`), which is undefined if the file has no rows.
    *
    * @throws SentenceError, FileError
    */
@@ -128,8 +128,8 @@ class CellLayout {
   readonly labels: readonly string[]
   readonly width: number
   /**
-   * The group headings that stand above the column titles. Such a heading applies to the first group of rows only if
-   * its label appears again below the titles.
+   * The headings, such as `Filial: 0101`, that stand above a report's column titles. Such a heading applies to the
+   * first group of rows only if its label (`Filial:`) appears again below the titles.
    */
   readonly above: HeadingValues
   #checked: HeadingValues | undefined

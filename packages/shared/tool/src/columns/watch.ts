@@ -20,8 +20,8 @@ const REPEATS_MIN = 2
 const EXAMPLES_MAX = 5
 
 /**
- * The lowest and highest document number, and the row count, of the rows that share a counter and a value in an unused
- * column.
+ * The lowest and highest document number of a group of rows, and the count of those rows. A group is the rows of one
+ * counter (sequence, company and branch) that have the same value in a column that is not read.
  */
 interface Range {
   min: number
@@ -71,7 +71,10 @@ export class ColumnWatch {
       .map((at) => ({ at, values: [] }))
   }
 
-  /** True if so many rows repeat the number of the row above that the table may have one row for each item. */
+  /**
+   * True if the table may have one row for each item of a document, because many rows repeat the document number of the
+   * row above.
+   */
   get hasItems(): boolean {
     return this.#repeats >= REPEATS_MIN && this.#repeats * 10 >= this.#rows
   }
@@ -99,8 +102,9 @@ export class ColumnWatch {
    * considered.
    */
   suspicions(isOpen: (role: Role) => boolean): Suspicion[] {
-    // A column titled `numero` or the like may hold any kind of number. The title `number` is trusted, because the manual
-    // recommends it for queries, and a second column titled `document` may just hold a customer's tax id.
+    // If the document numbers are read from a column with a vague title such as `numero`, and another column's title
+    // names an invoice, the user must choose between them. The title `number` does not count as vague, because the
+    // manual recommends it for queries, and a second column titled `document` may just hold a customer's tax id.
     const isNumberVague = /^(?:numero|num|nro?\.?|n[º°])$/.test(this.#plain[this.#places.number] ?? '')
     const found: Suspicion[] = this.#rivals
       .filter(({ values }) => values.length > 0 && isOpen('number'))
@@ -157,8 +161,8 @@ function addToRange(column: Watched, counter: string, cell: string, value: numbe
 }
 
 /**
- * Returns true if a column seems to tell separate series apart: the ranges of document numbers for its values lie far
- * apart, or contain the same numbers.
+ * Returns true if a column seems to hold the invoice series. `ranges` has the range of document numbers for each value
+ * in the column. Separate series show as ranges that lie far apart, or that contain the same numbers.
  */
 function areNumberings(ranges: readonly Range[]): boolean {
   const surplusOf = ({ min, max, count }: Range) => count - (max - min + 1)

@@ -22,7 +22,10 @@ interface Answer {
   /** The document numbers that were shown with the question. */
   readonly about?: Lines
   readonly value: string
-  /** If present, these answers are sent to the server instead of `value`. */
+  /**
+   * For a question that the user answers with several values, such as the last number of each counter: those values, by
+   * key. They are sent to the server instead of `value`.
+   */
   readonly answers?: Readonly<Record<string, string>>
 }
 
@@ -83,9 +86,9 @@ function endsPlan(error: Error): boolean {
 }
 
 /**
- * Returns the earlier answers that still hold for the questions of `plan`. An answer holds only if its question shows
- * the same document numbers as before. The question `range` is an exception: it is about the files, so its answer also
- * holds after the counter has issued more numbers.
+ * Returns the user's earlier answers that still apply to the questions of a new plan. An answer applies only if its
+ * question has the same text and shows the same document numbers as before. The question `range` ("do the files cover
+ * only this range?") needs only the same text, so its answer stays valid after more numbers were issued.
  */
 function stillValid(earlier: Answered, { questions }: PlanView): Answered {
   const same = questions.filter(({ id, text, about }) => {
@@ -140,8 +143,8 @@ export function useSettlement(): Settling {
   const open = async (answered: Answered): Promise<State> => {
     const { namespace, options, files } = input.current!
     setState({})
-    // The age of the list is taken without the XML files, because the date of an invoice's file does not say when the
-    // list was made.
+    // `ageMs` says how long ago the documents were exported from the ERP. XML files are left out, because each is one
+    // invoice, whose file date is not the date of the export.
     const lists = files.filter(({ name }) => !/\.xml$/i.test(name))
     const ageMs = Math.ceil(Math.max(0, ...lists.map(({ lastModified }) => Date.now() - lastModified)))
     const start = {
@@ -220,8 +223,8 @@ export function useSettlement(): Settling {
       setConfirmation(done)
       run(words.planning, async () => {
         const next = await reopen()
-        // A plan that was applied earlier has stored its differences, and their alarm stays until a new result is
-        // stored. So the new plan is applied at once if it only stores its result.
+        // An applied plan stores the differences between the files and the cluster, and they raise an alarm until a
+        // newer comparison is stored. So apply the new plan without asking, if all it does is store its comparison.
         return state.applied && next.plan && onlyRecords(next.plan) ? applyPlan(next.plan, '') : next
       })
     },

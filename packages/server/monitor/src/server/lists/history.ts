@@ -48,8 +48,8 @@ export const timeline: Listing<TimelineRow> = {
 }
 
 /**
- * One incident as a row of the history table. It has the fields of the incident's main entry, and `what` is the whole
- * summary.
+ * One incident (a group of related history entries) as a row of the history table. The inherited fields come from the
+ * incident and its main entry, except `what`, which joins `title` and `notes`.
  */
 export interface IncidentRow extends TimelineRow {
   readonly title: string

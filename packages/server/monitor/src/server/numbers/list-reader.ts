@@ -79,7 +79,8 @@ export class ListReader {
   async read(upload: Upload): Promise<{ documents: SortedDocuments; list: DocumentList }> {
     for (let { options } = this.#start; ; ) {
       const list = this.#listOf(upload, options)
-      // This process was started for the upload, so its uptime adds to the age of the files.
+      // `#start.ageMs` is the age that the uploaded files had when this process was started, so add the time since
+      // then.
       const ageMs = this.#start.ageMs + process.uptime() * 1_000
       try {
         return { list, documents: await readDocuments(this.#cluster, list, { ...options, ageMs }) }
@@ -103,8 +104,8 @@ export class ListReader {
       ask: async (question, offered) => (await this.#choose(question, offered))[0],
       review: async (table) => {
         const key = JSON.stringify(table.titles)
-        // Postpone the review while an unclear column needs an answer. The file reader asks that question, and then
-        // calls `review` again.
+        // Do not show the table's columns for review while the meaning of one column is in doubt. `DocumentList` first
+        // asks the user about that column, and then calls `review` again.
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         if (!showsColumns || hasDoubt || table.titles.length === 1 || reviewed.has(key)) return undefined
         reviewed.add(key)
@@ -145,8 +146,8 @@ export class ListReader {
   }
 
   /**
-   * If `error` says that a counter has rows of two series or fiscal models, asks the user to choose one, and returns it
-   * as an option.
+   * If `error` says that the uploaded files mix invoice series or fiscal models in one counter, asks the user which one
+   * to read. Returns the choice as a filter for the rows, such as `{ series: '1' }`.
    */
   async #chooseNumbering(
     error: unknown,
@@ -155,8 +156,8 @@ export class ListReader {
   ): Promise<ListOptions | undefined> {
     const { name } = options
     const mixed = mixtureIn(error, list)
-    // Ask only if one sequence is named. Otherwise the chosen series or model would also filter the rows of the list's
-    // other sequences.
+    // Ask the user to choose a series or fiscal model only if the option `name` limits the comparison to one sequence.
+    // The choice filters all rows of the files, so it would otherwise also drop rows of other sequences.
     if (!this.#start.showsColumns || name === undefined || mixed === undefined) return undefined
     const { option, values } = mixed
     if (options[option] !== undefined) return undefined
@@ -192,8 +193,8 @@ export class ListReader {
 }
 
 /**
- * If `error` says that a counter has rows of two series or fiscal models, returns the values that were seen in the
- * files.
+ * If `error` says that the uploaded files mix invoice series or fiscal models in one counter, returns which of the two
+ * is mixed (`option`), and the series or models that the user can choose from (`values`).
  */
 function mixtureIn(
   error: unknown,

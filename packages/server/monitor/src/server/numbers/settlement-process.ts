@@ -54,7 +54,8 @@ export class SettlementProcess {
     )
     child.on('message', (message: Message) => void this.#ipc.receive(message))
     child.on('error', () => {
-      // Without a process id, the child has not started. Any other error comes with an `exit` event, which tells the cause.
+      // Without a process id, the child process has failed to start. Any other error is left to the handler of `exit`,
+      // which reports the cause.
       if (child.pid === undefined) this.end(new PageProblem(500, say('aborted')))
     })
     child.on('exit', (code, signal) => {
