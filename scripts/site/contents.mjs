@@ -1,5 +1,6 @@
 // @ts-check
-// Reads the two indexes of the manual. They are the only list of its pages: the sidebar and the pairs of translations come from them.
+// Reads the manual's English and Portuguese tables of contents (its indexes). They are the only list of the manual's
+// pages, so they define the site's sidebar, and which page is the translation of which.
 import { readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 
@@ -17,11 +18,12 @@ import { join, posix } from 'node:path'
 export const indexes = { en: 'docs/README.md', 'pt-BR': 'docs/pt-BR/README.md' }
 
 /**
- * Returns the entries of both indexes. An entry and its translation have the same position.
+ * Returns the entries of the manual's English and Portuguese tables of contents. A page and its translation have the
+ * same position in the two arrays.
  *
  * @param {string} home
  * @returns {Record<Language, Entry[]>}
- * @throws Error if the indexes do not have the same rows
+ * @throws Error if the two tables of contents do not have the same rows
  */
 export function readContents(home) {
   const english = entriesOf(home, indexes.en)

@@ -1,5 +1,5 @@
 // @ts-check
-// Checks the built site as a browser would use it.
+// Checks that the links of the built manual site work, and that its pages load nothing from other servers.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 

@@ -1,6 +1,6 @@
 // @ts-check
-// node serve.mjs [PORT]: serves the folder of this file, to this machine only. The built site has a copy of it,
-// because a browser does not run the site's search from a folder.
+// node serve.mjs [PORT]: a web server for the folder that contains this script, reachable only from this machine. The
+// built manual site includes this script, because the site's search does not work in pages opened via file://.
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { dirname, extname, join, sep } from 'node:path'

@@ -39,8 +39,9 @@ export function searchOptions(base, pages) {
         storeFields: ['title', 'titles', 'weight'],
         tokenize: (text) => text.replace(/&#?\w+;/g, ' ').split(/[^\p{L}\p{N}]+/u),
         processTerm,
-        // This function runs only in the build, so it may use `pageOf`. It adds a page's description from the manual's
-        // index to the searchable text of that page's first section.
+        // `extractField` adds a page's description from the manual's table of contents to the searchable text of the
+        // page's first section. It runs during the site's build, never in the browser, so it may use the outer function
+        // `pageOf`.
         extractField: (section, field) => {
           if (field === 'weight') return pageOf(section.id).weight
           if (field === 'text' && section.titles.length === 0)

@@ -42,8 +42,8 @@ export function foldFor(screen: Screen, text: string): string {
 }
 
 /**
- * Breaks long lines at spaces. A word, a quoted name and a command are never broken, so they can be copied. If one of
- * them is wider than the terminal, it stays on a line of its own, which the terminal continues in the next row.
+ * Breaks long lines at spaces, but never inside a word, a quoted name or a shell command, so that the user can copy
+ * those. If such a piece is wider than `width`, it gets a line of its own, which the terminal then wraps itself.
  */
 export function fold(text: string, width: number): string {
   return text
@@ -55,8 +55,8 @@ export function fold(text: string, width: number): string {
 /** Matches the start of a list item: a dash, or a label that two spaces set apart, such as a severity or a time. */
 const LABEL = /^ *(?:- |\S+(?: \S+){0,2} {2,}(?=[^ #])(?:- )?)/
 /**
- * Matches a line that is indented by one to four spaces and does not begin with "name:". In our messages, such a line
- * is a command unless it is a list item.
+ * Matches a line that is indented by one to four spaces and does not begin with "name:". Tranca's messages use that
+ * layout for a shell command that the user should run. A list item can match too.
  */
 const INDENTED_COMMAND = /^ {1,4}(?!\S+: )\S/
 

@@ -6,14 +6,18 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
  * of two cores. They must not have a lower priority, because the main thread waits for them.
  */
 export const V8_POOL_OPTION = '--v8-pool-size=1'
-/** The size of V8's old space from which a short pause matters more than the memory of the young generation. */
+/**
+ * The size of V8's long-lived objects (the old space) from which the heap counts as large. In a large heap, the garbage
+ * collector is tuned for short pauses, at the cost of more memory.
+ */
 const LARGE_OLD_SPACE_BYTES = 128 * 2 ** 20
 
 /**
- * Keeps the garbage collector from stopping a member for as long as an election time-out, and from taking needless memory.
- * It changes no size that a user can set with NODE_OPTIONS.
+ * Sets V8's flags so that garbage collection takes no needless memory, and does not pause a cluster member for so long
+ * that the others elect a new leader. Heap sizes that a user can set with NODE_OPTIONS are not changed.
  *
- * Call it when all threads have loaded their code, because V8 rejects the code cache after a flag has changed.
+ * Call this function after all threads have loaded their code, because V8 rejects its cache of compiled code once a
+ * flag has changed.
  */
 export function tuneGarbageCollector(): void {
   // Under light load, V8 lets the heap grow by only 8 MiB, so a leader would have a full collection every 20 s.
@@ -24,9 +28,10 @@ export function tuneGarbageCollector(): void {
 }
 
 /**
- * With page promotion, a full collection moves whole pages from the young generation to the old one, and does not copy their
- * objects. That shortens the pause of a large heap. But other pages then take their place, so in time all 128 MiB of the young
- * generation become resident, although only the first fifth is in use.
+ * Turns V8's page promotion on only while the heap is large. With page promotion, a full garbage collection hands whole
+ * memory pages from the young generation to the old one instead of copying their objects, which shortens the pause of a
+ * large heap. But the young generation then gets other pages, so in time all its 128 MiB occupy physical memory,
+ * although only the first fifth is in use.
  */
 function promotePagesOnlyInLargeHeap(): void {
   let isPromoting = true

@@ -47,7 +47,10 @@ export function unquoted(cell: string): string {
   return text[0] === '=' || text[0] === "'" ? text.replace(/^="(.*)"$|^'(.*)'$/, '$1$2') : text
 }
 
-/** Returns the value of a cell as it was typed. NULL is an empty text. */
+/**
+ * Returns a cell's value without the quotes or the apostrophe that mark it as text: `="0001"` gives `0001`. A
+ * database's NULL gives an empty string.
+ */
 export function cellValue(cell: string): string {
   const text = asTyped(unquoted(cell))
   return NULL.test(text) ? '' : text

@@ -76,8 +76,8 @@ export interface QueryColumns<Column extends string> {
   /** Whether the first line of such an output is a value, and no title. */
   isValue(text: string): boolean
   /**
-   * If set, the input may also be a report for people, with arbitrary column titles, group headings and totals. Each
-   * row is then returned with all its `cells`, instead of with named columns.
+   * If set, the input need not be the output of an SQL query. It may also be an ERP's report, with arbitrary column
+   * titles, group headings and totals. A report's row is returned as an array `cells`, instead of with named columns.
    */
   readonly report?: {
     /** They name the main column only if no line has one of its other titles. */
@@ -102,8 +102,8 @@ class UnclearTitles extends SentenceError {
 export type QueryRow<Column extends string> = {
   readonly line: number
   /**
-   * All cells of a report's row as they are written in the file. The next field has the group headings that apply to
-   * the row.
+   * All cells of the row as they are written in the file, if the file is an ERP's report. `headings` then has the
+   * values from the group headings above the row.
    */
   readonly cells?: readonly string[]
   readonly headings?: HeadingValues
@@ -149,8 +149,8 @@ export class QueryOutput<Column extends string> {
   /** Titles of the columns that are not read. */
   unused: readonly string[] = []
   /**
-   * The table's header: its line number, its titles as written and in lower case without accents, and the position of
-   * the main column.
+   * The table's header: its line number, its column titles as written (`titles`) and in lower case without accents
+   * (`plain`), and the index of the main column, such as the one with the document numbers (`mainAt`).
    */
   header = { line: 0, titles: [''], plain: [''], mainAt: 0 }
   readonly headings = new Headings()

@@ -7,9 +7,12 @@ export interface Column {
 }
 
 export interface FittedColumn extends Column {
-  /** If set, the column is left out when the terminal has no room for it. Columns with a lower rank get room first. */
+  /**
+   * If set, the column is optional, and is left out when the terminal is too narrow. If only some optional columns fit,
+   * those with a lower `minorRank` are shown first.
+   */
   readonly minorRank?: number | undefined
-  /** True if the cells are sentences or lists, which may take several lines. */
+  /** True if the column's cells may be wrapped over several lines, as suits sentences and lists. */
   readonly canFold?: boolean
 }
 

@@ -24,7 +24,10 @@ async function read(files: readonly string[], options?: DocumentListOptions) {
 const rowsOf = async (files: readonly string[], options?: DocumentListOptions) =>
   (await read(files, options)).rows.join(', ')
 
-/** Reads the files together with an authorized invoice number 1, and returns the resulting rows except the first one. */
+/**
+ * Reads the given invoice files, and returns each number with its state, such as `2 rejected`. An authorized invoice
+ * number 1 is added to the input, and is left out of the result.
+ */
 const beside = async (files: readonly string[], nowMs?: number) =>
   (await read([invoice(1), ...files], { cnpj: OWN, ...(nowMs && { nowMs }) })).rows.slice(1).join(', ')
 

@@ -37,8 +37,8 @@ function longestGap(answers: readonly number[], { fromMs, toMs }: Window): numbe
   const first = answers.findIndex((atMs) => atMs > fromMs)
   const since = first < 0 ? answers.length : first
   const meter = new SilenceMeter()
-  // Replay the answers into the meter, as if each answer were followed at once by a new request. The first gap begins
-  // at the last answer before the time window.
+  // `SilenceMeter` measures how long a request stays unanswered. To get the gaps between answers from it, pretend that
+  // a new request follows each answer at once. The first gap begins at the last answer before `fromMs`.
   meter.called(answers[since - 1] ?? fromMs)
   let longest = 0
   for (const atMs of answers.slice(since)) {

@@ -62,7 +62,8 @@ await t.test('a lease fails fast, and the error hides no lease', async (t) => {
   await pass(5_000)
   t.strictSame(await scene.awaits('other holders', Promise.all([take('busy'), take('free')])), [true, true])
 
-  // In this case, the outage begins while `lock.lease`, the request that sets the lock's duration, is on its way.
+  // Next, the cluster stops in the middle of taking a timed lock: after the request `lock.acquire`, and just as the
+  // client sends `lock.lease`, which sets the lock's duration.
   const session = await scene.awaits('the session', tranca.session())
   const call = session.call.bind(session)
   let steps = 0

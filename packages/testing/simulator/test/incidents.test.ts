@@ -61,7 +61,10 @@ class CheckedWorld extends World {
   }
 }
 
-/** Starts three members, of which n1 and n2 have a hardlock, and lets them settle. */
+/**
+ * Starts three simulated members, of which n1 and n2 have a license dongle (hardlock), and runs them for a while
+ * without faults.
+ */
 async function evening() {
   const world = new CheckedWorld(new Random(7), fairWeather([0.1, 2]), undefined)
   const dongles = new Dongles([1, 2], () => world.schedule.nowMs)

@@ -1,6 +1,7 @@
-// Tests the settlement of invoice numbers after a restore from a backup, in seeded random scenarios. A company has two
-// invoice series, whose invoices are authorized, rejected, never sent or voided. A clerk settles the numbers with files
-// in the real formats. The result is compared with what the tax authority has.
+// Tests settlement, the procedure that brings the counters of a cluster that was restored from a backup back in line
+// with the invoices that were really issued. In seeded random scenarios, a company has two invoice series, whose
+// invoices are authorized, rejected, never sent or voided. The settlement reads them from files in the real formats,
+// and its result is compared with what the tax authority has.
 import { deepStrictEqual, equal, ok } from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { reconcile } from '@tranca/client'
@@ -98,7 +99,10 @@ class Office {
     return Math.max(...this.invoices.filter((one) => one.series === series).map(({ number }) => number))
   }
 
-  /** Runs the steps of `--settle` for one series, answering its questions truthfully. Returns the unresolved items. */
+  /**
+   * Corrects the counter of one invoice series after a restore, as the command-line option `--settle` does, and answers
+   * the procedure's questions truthfully. Returns the problems that remain for a person to resolve.
+   */
   async settle({ name, series }: Series, isSeriesNamed = true) {
     const { clerk } = this.erp
     this.erp.pass(120_000)
@@ -120,8 +124,9 @@ class Office {
   }
 
   /**
-   * Checks that the cluster's record of each number, up to the counter's last one, matches the invoices: a number with
-   * a document is used, a voided number is a gap filed with the tax authority, and any other number is an open gap.
+   * Checks what the cluster has recorded about each number of the series, from 1 to the last one issued. The number of
+   * a valid invoice must be recorded as used. A voided number must be a gap that was reported to the tax authority, and
+   * any other number a gap that is not yet reported.
    */
   judge({ name, series }: Series): void {
     const about = { namespace: 'erp', name, scope: SCOPE }
@@ -148,7 +153,8 @@ async function play(random: Random): Promise<void> {
   for (const one of SERIES) office.issue(one, 'authorized')
   const restores: (() => void)[] = []
   for (let moment = 0; moment < MOMENTS; moment += 1) {
-    // Reserve a number that the backup will show as free or in doubt, and that gets an invoice after the backup.
+    // Reserve a number, so that the backup has it as free again, or as in doubt (unknown whether an invoice has it).
+    // After the backup, an invoice gets that number.
     const open = erp.reserve(SERIES[1].name)
     if (random.chance(0.5)) open.end('sequence.rollback')
     else open.end('sequence.depart', { document: 'transactionLost' })
@@ -159,16 +165,17 @@ async function play(random: Random): Promise<void> {
       office.issue(random.pick(SERIES), random.pick(fates))
     if (random.chance(0.3)) await office.compare(random.pick(SERIES), true)
   }
-  // The company may void numbers that it has never drawn.
+  // Sometimes the company has the tax authority void a number that the counter has not yet issued.
   for (const { series } of SERIES.filter(() => random.chance(0.5)))
     invoices.push({ series, number: office.lastOf(series) + random.integer(1, 2), fate: 'voided' })
   random.pick(restores)()
   if (random.chance(0.3)) erp.reportCommitted()
   if (random.chance(0.7)) erp.checkTables()
 
-  // Sometimes the clerk settles a counter by typing in its last number, before the invoice files are available.
+  // Sometimes the user first corrects the restored counter without invoice files, by typing in the last number used.
   if (random.chance(0.3)) await erp.settle(undefined, { 'last:erp/nf1/01': String(office.lastOf(1)) })
-  // A settlement that does not name the invoice series must be refused, or do no harm.
+  // The report mixes two invoice series. Correcting a counter from it without saying which series to use must either
+  // fail with an error message, or leave the final checks below intact.
   if (format === 'report')
     await office.settle(SERIES[0], false).catch((error: Error) => ok(error instanceof SentenceError, error))
   for (const one of SERIES) {
@@ -176,7 +183,8 @@ async function play(random: Random): Promise<void> {
     erp.changesLeft = random.integer(0, 12)
     await office.settle(one).catch((error: Error) => equal(error.message, 'interrupted'))
     erp.changesLeft = Number.POSITIVE_INFINITY
-    // The clerk follows the settlement's advice, and declares the numbers of rejected and unanswered invoices as lost.
+    // `settle` returns the numbers of rejected and unanswered invoices as unresolved. Declare them as lost, as a user
+    // is advised to do, which records them as gaps.
     for (const { code, name, from, to } of await office.settle(one)) {
       const declaration = { owner: 'clerk', name, scope: SCOPE, from, to, reason: 'it was never authorized' }
       if (code === 'rejected' || code === 'unanswered')

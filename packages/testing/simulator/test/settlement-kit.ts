@@ -235,7 +235,8 @@ export class Company {
     }
     let documents = rows && (await readDocuments(this.clerk, list, options))
     if (documents !== undefined && this.ledger.level >= 7) {
-      // `readDocuments` subtracts the real time that its first request took. A test must depend only on the ledger's time.
+      // Recompute `readMs`, the time at which the document list was read, from the simulated clock alone.
+      // `readDocuments` also uses the real clock for it, which would make the test nondeterministic.
       const { nowMs } = this.send({ op: 'sequence.evidence', namespace: 'erp' })
       documents = { ...documents, readMs: nowMs - (options.ageMs ?? 0) }
     }

@@ -1,5 +1,5 @@
-// Tests the settlement plan for a sequence that a restore has lost entirely, so that its numbers are known only from
-// the ERP's list of documents.
+// Tests how a number sequence is recovered after the restore of a backup that is older than the sequence. The cluster
+// then knows nothing of the sequence, and learns its used numbers only from the ERP's list of documents.
 import type { NumberState } from '@tranca/client'
 import t from 'tap'
 import { Company, type Document, SURE } from './settlement-kit.ts'
@@ -8,8 +8,8 @@ const CONTINUES = { done: ['expect neo 10', 'open'], left: [], asks: [] }
 const HAS_HOLES = { done: [], left: ['holes neo 10', 'undefined neo', 'closed'], asks: ['skips:neo'] }
 
 /**
- * Returns a company after the restore of a backup that has no sequence, and the ERP's list of documents. The list has
- * the numbers 1 to 10 of the sequence `neo`, in series 1.
+ * Simulates a company that backs up its cluster, issues the numbers 1 to 10 of a new sequence `neo`, and restores the
+ * backup. Returns the company, and the ERP's list of those ten documents, all in invoice series 1.
  */
 function afterRestore(): { erp: Company; list: Document[] } {
   const erp = new Company()

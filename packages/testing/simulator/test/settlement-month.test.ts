@@ -1,5 +1,6 @@
-// Tests the daily reconciliation and the settlement after a restore with the documents of only one month, which cover
-// only a part of the counter's numbers.
+// Tests a list of the ERP's documents that covers only one month, and so only some of a counter's numbers. The list is
+// used in the daily comparison with the counter (reconciliation), and to correct the counter after the restore of a
+// backup (settlement).
 import { type DocumentNumber, type ReconcileOptions, reconcile } from '@tranca/client'
 import { applySettlement } from '@tranca/client/internal'
 import t from 'tap'

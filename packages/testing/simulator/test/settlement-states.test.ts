@@ -1,5 +1,6 @@
-// Tests what each tax state of a number means in the daily reconciliation, in a repair, and in a settlement after a
-// restore.
+// Tests how an invoice number's state at the tax authority, such as voided or rejected, affects three procedures: the
+// daily comparison of a counter with the ERP's documents (`reconcile`), the same with the option `repair`, and the
+// correction of a counter after the restore of a backup (settlement).
 import { type DocumentNumber, type NumberState, RefusedError, reconcile } from '@tranca/client'
 import type { Requester } from '@tranca/client/internal'
 import t from 'tap'
@@ -50,7 +51,9 @@ function declare(erp: Company, from: number, to: number, ...states: string[]): v
     erp.send({ op: 'sequence.file', ...ABOUT, gaps: ids, state, protocol: state === 'accepted' ? 'P0' : '' })
 }
 
-/** Returns a company that has confirmed the numbers 1 and 2, and has then done `more`. */
+/**
+ * Returns a simulated company that has used the invoice numbers 1 and 2, after calling `more` on it for further setup.
+ */
 function company(more: (erp: Company) => unknown): Company {
   const erp = new Company()
   erp.post('nf', 2)
@@ -159,8 +162,9 @@ t.test('a fast sequence only moves past its voided numbers', async (t) => {
 
 t.test('what a repair finds for the other states', async (t) => {
   const table: [(erp: Company) => unknown, ...string[]][] = [
-    // Each row has a function that prepares number 3, and then the expected findings if the ERP reports that number as
-    // rejected, unanswered, offline and signed.
+    // Each row begins with a function that puts invoice number 3 into some state in the cluster. The four strings are
+    // the differences that `reconcile` must report if the ERP lists that invoice as rejected, unanswered, offline or
+    // signed.
     [confirmed, 'rejected 3', 'unanswered 3', '', ''],
     [free, '', 'unanswered 3', 'free 3 repaired', 'free 3 repaired'],
     [inGap(), '', '', '', ''],

@@ -10,7 +10,7 @@ const codeOf = (call: Promise<unknown>) =>
     ({ code }: TrancaError) => code,
   )
 
-/** Starts one simulated member, and a connector with today's emergency key. */
+/** Starts a simulated cluster of one member, and a client (`Connector`) that has an emergency license key for today. */
 async function start(t: Test, options: { level?: number } = {}) {
   const scene = new Outage(1, t.testdir(), { size: 1, keepsLevel: true, ...options })
   await scene.ready()
@@ -140,7 +140,9 @@ await t.test(
   },
 )
 
-// In these tests, the worker's call begins outside of the work that waits for it, as in a job queue that was started earlier.
+// In these tests, Ana holds lock A while she waits for a background job, which makes one of the calls in `workerCalls`
+// in her name. The job was started outside her `withLock`, as in a job queue, so the client cannot see that she waits
+// for it.
 const sequenceLock = 'sequence ft@01/'
 const workerCalls: Record<string, (owner: Owner) => Promise<unknown>> = {
   withLock: (owner) => owner.withLock(sequenceLock, nothing),
@@ -265,7 +267,8 @@ await t.test('permits that cross the release of their owner do not give back lat
   const { scene, tranca, after } = await start(t)
   const ana = tranca.owner('ana')
   const admitted: number[] = []
-  // Try many delays, so that one of them sends `ana.release()` just before the answer to her first acquire arrives.
+  // Try many delays to hit a race: with one of them, `ana.release()` is sent just before the answer to Ana's first
+  // `acquire()` of the semaphore arrives.
   for (let delayMs = 0; delayMs < 30; delayMs += 0.5) {
     const printer = (owner: string) => tranca.owner(owner).semaphore(`printer ${delayMs}`, { total: 1 })
     const earlier = codeOf(

@@ -17,8 +17,8 @@ export type DocumentChoices = {
 export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) => Promise<number | undefined>
 
 /**
- * The options that select what to read from the files, such as a sheet or a series, and callbacks to ask a person for
- * missing ones.
+ * The options that select what to read from a user's invoice files or spreadsheets, such as a sheet or an invoice
+ * series. If a needed option is missing, the callback `ask` lets the user choose.
  */
 export interface Choosing extends DocumentChoices {
   readonly ask?: Ask | undefined
@@ -27,7 +27,10 @@ export interface Choosing extends DocumentChoices {
    * `DocumentList.guesses` before it changes a number.
    */
   readonly isUnattended?: boolean | undefined
-  /** Is called with each answer of the person, in the form of options with which another run can skip that question. */
+  /**
+   * Is called when the user has answered a question, such as which sheet to read. It gets the answer as options, such
+   * as `{ sheet: 'March' }`, with which a later run can skip that question.
+   */
   readonly onChoice?: (choices: DocumentChoices) => void
 }
 

@@ -20,8 +20,8 @@ const PROGRESS_FILES = 5_000
 /** macOS keeps the attributes of `a.xml` in `._a.xml`. */
 const XML_NAME = /(?:^|[/\\])(?!\._)[^/\\]*\.xml$/i
 /**
- * A file of these formats is skipped instead of refused if invoices are given too. That happens when a script passes
- * all files of a folder.
+ * Unsupported file formats that are skipped without an error if the user also gives invoice files. Such a mix is usual
+ * when a script passes all files of a folder.
  */
 const MAY_ACCOMPANY_INVOICES: ReadonlySet<ForeignFormat> = new Set(['pdf', 'ods', 'xlsb'])
 
@@ -43,8 +43,8 @@ export class FileReader {
   #hasInvoices = false
   #otherArchiveCount = 0
   /**
-   * The unsupported file to name in a message: the first unreadable archive inside a folder or zip, or else the first
-   * skipped file that was given directly.
+   * The unsupported file that a warning or error will name. It is the first archive of an unsupported format (such as
+   * .rar) inside a folder or zip, or else the first unsupported file that the user named as an input.
    */
   #unread: { readonly label: string; readonly format: ForeignFormat } | undefined
 
@@ -88,8 +88,8 @@ export class FileReader {
   }
 
   /**
-   * Returns an error that names a skipped file of an unsupported format, if no invoice was found. That file is then the
-   * likely cause.
+   * Returns an error if no invoice was found and a file of an unsupported format was skipped. The error names that
+   * file, because the missing invoices are probably in it.
    */
   unreadRefusal(): SentenceError | undefined {
     if (this.#hasInvoices || this.#unread === undefined) return undefined
@@ -124,8 +124,8 @@ export class FileReader {
   }
 
   /**
-   * Reads an invoice or a zip of invoices, and returns undefined. For a workbook or an unsupported file, it only
-   * returns the format.
+   * Adds the invoices of an XML file or a zip to `this.invoices`, and returns undefined. If the file is an Excel
+   * workbook or has an unsupported format, the method adds nothing, and returns the name of the format.
    */
   async #readAny(label: string, source: Source, depth: number): Promise<UnreadFormat | undefined> {
     // The caller's session needs its heartbeats.

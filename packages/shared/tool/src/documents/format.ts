@@ -4,8 +4,8 @@ import { KIB, orderOfUtf16 } from '../saved/text.ts'
 export const HEAD_SIZE = 4 * KIB
 
 /**
- * File formats that cannot be read. They are recognized only to tell the user what to do, and each name is also the
- * code of that message.
+ * File formats that cannot be read, and are recognized only to tell the user what to do instead. Each format's name is
+ * also the key of its error message in `texts.ts`.
  */
 export type ForeignFormat = 'pdf' | 'html' | 'ods' | 'xlsb' | 'binaryOffice' | 'otherArchive'
 /** The format of an input file. A file of the format `other` is read as a text table, such as CSV. */

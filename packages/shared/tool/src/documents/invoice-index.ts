@@ -15,13 +15,19 @@ import { checkCount, limits } from './limits.ts'
 import type { RowState } from './row-state.ts'
 import { refusal, say } from './texts.ts'
 
-/** The numbers of one invoice series with their states, after all files have been read. */
+/**
+ * The invoice numbers of one series, each with its state at the tax authority (such as voided or rejected). It is
+ * computed after all invoice files have been read.
+ */
 interface Tally {
   readonly files: InvoiceSeries
   readonly numbers: readonly StatedNumber[]
-  /** The numbers that have a document although they were voided. */
+  /**
+   * The invoice numbers for which the files contradict each other: the tax authority has a document with the number,
+   * and has also voided the number (recorded that it will never be used).
+   */
   readonly conflicts: readonly number[]
-  /** How many of `numbers` are neither voided nor rejected. */
+  /** How many of `numbers` belong to an invoice. Numbers that the tax authority has voided or rejected do not count. */
   readonly invoices: number
   /** Absent: the one that the whole run is about. */
   readonly counter?: InvoiceCounter
@@ -47,8 +53,8 @@ export class InvoiceIndex {
   readonly #series = new Map<string, InvoiceSeries>()
   readonly #owners = new InvoiceOwners()
   /**
-   * The documents and voided ranges from the tax authority's test environment (homologation). They are counted, but not
-   * compared.
+   * The ids of the documents and voided number ranges that come from the tax authority's test environment
+   * (homologation). They are no real invoices, so they are only counted for a note to the user.
    */
   readonly #homologation = new Set<string>()
   #documents = 0
@@ -96,8 +102,8 @@ export class InvoiceIndex {
     const companies = new Set(
       chosen.flatMap(({ files, counter }) => (counter ? companyOf(files.issuer) : [])),
     )
-    // Find the company's series that were not chosen. A series with only rejected invoices is left out, because the tax
-    // authority has none of its numbers.
+    // Find the invoice series that were not chosen for the comparison, although their company has a series that was. A
+    // series with only rejected invoices is left out, because the tax authority has none of its numbers.
     const forgotten = unread.filter(
       ({ files, numbers }) =>
         companies.has(companyOf(files.issuer)) && numbers.some(({ state }) => state !== 'rejected'),
@@ -117,8 +123,9 @@ export class InvoiceIndex {
   /** Returns the numbers and states of every series, sorted so that the series with the most invoices comes first. */
   #tallies(nowMs: number): Tally[] {
     const all = [...this.#series.values()]
-    // Count each company's invoices in series that have no answer from the tax authority at all. One such invoice may
-    // simply be unsent. Several show that the company's ERP keeps only the signed files, without the answers.
+    // Some ERPs keep only the signed invoice files, and not the tax authority's answers. To recognize them, count each
+    // company's invoices in the series that have no answer at all. One such invoice may simply be unsent, so it takes
+    // several.
     const unsent = new Map<string, number>()
     for (const files of all.filter(({ hasAnswers }) => !hasAnswers)) {
       const company = companyOf(files.issuer)
@@ -144,8 +151,9 @@ export class InvoiceIndex {
     const owners = this.#owners.candidates(all)
     const isOwn = ({ files }: Tally) =>
       named === undefined ? owners.includes(companyOf(files.issuer)) : files.issuer === named
-    // A series that is known only from events may be the company's own, because events do not name an invoice's
-    // parties. But if a recipient has acknowledged one of its invoices, the series is taken for a supplier's.
+    // Decides whether an invoice series may have been issued by the company whose files these are. That is possible if
+    // the files have only events of the series (such as cancellations), because events do not name an invoice's
+    // parties. But if one event is a recipient's acknowledgment, the series is assumed to be a supplier's.
     const mayBeOwn = ({ files }: Tally) =>
       named === undefined &&
       (owners.length === 0 || (files.issuerName === undefined && !files.isAcknowledged))
@@ -158,8 +166,8 @@ export class InvoiceIndex {
     const offered = fitting.length > 0 ? fitting : all
     const counters = await assignment?.counters()
     if (assignment && counters) return assign(offered.map(asGroup), counters, assignment)
-    // If exactly one series has invoices, nobody is asked to choose, even if other series have voided or rejected
-    // numbers.
+    // The user need not choose a series if only one of the matching series has invoices. Other series that have only
+    // voided or rejected numbers do not count.
     const withInvoices = fitting.filter(({ invoices }) => invoices > 0)
     const likely = withInvoices.length > 0 ? withInvoices : fitting
     if (likely.length === 1 && isOwn(likely[0]!)) return likely

@@ -5,7 +5,7 @@ import type { InvoiceRecord } from './invoice-xml.ts'
 interface Numbered {
   readonly files: InvoiceSeries
   readonly numbers: readonly StatedNumber[]
-  /** How many of `numbers` are neither voided nor rejected. */
+  /** How many of `numbers` belong to an invoice. Numbers that the tax authority has voided or rejected do not count. */
   readonly invoices: number
 }
 
@@ -20,8 +20,8 @@ export class InvoiceOwners {
   /** The companies that appear on every invoice read so far, as a party or as the carrier. */
   #named: readonly string[] | undefined
   /**
-   * The companies that appear on every invoice read so far as a party, such as the issuer or the recipient. Carriers do
-   * not count.
+   * The companies that are a party, such as the issuer or the recipient, to every invoice read so far. A company that
+   * only transports the goods is not a party.
    */
   #trading: readonly string[] | undefined
 
@@ -33,12 +33,12 @@ export class InvoiceOwners {
   /** Returns the companies that the files may belong to, or none if the files do not tell. */
   candidates(all: readonly Numbered[]): string[] {
     const issuers = (some: readonly Numbered[]) => new Set(some.map(({ files }) => companyOf(files.issuer)))
-    // If the files contain no invoice, the owner is the company that has voided numbers, because only an issuer has
-    // such files.
+    // Without any invoice, assume that the files belong to the company whose numbers they void (declare as never to be
+    // used), because only the issuer has such files.
     const named = this.#named ?? [...issuers(all.filter(({ files }) => files.hasVoidings))]
     const issuing = issuers(all)
-    // A carrier that is named on all invoices counts as the owner of the files only if it has also issued some of the
-    // documents.
+    // A transport company may be named as the carrier on all invoices of its customer. So the files are assumed to be
+    // that transport company's own only if it has also issued some of the documents.
     const owners = named.filter((company) => this.#trading?.includes(company) || issuing.has(company))
     if (owners.length !== 1) return []
     return [...new Set([...owners, ...likelyCarriers(all)])]
@@ -46,9 +46,10 @@ export class InvoiceOwners {
 }
 
 /**
- * Returns the carriers that may own the files, judged by their freight documents (CT-e). In a carrier's own folder, the
- * CT-e numbers are mostly consecutive, and the other invoices are the cargo. A carrier's customer has scattered CT-e
- * numbers, or a CT-e for only a few of its invoices.
+ * Returns the transport companies (carriers) to which a folder of invoice files may belong, judged by the freight
+ * documents (CT-e) that they issued. A carrier's own folder has mostly consecutive CT-e numbers, and its other invoices
+ * are for the goods that it transported. A customer's folder has scattered CT-e numbers, or a CT-e for only a few of
+ * its invoices.
  */
 function likelyCarriers(all: readonly Numbered[]): string[] {
   const total = all.reduce((sum, { invoices }) => sum + invoices, 0)

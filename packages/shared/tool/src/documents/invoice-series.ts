@@ -6,13 +6,13 @@ import type { RowState } from './row-state.ts'
 export interface StatedNumber {
   readonly number: number
   readonly state: RowState
-  /** The authority's protocol number for a `voided` number. */
+  /** For a number in the state `voided`, the receipt (protocol number) with which the tax authority accepted that. */
   readonly protocol?: string
 }
 
 /**
- * The strength of each kind of evidence about a document. Of two records with the same access key, the higher rank
- * wins.
+ * Ranks what a file can prove about an invoice. If two files disagree about the same invoice (the same access key,
+ * which is its 44-character id), the higher rank wins.
  */
 const ranks: Readonly<Record<Proof, number>> = {
   unanswered: 0,
@@ -23,21 +23,24 @@ const ranks: Readonly<Record<Proof, number>> = {
 }
 
 /**
- * Collects what the invoice files say about one series: the production numbers of one issuer, fiscal model and series
- * code.
+ * Collects what the invoice files say about the numbers of one invoice series. A series is identified by its issuer,
+ * its document type (`model`, such as 55 for NF-e) and its series code. Test invoices are not included.
  */
 export class InvoiceSeries {
   readonly issuer: string
   readonly model: number
   readonly series: number
   /**
-   * The name of the issuer. It is undefined if the files contain no invoice of the series, but only events, protocols
-   * or voidings.
+   * The name of the company that issues this series. Only an invoice has the name, so it is undefined if the files
+   * contain only related records, such as cancellations or the tax authority's answers.
    */
   issuerName: string | undefined
   /** The time of the newest invoice. */
   issuedAt = ''
-  /** True if a file has the authority's answer to an invoice. Answers to events and voidings do not count. */
+  /**
+   * True if some file has the tax authority's answer to an invoice of this series. Answers to other requests, such as
+   * to cancel an invoice or to void numbers, do not count.
+   */
   hasAnswers = false
   /** True if a recipient has acknowledged one of the invoices. */
   isAcknowledged = false
@@ -48,7 +51,10 @@ export class InvoiceSeries {
    * space.
    */
   readonly #proofs = new Map<string, Proof>()
-  /** The deadline for sending each number that was issued in contingency. */
+  /**
+   * For each invoice that was issued offline (in contingency), the time by which it must reach the tax authority. The
+   * map's key is the invoice number.
+   */
   readonly #dueMs = new Map<number, number>()
   /** The voided ranges of numbers. The map's key is the first and the last number of a range, separated by a space. */
   readonly #voidings = new Map<string, Pick<VoidingRecord, 'first' | 'last' | 'protocol'>>()
@@ -59,13 +65,16 @@ export class InvoiceSeries {
     this.series = series
   }
 
-  /** Adds a record to the series, and returns true if it is the first record about its document. */
+  /**
+   * Adds what one file says about an invoice of this series. Returns true if no earlier record was about that invoice.
+   */
   add(record: InvoiceRecord): boolean {
     const { kind, key, number, proof, dueMs, issuedAt = '', issuerName = '', cargo = 0 } = record
     const id = copyOf(`${number} ${key}`)
     const known = this.#proofs.get(id)
     if (known === undefined || ranks[proof] > ranks[known]) this.#proofs.set(id, proof)
-    // Sending an invoice again does not extend its deadline.
+    // An invoice that was issued offline must reach the tax authority by a deadline. Keep the earliest one, because
+    // sending the invoice again does not extend it.
     if (dueMs !== undefined) this.#dueMs.set(number, Math.min(dueMs, this.#dueMs.get(number) ?? dueMs))
     this.hasAnswers ||= kind === 'protocol'
     this.isAcknowledged ||= kind === 'acknowledgment'
@@ -103,10 +112,12 @@ export class InvoiceSeries {
   }
 
   /**
-   * Returns each number with the best state that its files prove, in order. A number is there twice only if the authority
-   * has two documents with it. `conflicts` are the numbers that have a document although they were voided.
+   * Returns the series' numbers in ascending order, each with its state at the tax authority. If files disagree, a
+   * document wins over a voiding, a voiding over an unanswered invoice, and that over a rejection. A number appears
+   * twice only if the authority has two documents with it. `conflicts` are the numbers that have a document although
+   * they were voided.
    *
-   * @param isSignedOnly whether the ERP keeps this series without the authority's answers
+   * @param isSignedOnly whether the ERP keeps only the signed invoices of this series, without the authority's answers
    */
   states(nowMs: number, isSignedOnly: boolean): { numbers: StatedNumber[]; conflicts: number[] } {
     const numbers = this.#numbersWith('registered').map(
@@ -121,8 +132,8 @@ export class InvoiceSeries {
     const voided = this.#voidedNumbers()
     const conflicts = [...voided.keys()].filter((number) => seen.has(number)).sort((a, b) => a - b)
     for (const [number, protocol] of voided) add(number, 'voided', protocol)
-    // Unanswered invoices are added before rejected ones. An invoice that is sent again may get another access key, and
-    // the rejection of the first attempt says nothing about the second.
+    // The first state that is added for a number wins, so `unanswered` is added before `rejected`. A rejected invoice
+    // may be sent again under another id (access key), and the tax authority may have accepted that second attempt.
     for (const number of this.#numbersWith('unanswered')) {
       if (nowMs < (this.#dueMs.get(number) ?? 0)) add(number, 'offline')
       else add(number, isSignedOnly ? 'signed' : 'unanswered')

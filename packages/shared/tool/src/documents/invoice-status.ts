@@ -1,4 +1,5 @@
-// What the tax authority's status codes (`cStat`) prove, and how long an offline invoice may wait for an answer.
+// This file interprets the status codes (`cStat`) in the tax authority's answers to invoices. It also computes the time
+// by which an invoice that was issued offline must reach the tax authority.
 
 /**
  * What one file proves about a number:
@@ -35,8 +36,8 @@ const statuses: readonly { codes: readonly number[]; proves: Proof; onlyIf?: key
   { codes: [204, 205, 218, 539], proves: 'taken' },
   // The range is voided (102), the same range was voided before (563), or the document's number is voided (206).
   { codes: [102, 563, 206], proves: 'voided' },
-  // Some number of the range was voided before. The answer does not say which, so it is proof only for a range of one
-  // number.
+  // Code 256 refuses a request to void a range of numbers, because one of them is already voided. The answer does not
+  // say which one, so it proves a voiding only if the range has a single number.
   { codes: [256], proves: 'voided', onlyIf: 'isOneNumber' },
 ]
 
@@ -46,8 +47,8 @@ const statuses: readonly { codes: readonly number[]; proves: Proof; onlyIf?: key
  */
 const FIRST_REJECTION = 200
 /**
- * The status codes that mean "voided" only in the answer to a request to void numbers. In other answers, CT-e gives
- * them other meanings.
+ * The status codes that prove a number to be voided only if they answer a request to void numbers. In other answers
+ * about freight documents (CT-e), the tax authority uses the same codes with other meanings.
  */
 const VOIDING_ONLY = new Set([102, 256, 563])
 

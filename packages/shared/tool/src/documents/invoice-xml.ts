@@ -13,7 +13,10 @@ interface Numbering {
   readonly isProduction: boolean
 }
 
-/** What an invoice, a protocol or an event says about one document. */
+/**
+ * What an XML file says about one invoice. The file may have the invoice itself, the tax authority's answer to it, or a
+ * later event, such as its cancellation.
+ */
 export interface InvoiceRecord extends Numbering {
   /** A `protocol` is the authority's answer to an invoice. An `acknowledgment` is an event that the recipient sends. */
   readonly kind: 'invoice' | 'protocol' | 'event' | 'acknowledgment'
@@ -21,7 +24,7 @@ export interface InvoiceRecord extends Numbering {
   readonly key: string
   readonly number: number
   readonly proof: Proof
-  /** The deadline for sending an invoice that was issued in contingency. */
+  /** If the invoice was issued offline (in contingency), the time by which it must reach the tax authority. */
   readonly dueMs?: number | undefined
   /**
    * The time at which the invoice was issued. Only a record of the kind `invoice` has this field and the following
@@ -36,7 +39,10 @@ export interface InvoiceRecord extends Numbering {
   readonly cargo?: number
 }
 
-/** A range that the authority has voided. It has no year, because a voiding holds in all years (NT 2011.004). */
+/**
+ * A range of invoice numbers that the tax authority has voided, so that they can never be used. The record has no year,
+ * because a voiding applies to all years (the authority's technical note NT 2011.004).
+ */
 export interface VoidingRecord extends Numbering {
   readonly kind: 'voiding'
   readonly first: number

@@ -79,8 +79,8 @@ export async function chooseSheet(
 }
 
 /**
- * Returns the text of a numeric cell. A spreadsheet keeps only 15 digits, so a longer number is written with an
- * exponent, and does not look exact.
+ * Returns the text of a numeric cell. A spreadsheet keeps only 15 digits, so a longer number has lost its last digits.
+ * It is returned with an exponent, such as `1.2e+17`, so that nobody takes it for an exact number.
  */
 export function numberText(stored: string): string {
   const number = Number(stored)

@@ -5,8 +5,9 @@ import { excerpt } from './choice.ts'
 import { refusal } from './texts.ts'
 
 /**
- * Turns an unexpected exception of a reader or a library into a refusal. The command and the monitor show a refusal
- * after the name of the file. An error of the operating system stays as it is, because the command explains its code.
+ * Turns an unexpected exception from reading a user's file into an error message that says the file is unreadable. The
+ * command line and the web monitor show that message after the file's name. An error of the operating system is
+ * returned unchanged, because the command line has its own explanations for such error codes.
  */
 export function asRefusal(error: unknown): unknown {
   const { message = String(error), syscall } = (error ?? {}) as Partial<NodeJS.ErrnoException>

@@ -6,7 +6,10 @@ import { dateText, numberText, Sheet } from './sheet.ts'
 import { type Source, wholeOf } from './source.ts'
 import { parseXml } from './xml.ts'
 
-/** The position of `Data` in the path `Workbook/Worksheet/Table/Row/Cell/Data`. A cell's comment has a deeper `Data`. */
+/**
+ * The nesting depth, from 0, of the XML element with a cell's value: `Workbook/Worksheet/Table/Row/Cell/Data`. A
+ * comment on a cell also has a `Data` element, but at a greater depth.
+ */
 const DATA_DEPTH = 5
 
 /** Reads the sheets of a file in Excel's format "XML Spreadsheet 2003". @throws SentenceError, FileError */

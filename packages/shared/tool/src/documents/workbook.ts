@@ -44,7 +44,7 @@ export async function xlsxSheets(source: Source): Promise<Sheet[]> {
   let size = 0
   for (const { name = '', id } of listed) {
     const relation = relations.find(({ Id }) => Id === id)
-    // Excel lists an old macro module as a sheet with an empty id.
+    // Skip the entries that are no worksheets, such as charts. An empty id marks an old Excel macro module.
     if (id === '' || (relation && !relation.Type?.endsWith('/worksheet'))) continue
     const part = relation && (await readTarget(relation))
     if (part === undefined) throw refusal('missingSheet', { sheet: excerpt(name) })

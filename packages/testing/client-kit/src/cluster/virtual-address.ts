@@ -1,7 +1,10 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import type { KitCluster } from './kit-cluster.ts'
 
-/** The kind of a new connection: the client closed it without sending a byte (`knock`), or began its handshake (`greeting`). */
+/**
+ * How a client used a new connection to the proxy: it closed the connection without sending a byte (`knock`), or it
+ * began the protocol's handshake (`greeting`).
+ */
 type Arrival = 'knock' | 'greeting'
 
 /** A proxy that simulates a virtual address. It forwards each new connection to the node that currently has the address. */
@@ -11,7 +14,7 @@ export class VirtualAddress {
   readonly #cluster: KitCluster
   readonly #server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket))
   readonly #sockets = new Set<Socket>()
-  /** The node that has the address, or undefined while it is at a frozen node. */
+  /** The index of the node to which the proxy forwards new connections, or undefined while it simulates a hung node. */
   #holder: number | undefined = 0
 
   private constructor(cluster: KitCluster) {

@@ -1,16 +1,17 @@
 import type { Block } from './fixed-order.ts'
 import type { OwnerName } from './program.ts'
 
-// This file recognizes the only `deadlock` that a program with a fixed lock order may get. See "The rule of 10 seconds"
-// in docs/lock-rules.md.
+// A program that takes its locks in a fixed order cannot deadlock. But after a wait of 10 seconds, the cluster may
+// wrongly assume a deadlock, and refuse a request with the error `deadlock`. This file recognizes when that is allowed.
+// See "The rule of 10 seconds" in docs/lock-rules.md.
 
-/** A block that a task of the program has begun. */
+/** The record of one `withLock` call (a block) that a task of the generated test program has made. */
 export interface Entered extends Pick<Block, 'call' | 'mode'> {
   readonly owner: OwnerName
   readonly text: string
-  /** The names that the block takes, without those that it re-enters. */
+  /** The names of the locks that this `withLock` call takes, except those that an enclosing call already holds. */
   readonly names: readonly string[]
-  /** The lock names that the fixed order allows inside the block. */
+  /** The locks that a nested `withLock` call may take without breaking the program's alphabetical lock order. */
   readonly allowed: readonly string[]
   readonly outer: Entered | undefined
   readonly askedMs: number
@@ -22,13 +23,18 @@ export interface Entered extends Pick<Block, 'call' | 'mode'> {
 }
 
 const overdueMs = 10_000
-/** The longest time between a decision of the cluster and the moment at which the program learns of it. */
+/**
+ * The longest delay that the test allows between the cluster's grant, refusal or release of a lock and the time that
+ * the test program records for it.
+ */
 const lagMs = 500
 
 /**
- * Returns true if the rule of 10 seconds allows the cluster to refuse a request now. The request must be that of an owner,
- * and must be in a cycle of waits. In that cycle, a lock is stuck if the task that holds it waits. A re-entrant lock is
- * also stuck if its owner has held it for 10 s, and another request of that owner has waited for 10 s.
+ * Returns true if the cluster may now refuse the lock request `refused` with `deadlock` ("The rule of 10 seconds" in
+ * docs/lock-rules.md). The request must be made through an owner object, not directly through the connector. It must
+ * also be in a cycle of requests that each wait for a lock whose holder waits too. A holder counts as waiting if its
+ * task waits. The holder of a re-entrant lock also counts as waiting if its owner has held the lock for 10 s, and any
+ * request of that owner has waited for 10 s.
  */
 export function isInAssumedCycle(refused: Entered, blocks: readonly Entered[], nowMs: number): boolean {
   if (refused.call === 'connector') return false
@@ -61,7 +67,10 @@ export function excludes(one: Entered, other: Entered): boolean {
   return overlaps(one, other)
 }
 
-/** Returns the earliest time since which the owner of a re-entrant block can have held one of its names without a break. */
+/**
+ * Returns the earliest time since which the owner of `holder`, a re-entrant `withLock` call, may have held one of that
+ * call's locks. Overlapping calls of the same owner count as one unbroken hold.
+ */
 function heldSinceMs(holder: Entered, granted: readonly Entered[]): number {
   const chain = new Set([holder])
   for (const later of chain) {
@@ -74,7 +83,10 @@ function heldSinceMs(holder: Entered, granted: readonly Entered[]): number {
   return Math.min(...[...chain].map((block) => grantedMs(block, granted)))
 }
 
-/** Returns the earliest time at which the cluster can have granted a block: after its request, and after its rivals. */
+/**
+ * Returns the earliest time at which the cluster can have granted the locks of a `withLock` call: after the call was
+ * made, and after the earlier holders of conflicting locks began to release them.
+ */
 function grantedMs(block: Entered, granted: readonly Entered[]): number {
   const rivals = granted.filter((other) => other !== block && excludes(other, block))
   return Math.max(

@@ -1,17 +1,27 @@
 import fc from 'fast-check'
 import { type OwnerName, owners } from './program.ts'
 
-// This file generates programs that take all locks in blocks (`withLock`), and in alphabetical order. Such a program cannot
-// deadlock. A block picks its names among those that the order still allows, so the program stays correct when it is shrunk.
+// This file generates test programs that take all locks with nested `withLock` calls (blocks), in alphabetical order.
+// Such a program cannot deadlock. A block stores no lock names, but indexes into the names that the order still allows.
+// So the order is kept when fast-check shrinks a failing program to a smaller one.
 
-/** The call that takes a lock: `withLock` of an owner, the same with `reentrant: false`, or `withLock` of the connector. */
+/**
+ * How a test program takes a lock: with `owner.withLock` (`reentrant`), with `owner.withLock` and the option
+ * `reentrant: false` (`alone`), or with `connector.withLock` (`connector`).
+ */
 export type LockCall = 'reentrant' | 'alone' | 'connector'
 
 export interface Block {
   readonly call: LockCall
-  /** Indexes into the lock names that come after all names of the enclosing blocks. The list may be empty. */
+  /**
+   * Selects the locks that this `withLock` call takes, which may be none. Each number is an index into the lock names
+   * that come alphabetically after all locks of the enclosing calls.
+   */
   readonly picks: readonly number[]
-  /** True if the block also asks for the names of its enclosing block, provided that this is a re-entrance. */
+  /**
+   * True if this `withLock` call also asks again for the locks of the enclosing call. It is ignored where the two calls
+   * do not allow re-entrant locking.
+   */
   readonly reenters: boolean
   readonly mode: 'exclusive' | 'shared'
   /** The time for which the task works in the block before it begins the inner blocks. */
@@ -47,7 +57,10 @@ const picks = fc.oneof(
   { weight: 3, arbitrary: fc.tuple(pick, pick) },
   { weight: 1, arbitrary: fc.array(pick, { maxLength: 4 }) },
 )
-/** The time of a block's work. The longest time exceeds the 10 s after which the cluster suspects a deadlock of tasks. */
+/**
+ * Generates the time for which a task works while it holds a lock. The longest time exceeds 10 s, because the cluster
+ * begins to suspect a deadlock when a request has waited that long.
+ */
 const workMs = fc.oneof(
   { withCrossShrink: true },
   { weight: 100, arbitrary: fc.constantFrom(0, 5, 20) },

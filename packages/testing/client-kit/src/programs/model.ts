@@ -212,7 +212,8 @@ export class Model {
   }
 
   #judgeHandles(held: readonly Call[]): string | undefined {
-    // A lock without names holds nothing that could be lost, so its handle is not checked.
+    // Skip the calls that locked an empty list of names. They hold no lock that could be lost, so it does not matter
+    // whether the client reports them as held.
     const calls = this.calls.filter(({ keys }) => keys.size > 0)
     const silent = calls.find((call) => call.isCertain && !held.includes(call))
     if (silent !== undefined) return `${silent.name} says that it is not held, and nothing has ended it`

@@ -8,8 +8,9 @@ const clients = [...new Set(Object.values(clientOf))]
 const checkEveryMs = 500
 
 /**
- * Plays a program that takes its locks in one fixed order. The program must end, and no call may get `deadlock`,
- * except as `assumed-cycle.ts` allows. Does nothing if the driver does not announce `fixedOrder`.
+ * Runs a generated test program that takes its locks in one fixed order. The program must end, and no call may fail
+ * with `deadlock`, except as `assumed-cycle.ts` allows. Does nothing if the client under test does not list
+ * `fixedOrder` among its features.
  *
  * @throws ProgramFailure
  */
@@ -108,8 +109,8 @@ class FixedOrderPlayer {
     const caller = call === 'connector' ? { user: owner } : { owner, reentrant: call === 'reentrant' }
     const take = { kind: 'lock', block: true, bundle: false, waitMs: -1, handle: ++this.#handles }
     const fields = { ...take, ...caller, client: clientOf[owner], task, names, mode }
-    // A re-entrant lock belongs to the whole owner. If another task of the owner shares a name, an exclusive request
-    // is an upgrade, which is refused instead of waiting.
+    // All tasks of an owner hold its re-entrant locks together. So if one task holds a lock in shared mode, another
+    // task's exclusive request for it counts as an upgrade, which is refused at once. The test allows those errors.
     const refusals = call === 'reentrant' && mode === 'exclusive' ? ['upgrade', 'held'] : []
     const isAllowed = (code: string) =>
       code === 'deadlock'

@@ -48,7 +48,8 @@ export const leaders: readonly Scenario[] = [
         virtual.freeze()
         const answered = next()
         answered.catch(() => undefined)
-        // The client begins its normal search for the leader later. That connection attempt hangs at the frozen leader.
+        // Wait until the client, which gets no answer, opens a new connection and begins a handshake (a `greeting`).
+        // That handshake hangs too, because the address still leads to the frozen leader.
         await until('the silent address was not dialed', async () => virtual.arrivals.includes('greeting'))
         if (virtual.arrivals[0] !== 'knock')
           throw new Unexpected('the silent leader got a greeting before a knock')

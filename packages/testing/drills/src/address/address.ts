@@ -21,7 +21,10 @@ export interface Row extends Sight {
   readonly mover: Mover
   readonly fault: string
   readonly trial: number
-  /** How often a machine dropped the floating address during a fault that should have left the address in place. */
+  /**
+   * How often the cluster's floating IP address was removed from a machine during an injected fault that should not
+   * move the address, such as a brief pause of a process.
+   */
   readonly needlessDrops: number
 }
 

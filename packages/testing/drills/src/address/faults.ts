@@ -29,8 +29,8 @@ export interface Fault {
 /** Longer than any lifetime in question, so that a return finds another owner. */
 const AWAY_MS = 8_000
 /**
- * How long a stall fault stops a process. This is longer than the short lease on the floating address, and shorter than
- * an election timeout.
+ * How long the `stall` faults pause a member's process. The pause outlasts the shortest lease (time-limited permission)
+ * under which the leader holds the floating IP address, but is too short to cause an election.
  */
 const STALL_MS = 300
 const FLAPS = 10
@@ -66,8 +66,8 @@ function stall(name: string, what: string, stalled: (struck: Struck) => readonly
     },
     lastsMs: STALL_MS,
     keepsAddress: true,
-    // After a stall, a leader asks for no lease on the floating address for half a minute, which would distort the next
-    // trial. So another member is promoted.
+    // For half a minute after a pause, a leader gives the floating IP address a longer lifetime, so that the address
+    // moves more slowly. That would distort the next trial, so the cleanup makes another member the leader.
     mend: promote,
   }
 }
@@ -105,8 +105,8 @@ export const faults: readonly Fault[] = [
     lastsMs: AWAY_MS,
     mend: ({ cluster, leader }) => cluster.kill(leader.name, 'SIGCONT'),
   },
-  // The stall faults are listed after the fault `freeze`, because followers that have seen a stall wait longer before
-  // they replace a frozen leader.
+  // The `stall` faults (brief pauses) must run after the fault `freeze` (a long pause of the leader). Followers that
+  // have seen a brief pause wait longer before they elect a new leader, which would distort the times of `freeze`.
   stall('stall', 'the leader stands still', ({ leader }) => [leader]),
   stall('stall-two', 'the leader and a follower stand still', (struck) => [
     struck.leader,

@@ -11,7 +11,7 @@ const allClients = [...usualClients, 'asyncio', 'java'] as const
 
 export type Client = (typeof allClients)[number]
 
-/** A time in ms for each client that was watched. */
+/** A measured duration in ms for each kind of client that took part in the failover test. */
 export type ByClient = Readonly<
   Partial<Record<Client, number>> & Record<(typeof usualClients)[number], number>
 >
@@ -33,8 +33,9 @@ export interface Sight {
   /** The longest time without an answer. */
   readonly silentMs: ByClient
   /**
-   * How much later each client's outage ended than the outage of new connections. The outages' lengths do not show
-   * this, because a leader that is cut off still tells new connections that it leads.
+   * How much later each connected client was served again after a fault than a probe that opens a new connection each
+   * time. Comparing the lengths of their outages would not show this. The probe's outage can begin later, because a
+   * leader that is cut off from the other members still answers the probe.
    */
   readonly laterMs: ByClient
   /** How long two machines answered at the address. */

@@ -59,7 +59,8 @@ async function buildInto(home: string, folder: string): Promise<void> {
   await succeed(join(home, 'node_modules/.bin/tsc'), ['--build', '--noCheck'], { cwd })
   for (const script of ['pages', 'bundle-cli'])
     await succeed(process.execPath, [`scripts/${script}.mjs`], { cwd })
-  // The package's folder differs between releases, but its workspace link does not.
+  // Find the old release's packaging code through npm's workspace link in node_modules, because the folder of
+  // @tranca/distribution in the repository differs between releases.
   const code = realpathSync(join(cwd, 'node_modules/@tranca/distribution/dist/src'))
   const image = (await import(join(code, 'image.js'))) as { makeImage: typeof makeImage }
   const debian = (await import(join(code, 'debian.js'))) as { makeDebianPackage: typeof makeDebianPackage }

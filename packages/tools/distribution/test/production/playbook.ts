@@ -60,8 +60,9 @@ export async function repeatPlaybook({ machines }: Site): Promise<void> {
 }
 
 /**
- * Tests an Ansible inventory that is a folder. Moves the inventory and the cluster's files into such a folder, expects
- * a warning about the exposed secret, and then runs the README's commands that replace the secret.
+ * Tests `ansible-playbook -i prod/`, with which Ansible reads every file in the folder as a list of hosts, and may log
+ * its content. With the cluster's secret file in that folder, the playbook must warn. The test then runs the README's
+ * commands that replace the exposed secret.
  */
 async function useInventoryFolder(machines: Site['machines'], secret: string): Promise<void> {
   const controller = new Controller(machines)

@@ -20,7 +20,10 @@ import type { Loss } from './verdict.ts'
 const RESERVATION_MS = 10_000
 /** So much of the lost time really passes. The members' clocks skip the rest. */
 export const WAITED_MS_MAX = 10_000
-/** A member's knowledge of the other members' logs may be this much out of date (see docs/going-back.md). */
+/**
+ * Members remember how far each other's logs reach, to detect a member that was set back to an older copy of its data.
+ * That memory may be this much out of date (see docs/going-back.md).
+ */
 const MEMORY_LAG_MS = 10_000
 const WITHOUT_INVOICE = `SELECT serial_no AS number FROM tranca_numbers
   WHERE aborted = 0 AND counter NOT LIKE '#%' AND serial_no NOT IN (SELECT number FROM invoice)`

@@ -124,8 +124,9 @@ function isStored({ tries }: Document): boolean {
 
 function newErrors(release: Outcome, build: Outcome): Difference[] {
   const known = errorsOf(release)
-  // Duplicate errors at numbers that a user has typed in are left out here, because any document that draws such a number
-  // fails, on every build. `moreTries` checks how often that happens.
+  // `typedIn` has the numbers of invoices that were stored without Tranca. Duplicate-key errors at those numbers are
+  // ignored here, because with any version of Tranca, a document that later gets such a number fails. `moreTries`
+  // checks how often that happens.
   return [...errorsOf(build, build.typedIn)]
     .filter(([kind]) => !known.has(kind))
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
