@@ -212,9 +212,19 @@ await t.test(
   },
 )
 
+await t.test('takesFreeUnits leaves the units that are bought later to other installations', async (t) => {
+  const acme = await Customer.open('once', desk)
+  const wish = { contract: acme.contract, alias: 'Matriz', type: 'shared', takesFreeUnits: true } as const
+  t.equal((await acme.admin.do('createInstallation', wish)).units, 20)
+  await desk.do('importContracts', { contracts: [acme.terms(25)] })
+  t.equal((await acme.admin.do('createInstallation', { ...wish, alias: 'Filial' })).units, 5)
+  await desk.do('importContracts', { contracts: [acme.terms(30)] })
+  t.equal((await acme.activate('Fábrica', 5)).units(10), 5)
+})
+
 await t.test('the whole contract follows each change, until somebody distributes by hand', async (t) => {
   const acme = await Customer.open('whole', desk)
-  const wish = { contract: acme.contract, alias: 'Matriz', type: 'shared', takesFreeUnits: true } as const
+  const wish = { contract: acme.contract, alias: 'Matriz', type: 'shared', takesWholeContract: true } as const
   const activated = async ({ id, code }: NewInstallation) => {
     const cluster = Object.assign(new TestCluster(hands, 'Matriz', id), { namesKeys: true })
     await cluster.activate(code)

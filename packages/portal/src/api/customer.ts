@@ -461,11 +461,13 @@ export interface CustomerActions {
       readonly contract: string
       readonly alias: string
       readonly type: InstallationType
+      /** True if the new installation gets all units that are undistributed now, and none that are bought later. */
+      readonly takesFreeUnits?: boolean
       /**
        * True if the new installation gets all undistributed units. If no other installation has units, it also gets
-       * those of later changes to the contract.
+       * those of later changes to the contract, until somebody distributes units by hand.
        */
-      readonly takesFreeUnits?: boolean
+      readonly takesWholeContract?: boolean
     }
     readonly answer: NewInstallation
   }

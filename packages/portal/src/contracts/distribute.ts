@@ -60,21 +60,22 @@ export async function distribute(
 }
 
 /**
- * Gives a new installation all units that are not distributed. If no other installation has units, it also gets those
- * of later changes to the contract. The caller must have locked the contract.
+ * Gives a new installation all units that are not distributed. With `takesWholeContract`, it also gets those of later
+ * changes to the contract, if no other installation has units. The caller must have locked the contract.
  */
 export async function distributeFreeUnits(
   service: Service,
   tx: Tx,
   contract: ContractRow,
-  { id: installation, type }: { readonly id: string; readonly type: InstallationType },
+  wish: { readonly id: string; readonly type: InstallationType; readonly takesWholeContract: boolean },
   by: string,
 ): Promise<void> {
+  const { id: installation, type, takesWholeContract } = wish
   const [use] = usesOf(type)
   if (use === undefined) return
   const shared = await sharedContract(tx, contract, service.now())
   const cells = undistributedOf(shared).map(({ product, units }) => ({ installation, use, product, units }))
-  const isWhole = wholeCandidatesOf(shared).some(({ id }) => id === installation)
+  const isWhole = takesWholeContract && wholeCandidatesOf(shared).some(({ id }) => id === installation)
   if (cells.length === 0 && !isWhole) return
   const question = { version: contract.version, cells, ...(isWhole && { wholeContractTo: installation }) }
   await distribute(service, tx, contract, question, by)

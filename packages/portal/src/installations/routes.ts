@@ -99,8 +99,9 @@ export const installationActions: Pick<
       alias: line,
       type: oneOf(types),
       takesFreeUnits: optional(boolean),
+      takesWholeContract: optional(boolean),
     }),
-    answer: async (visit, { contract, alias, type, takesFreeUnits = false }) => {
+    answer: async (visit, { contract, alias, type, takesFreeUnits = false, takesWholeContract = false }) => {
       const { customer } = companyOf(visit)
       const { store, now } = visit.service
       return store.change(async (tx) => {
@@ -125,8 +126,10 @@ export const installationActions: Pick<
           by: visit.email,
         })
         await note(visit, tx, 'createInstallation', made.id, { contract, alias, type })
-        if (takesFreeUnits)
-          await distributeFreeUnits(visit.service, tx, found, { id: made.id, type }, visit.email)
+        if (takesFreeUnits || takesWholeContract) {
+          const wish = { id: made.id, type, takesWholeContract }
+          await distributeFreeUnits(visit.service, tx, found, wish, visit.email)
+        }
         return shownNew(tx, contract, made)
       })
     },

@@ -150,13 +150,12 @@ function CreateDialog({ onMade, onClose }: { onMade: (made: NewInstallation) => 
       ]}
       action={words.createAction}
       onAction={async ({ alias = '', type, contract = value.contract.contract, takes }) => {
-        const takesFreeUnits = takes === 'free'
         onMade(
           await act('createInstallation', {
             alias,
             type: type as InstallationType,
             contract,
-            takesFreeUnits,
+            takesWholeContract: takes === 'free',
           }),
         )
         onClose()
