@@ -56,18 +56,53 @@ t.test('an edit by hand stays until its option changes', async (t) => {
   )
 })
 
-t.test('an option that is left out stays, unless it belongs to one that is given', async (t) => {
+t.test('an option that is left out stays, unless it belongs to a mail server that is replaced', async (t) => {
   const { apply, folder, settings } = member(t, { password: 'first password' })
   await apply({ ...first, webhook: 'https://chat/1', webhookFormat: 'teams' })
   t.strictSame(await apply({}), [])
   const login = { smtp: 'smtps://mail', smtpUser: 'ti', smtpPasswordFile: join(folder, 'password') }
   await apply({ mail: first.mail, ...login, webhook: 'https://chat/2' })
   t.strictSame(settings().smtp, { url: 'smtps://mail', user: 'ti', password: 'first password', tls: true })
-  t.strictSame(settings().targets[1], { webhook: 'https://chat/2', from: 'warn' })
+  t.strictSame(settings().targets[1], { webhook: 'https://chat/2', format: 'teams', from: 'warn' })
   t.equal(settings().watcher, first.watcher)
   await apply(first)
   t.strictSame(settings().smtp, { url: first.smtp, tls: false })
   await t.rejects(apply({ ...first, mail: 'nobody' }), /mail/)
+})
+
+t.test('a login, an address, a format and a relay without TLS stay when they are left out', async (t) => {
+  const { apply, folder, settings } = member(t, { password: 'first password', next: 'next password' })
+  const less = { mail: 'a@example.com', smtp: 'smtp://relay', webhook: 'https://chat/1' }
+  const login = { smtpUser: 'ti', smtpPasswordFile: join(folder, 'password') }
+  await apply({ ...less, mail: 'a@example.com,b@example.com', smtpNoTls: true, webhookFormat: 'teams' })
+  const plain = settings()
+  t.strictSame([await apply(less), settings()], [[], plain])
+  await apply({ ...less, smtpNoTls: false })
+  t.equal(settings().smtp?.tls, true)
+  await apply({ ...less, smtpNoTls: true })
+  await apply({ ...less, ...login })
+  const smtp = { url: less.smtp, user: 'ti', password: 'first password', tls: true }
+  t.strictSame(settings().smtp, smtp, 'a new login turns TLS on')
+  t.strictSame([await apply(less), settings()], [[], { ...plain, smtp }])
+  await apply({ ...less, smtpPasswordFile: join(folder, 'next') })
+  t.strictSame(settings().smtp, { ...smtp, password: 'next password' })
+})
+
+t.test('a login never goes to another mail server than the one it was given for', async (t) => {
+  const { apply, edit, folder, settings } = member(t, { password: 'first password', next: 'next password' })
+  const { mail } = first
+  const login = { mail, smtpUser: 'ti', smtpPasswordFile: join(folder, 'password') }
+  await apply({ ...login, smtp: 'smtps://one' })
+  await t.rejects(apply({ mail, smtp: 'smtps://other', smtpUser: 'ti' }), /password/)
+  edit('first password', 'password by hand')
+  await apply({ ...login, smtp: 'smtps://two' })
+  t.match(settings().smtp, { url: 'smtps://two', password: 'first password' })
+  edit('smtps://two', 'smtps://hand')
+  await apply({ ...login, smtp: 'smtps://two', smtpPasswordFile: join(folder, 'next') })
+  t.match(settings().smtp, { url: 'smtps://hand', password: 'first password' })
+  edit('user: ti', 'user: hand')
+  await apply({ mail, smtp: 'smtps://three' })
+  t.strictSame(settings().smtp, { url: 'smtps://three', tls: true })
 })
 
 t.test('in a file without a record, nothing is overwritten', async (t) => {

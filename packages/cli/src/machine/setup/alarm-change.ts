@@ -76,9 +76,19 @@ export async function planAlarms(
   const document = parseDocument(text)
   const applied: AlarmOption[] = []
   const undecided: AlarmOption[] = []
-  const given = valuesGiven(options)
+  const given = valuesGiven(options, current?.smtp?.user)
   for (const option of Object.keys(given) as AlarmOption[]) {
-    const [wanted, actual = []] = [given[option], inForce[option]]
+    const isLogin = option === 'smtpUser' || option === 'smtpPasswordFile'
+    const isNewServer = applied.includes('smtp')
+    // If alarm.yml keeps another mail server than the options name, that server must not get the options' login.
+    if (isLogin && !isNewServer && options.smtp !== undefined && options.smtp !== current?.smtp?.url) continue
+    // A new mail server inherits neither the login nor `tls: false` from the old one, and a new login needs TLS. These
+    // settings then come from the options alone, even if they were edited by hand.
+    const isReset = isLogin
+      ? isNewServer
+      : option === 'smtpNoTls' && (isNewServer || applied.includes('smtpUser'))
+    const wanted = given[option] ?? (isReset ? [] : undefined)
+    const actual = inForce[option] ?? []
     if (wanted === undefined) {
       if (actual.length === 0) record.delete(option)
       continue
@@ -88,16 +98,20 @@ export async function planAlarms(
     const dropped = actual.filter((value) => last.includes(idOf(value)) && !wanted.includes(value))
     // When the webhook changes, its format must be written again, even if the format option is the same as in the last
     // run.
-    const isForNewWebhook = option === 'webhookFormat' && applied.includes('webhook') && wanted.length > 0
+    const isForNewWebhook = option === 'webhookFormat' && applied.includes('webhook')
     if (wanted.length === 0) record.delete(option)
     else record.set(option, wanted.map(idOf).join(','))
-    if (added.length + dropped.length === 0 && !isForNewWebhook) continue
+    const isForced = isForNewWebhook || (isReset && wanted[0] !== actual[0])
+    const isTarget = option === 'mail' || option === 'webhook'
+    // An alarm target that the option no longer names is removed only if a new one replaces it.
+    const isChanged = added.length > 0 || (dropped.length > 0 && !isTarget)
+    if (!isChanged && !isForced) continue
     const overwrites = actual.length > 0 && option !== 'mail' && option !== 'language'
-    if (overwrites && recorded === undefined && !isForNewWebhook) undecided.push(option)
+    if (overwrites && recorded === undefined && !isForced) undecided.push(option)
     else {
       applied.push(option)
       if (isNew) continue
-      if (option === 'mail' || option === 'webhook')
+      if (isTarget)
         changeTargets(document, option, {
           added,
           dropped,
@@ -135,25 +149,24 @@ export async function changeAlarms(context: Context, folder: string, change: Ala
 }
 
 /**
- * Returns the alarm settings that the options ask for. If `smtp` is given without a login or TLS option, that setting
- * is cleared. Likewise, the webhook's format is cleared if `webhook` is given without one.
+ * Returns the alarm settings that the options ask for. Each setting comes after those that it depends on. The password
+ * file is ignored unless the options or alarm.yml (`userInForce`) name a user.
  */
-function valuesGiven(options: SetupOptions): Values {
+function valuesGiven(options: SetupOptions, userInForce: string | undefined): Values {
   const { alarmCa, language, mail, smtp, smtpNoTls, smtpPasswordFile, smtpUser, watcher, webhook } = options
-  const offWith = (other: string | undefined) => (other === undefined ? undefined : [])
+  const hasUser = (smtpUser ?? userInForce) !== undefined
   const one = (value: string | undefined) => (value === undefined ? undefined : [value])
   return {
     language: one(language),
     mail: mail === undefined ? undefined : listOf(mail),
     webhook: one(webhook),
-    webhookFormat: one(options.webhookFormat) ?? offWith(webhook),
+    webhookFormat: one(options.webhookFormat),
     watcher: one(watcher),
     alarmCa: one(alarmCa && readPem(alarmCa)),
     smtp: one(smtp),
-    smtpUser: one(smtpUser) ?? offWith(smtp),
-    smtpPasswordFile:
-      smtpUser === undefined ? offWith(smtp) : one(smtpPasswordFile && readSecret(smtpPasswordFile)),
-    smtpNoTls: smtpNoTls ? ['true'] : offWith(smtp),
+    smtpUser: one(smtpUser),
+    smtpPasswordFile: hasUser ? one(smtpPasswordFile && readSecret(smtpPasswordFile)) : undefined,
+    smtpNoTls: smtpNoTls === undefined ? undefined : smtpNoTls ? ['true'] : [],
   }
 }
 
