@@ -31,6 +31,7 @@ namespace Tranca
         private const int OpeningMs = 3000;
         private const int PauseMinMs = 50;
         private const int PauseMaxMs = 1000;
+        private const string AtLimit = "this certificate or token has reached its limit of ";
 
         private readonly Gateways gateways;
         private readonly string language;
@@ -163,7 +164,7 @@ namespace Tranca
                             var isFresh = Learn(request, answer, sentMs, jumps) && loss == null && LeftMs > 0;
                             if (!isFresh || answer.StatusCode == HttpStatusCode.Accepted) continue;
                             var text = await TextOfAsync(answer).ConfigureAwait(false);
-                            var read = IsPassing(answer.StatusCode) && !IsOverQuota(request, text) ? null : Read(request, answer, text);
+                            var read = IsPassing(answer.StatusCode) ? null : Read(request, answer, text);
                             if (read != null) return read;
                             failure = "answered " + (int)answer.StatusCode + CauseOf(text);
                             retryMs = (int)(answer.Headers.RetryAfter?.Delta?.TotalMilliseconds ?? 0);
@@ -198,7 +199,9 @@ namespace Tranca
         internal TrancaException Unreachable()
         {
             var answers = gateways.Answers;
-            return new TrancaException("unreachable", "No gateway has answered in time" + Listed(answers)) { Addresses = answers };
+            var isAtLimit = answers.Values.Any(answer => answer.Contains(AtLimit));
+            var what = isAtLimit ? "No session was opened in time" : "No gateway has answered in time";
+            return new TrancaException("unreachable", what + Listed(answers)) { Addresses = answers };
         }
 
         private HttpResponseMessage Ask(Line line, Request request, int limitMs)
@@ -275,6 +278,10 @@ namespace Tranca
             try
             {
                 var problem = Json.Parse(text);
+                if (problem["type"]?.ToString() == "busy" && problem["field"]?.ToString() == "sessions")
+                {
+                    return " busy: " + AtLimit + problem["max"] + " sessions";
+                }
                 return (" " + problem["type"] + " " + problem["detail"]).TrimEnd();
             }
             catch (JsonException)
@@ -342,25 +349,6 @@ namespace Tranca
             return status == HttpStatusCode.BadGateway
                 || status == HttpStatusCode.ServiceUnavailable
                 || status == HttpStatusCode.GatewayTimeout;
-        }
-
-        /// <summary>
-        /// Returns true if a new session was refused because the credential has too many sessions or leases. That refusal has the status
-        /// 503, but another gateway would give the same answer.
-        /// </summary>
-        private static bool IsOverQuota(Request request, string text)
-        {
-            if (!request.OpensSession) return false;
-            try
-            {
-                var problem = Json.Parse(text);
-                var field = problem["field"]?.ToString();
-                return problem["type"]?.ToString() == "busy" && (field == "sessions" || field == "leases");
-            }
-            catch (JsonException)
-            {
-                return false;
-            }
         }
 
         internal static bool IsBreak(Exception error)

@@ -25,8 +25,6 @@ namespace Tranca
 
         internal bool IsForEvents => Path.StartsWith("/v1/events", StringComparison.Ordinal);
 
-        internal bool OpensSession => Path == "/v1/sessions";
-
         internal bool IsConfirmation =>
             Path.StartsWith("/v1/reservations/", StringComparison.Ordinal) && Path.EndsWith("/confirm", StringComparison.Ordinal);
 

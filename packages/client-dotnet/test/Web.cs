@@ -247,9 +247,16 @@ internal static class Web
             Print("an older gateway", await CodeAsync(fast.WithLockAsync("e", Nothing)), await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)));
 
             between.Answer = (path, body) => path != "/v1/sessions" ? null : Problem(503, "busy", body.Contains("\"lease\"") ? "leases" : "sessions");
-            using (var refused = open(new ClientOptions { Handler = between }))
+            using (var refused = open(new ClientOptions { Handler = between, Patience = TimeSpan.FromSeconds(1) }))
             {
-                Print("too many", await CodeAsync(refused.ClientAsync()), await CodeAsync(fast.LockLease("f").TryAcquireAsync(Hour)));
+                var lease = fast.LockLease("f").TryAcquireAsync(Hour);
+                var opening = refused.ClientAsync();
+                var code = await CodeAsync(opening);
+                var message = opening.Exception.InnerException.Message;
+                Print("too many", code, message.StartsWith("No session was opened") && message.EndsWith("limit of 7 sessions"), lease.IsCompleted);
+                between.Answer = (path, body) => null;
+                await UntilAsync(() => Task.FromResult(refused.IsConnected));
+                Print("room again", await CodeAsync(lease));
             }
         }
     }
@@ -289,7 +296,7 @@ internal static class Web
 
     private static HttpResponseMessage Problem(int status, string type, string field = "")
     {
-        return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent("{\"type\":\"" + type + "\",\"field\":\"" + field + "\"}") };
+        return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent("{\"type\":\"" + type + "\",\"field\":\"" + field + "\",\"max\":7}") };
     }
 
     private static async Task<RefusedException> RefusalAsync(string name)

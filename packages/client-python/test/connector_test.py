@@ -197,19 +197,32 @@ class Seats(Case):
         self.assertEqual(str(error), "seat.acquire was refused: exhausted {'holders': [{'user': 'user0'}, ...], 'tried': [1, 2], 'ticket': 'K7'}")
         self.assertEqual(len(error.detail["holders"]), 100)
 
-    def test_a_limit_on_sessions_is_reported_and_not_waited_for(self) -> None:
-        receive, limit = Session._on_message, {"field": "sessions", "max": 10_000}
+    def at_limit(self, field: str, refusals: list[None]) -> Any:
+        """Turns one answer to the opening of a session into a refusal for each item of `refusals`, and removes that item."""
+        receive = Session._on_message
 
         def refuse(session: Session, message: list[Any]) -> None:
-            receive(session, [REFUSED, message[1], "busy", limit] if message[0] == OK and message[1] != 0 else message)
+            pending = session._table.get(message[1]) if message[0] == OK else None
+            opens = message[0] == OK and (session.number == 0 or (pending is not None and pending.operation == "session.begin"))
+            if opens and message[1] != 0 and refusals:
+                refusals.pop()
+                message = [REFUSED, message[1], "busy", {"field": field, "max": 7}]
+            receive(session, message)
 
+        return mock.patch.object(Session, "_on_message", refuse)
+
+    def test_calls_wait_at_the_limit_of_sessions_or_leases(self) -> None:
         connector = self.blocking()
-        connector.client()
-        with mock.patch.object(Session, "_on_message", refuse):
-            for call in (lambda: tranca.connect(ADDRESSES, self.namespace), lambda: connector.lock_lease("a").try_acquire(HOUR_MS)):
-                with self.assertRaises(tranca.Refused) as caught:
-                    call()
-                self.assertEqual((caught.exception.code, caught.exception.detail), ("busy", limit))
+        for field, call in (("sessions", connector.client), ("leases", lambda: connector.lock_lease("a").try_acquire(HOUR_MS))):
+            refusals = [None, None]
+            with self.at_limit(field, refusals):
+                self.assertTrue(call())
+            self.assertEqual(refusals, [])
+
+    def test_the_error_after_the_patience_names_the_limit_of_sessions(self) -> None:
+        with self.at_limit("sessions", [None] * 1_000):
+            for call in (lambda: tranca.connect(ADDRESSES, self.namespace, patience_ms=2_000), self.blocking(patience_ms=2_000).client):
+                self.assertRaisesRegex(tranca.Unreachable, "^no session was opened in time: .* limit of 7 sessions$", call)
 
 
 class Locks(Case):

@@ -44,6 +44,8 @@ STOOD_BY_SILENCE_MAX_S = 1.0
 # With them, the members get this time to name the next leader before any TLS handshake begins.
 STOOD_BY_ELECTION_S = 0.15
 BUSY_PAUSE_S = 0.1
+# The time for which a refusal at the limit of sessions explains why no session is open. Retries come sooner.
+LIMIT_KEPT_S = 10.0
 CLOSE_TIMEOUT_S = 5.0
 TAKEOVERS_MAX = 5
 REISSUES_MAX = 3
@@ -119,6 +121,8 @@ class Session:
         self._pinged = None
         self._awaited = None
         self._busy = []
+        # The text of the last refusal at the credential's limit of sessions, and the time until which errors name it.
+        self._limit_refusal: Optional[tuple[str, float]] = None
         self._takeovers = 0
         # How many connections in a row were given up without an answer to a request.
         self._failures = 0
@@ -198,6 +202,9 @@ class Session:
 
     def unreachable(self, others: Optional[dict] = None) -> Unreachable:
         answers = {**self._last_answers(), **(others or {})}
+        refusal = self._limit_refusal
+        if self.number == 0 and refusal is not None and time.monotonic() < refusal[1]:
+            return Unreachable(f"no session was opened in time: {refusal[0]}", answers)
         return Unreachable(f"no leader was found ({describe(answers)})", answers)
 
     def with_namespace(self, operation: str, fields: dict) -> dict:
@@ -923,7 +930,7 @@ class Session:
             self._on_takeover()
         elif cause == "sessionUnknown" and pending.fields.get("session", self.number) == self.number:
             self._lose("the cluster has no such session any more")
-        elif cause == "busy" and not (pending.operation == "session.begin" and detail.get("field") in ("sessions", "leases")):
+        elif cause == "busy":
             self._answers[self._line.address] = cause
             self._busy.append((time.monotonic() + BUSY_PAUSE_S, identity))
         elif cause == "staleRequest" and pending.reissues < REISSUES_MAX:
@@ -952,7 +959,11 @@ class Session:
     def _on_bind_refusal(self, cause, detail):
         if self._before is not None:
             self._on_farewell(cause)
-        elif cause in MOVED or (cause == "busy" and detail.get("field") != "sessions"):
+        elif cause == "busy" and detail.get("field") == "sessions":
+            reason = f"this certificate or token has reached its limit of {detail.get('max')} sessions"
+            self._limit_refusal = (reason, time.monotonic() + LIMIT_KEPT_S)
+            self._drop(reason)
+        elif cause in MOVED or cause == "busy":
             self._drop(cause)
         elif cause == "sessionUnknown":
             self._lose("the cluster has no such session any more")

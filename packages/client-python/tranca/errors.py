@@ -57,7 +57,9 @@ class SessionLost(TrancaError):
 
 
 class Unreachable(TrancaError):
-    """No leader was found in time. `detail["addresses"]` has the last answer of each address."""
+    """No leader was found in time, or the credential stayed at its limit of sessions.
+
+    `detail["addresses"]` has the last answer of each address."""
 
     def __init__(self, message, addresses=None):
         super().__init__("unreachable", message)

@@ -158,7 +158,7 @@ export class ConnectorCaller implements Caller {
     } catch (error) {
       if (stop.signal.aborted) throw new RefusedError(what, 'emergencyOnly', {})
       if (!(error instanceof DeadlineError && leftMs < deadlineMs)) throw error
-      throw unreachable(what, error.detail, patienceMs, mode?.problem)
+      throw unreachable(what, error.detail, patienceMs, session.reachedLimit, mode?.problem)
     } finally {
       until.release()
       this.#waiting.delete(stop)

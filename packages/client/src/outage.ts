@@ -129,15 +129,23 @@ export function mayFailFast(operation: string): boolean {
   return operation === 'seat.release' || !(givesBack.has(operation) || operation === 'lock.lease')
 }
 
-/** Returns the error for a call that found no leader within `patienceMs`, the connector's time limit for that. */
+/**
+ * Returns the error for a call that found no leader, or got no session, within the connector's `patienceMs`.
+ *
+ * @param reachedLimit a sentence that names the credential's limit of sessions, if the leader refuses for that reason
+ */
 export function unreachable(
   what: string,
   detail: TrancaError['detail'],
   patienceMs: number,
+  reachedLimit: string | undefined,
   emergencyProblem?: string,
 ): TrancaError {
   const answers = Object.entries(detail.addresses ?? {}).map(([address, said]) => `${address}: ${said}`)
   const noKey = emergencyProblem === undefined ? '' : `, and no emergency can begin: ${emergencyProblem}`
-  const message = `${what}: no leader was found within ${patienceMs} ms (${answers.join('; ')})${noKey}`
+  const message =
+    reachedLimit !== undefined
+      ? `${what}: no session was opened within ${patienceMs} ms: ${reachedLimit}`
+      : `${what}: no leader was found within ${patienceMs} ms (${answers.join('; ')})${noKey}`
   return new TrancaError('unreachable', message, { detail: { ...detail, deadlineMs: patienceMs } })
 }

@@ -13,6 +13,8 @@ import { ignoreOutcome, type Pending } from './requests.ts'
 import type { SessionEvents, SessionStatus, Taken } from './session-events.ts'
 
 const REVOKED = "an administrator has revoked this client's certificate or token"
+/** The time for which a refusal at the limit of sessions explains why no session is open. Retries come sooner. */
+const LIMIT_KEPT_MS = 10_000
 
 interface Listener {
   tell<K extends keyof SessionEvents>(event: K, ...args: SessionEvents[K]): void
@@ -52,6 +54,7 @@ export class SessionBinding {
   #binding: { readonly id: number; readonly sentMs: number; readonly operation: AnyOperation } | undefined
   #takeovers = 0
   #isProofAsked = false
+  #limitRefusal: { readonly reason: string; readonly untilMs: number } | undefined
 
   constructor(settings: SessionSettings, holdings: Holdings, listener: Listener, before?: LostSessionCloser) {
     this.lostSessionCloser = before
@@ -96,6 +99,12 @@ export class SessionBinding {
       search: this.search,
       idleResume: this.#idleResume,
     })
+  }
+
+  /** A sentence that names the credential's limit of sessions, while that limit keeps this session from opening. */
+  get reachedLimit(): string | undefined {
+    const refusal = this.status === 'opening' ? this.#limitRefusal : undefined
+    return refusal !== undefined && this.#settings.clock.now() < refusal.untilMs ? refusal.reason : undefined
   }
 
   /** Asks the cluster to close the session, and resolves when the cluster has done so. */
@@ -267,9 +276,12 @@ export class SessionBinding {
 
   #onBindRefusal(link: Link, answer: Refusal): void {
     const { cause, detail } = answer
-    // The credential has reached its limit of sessions. The node still leads, so report the refusal to the program.
-    if (cause === 'busy' && detail.field === 'sessions' && this.session === 0) {
-      this.finish(new RefusedError('session.open', cause, detail))
+    // The credential has reached its limit of sessions. Try again after a pause, because other sessions may end.
+    if (cause === 'busy' && detail.field === 'sessions') {
+      const reason = `this certificate or token has reached its limit of ${detail.max} sessions`
+      this.#limitRefusal = { reason, untilMs: this.#settings.clock.now() + LIMIT_KEPT_MS }
+      this.search.renew(link, reason)
+      this.#listener.tell('limitReached')
       return
     }
     switch (cause) {

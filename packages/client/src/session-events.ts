@@ -32,6 +32,8 @@ export interface SessionEvents {
   lost: [error: SessionLostError]
   /** Emitted when this program has closed the session. The session cannot be used again. */
   closed: []
+  /** @internal Emitted each time the credential's limit of sessions keeps the session from opening. */
+  limitReached: []
 }
 
 export interface Taken {

@@ -148,6 +148,11 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this.#abort.signal
   }
 
+  /** @internal A sentence that names the credential's limit of sessions, while it keeps this session from opening. */
+  get reachedLimit(): string | undefined {
+    return this.#binding.reachedLimit
+  }
+
   /**
    * Resolves when the session is open.
    *
@@ -293,7 +298,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   }
 
   #unreachable(what: string, { patienceMs }: OutageDetector): TrancaError {
-    return unreachable(what, { addresses: this.#binding.search.reports() }, patienceMs)
+    return unreachable(what, { addresses: this.#binding.search.reports() }, patienceMs, this.reachedLimit)
   }
 
   /**
@@ -359,7 +364,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   }
 
   readonly #describe = (): string =>
-    this.#requests.link === undefined ? this.#binding.search.describe() : ''
+    this.reachedLimit ?? (this.#requests.link === undefined ? this.#binding.search.describe() : '')
 
   /**
    * Emits a session event in a deferred callback, so that the code and the errors of listeners cannot interrupt an

@@ -72,6 +72,48 @@ await t.test('the emergency does not begin while other programs may hold locks o
   await kit.world.until(program.close())
 })
 
+await t.test(
+  'at the limit of sessions, a client waits, names the limit, and begins no emergency',
+  async (t) => {
+    const { world, cluster, reach } = fakeCluster()
+    const refuse = () => {
+      cluster.fate = ({ operation }) =>
+        operation.op === 'session.open' ? { refuse: 'busy', detail: { field: 'sessions', max: 7 } } : 'pass'
+    }
+    refuse()
+    const file = join(t.testdir({ 'today.json': text }), 'today.json')
+    const wallMs = () => Date.parse(`${day}T12:00:00Z`)
+    const emergency = { vendorPublicKey: vendor.publicKeyPem, file, wallMs }
+    const options = { ...reach, namespace: 'test' }
+    const message = /^(?!.*lead).*limit of 7 sessions/
+    await t.rejects(world.until(connect(options), 31_000), { code: 'deadline', message })
+    await t.rejects(world.until(connect({ ...options, emergency }), 91_000), { code: 'deadline', message })
+
+    const tranca = new Connector({ ...options, emergency, patienceMs: 30_000 })
+    await t.rejects(world.until(tranca.owner('u').license(4_000), 31_000), { code: 'unreachable', message })
+    await world.pass(120_000)
+    t.equal(tranca.isEmergency, false)
+    const waiting = Promise.all([connect(options), tranca.owner('u').lock('a')])
+    await world.pass(10_000)
+    cluster.fate = () => 'pass'
+    const [session, lock] = await world.until(waiting)
+    t.equal(lock.isHeld, true)
+    await world.until(Promise.all([session.close(), tranca.close()]))
+
+    refuse()
+    const later = new Connector({ ...options, emergency, patienceMs: 30_000 })
+    await world.pass(5_000)
+    for (const node of cluster.nodes) {
+      node.isUp = false
+      node.cutAll()
+    }
+    await t.rejects(world.until(later.owner('u').lock('a'), 31_000), { message: /no leader was found/ })
+    await world.pass(31_000)
+    t.equal(later.isEmergency, true, 'a real outage after the refusal still begins an emergency')
+    await world.until(later.close())
+  },
+)
+
 await t.test('in an emergency, a seat is granted each time and journaled once', async (t) => {
   const { world, cluster, reach } = fakeCluster()
   for (const node of cluster.nodes) node.isUp = false

@@ -310,9 +310,10 @@ export class Emergency {
   async run<T>(what: string, { deadlineMs, signal }: CallOptions, works: WorkByPhase<T>): Promise<T> {
     const sinceMs = this.#clock.now()
     const given = new AbortController()
-    const late = new DeadlineError(what, deadlineMs ?? 0, this.status)
+    const { status } = this
+    const late = () => new DeadlineError(what, deadlineMs ?? 0, this.#session.reachedLimit ?? status)
     const timer =
-      deadlineMs === undefined ? undefined : this.#clock.setTimer(() => given.abort(late), deadlineMs)
+      deadlineMs === undefined ? undefined : this.#clock.setTimer(() => given.abort(late()), deadlineMs)
     const { signal: stop, release } = anySignal([
       this.#closed.signal,
       given.signal,
@@ -368,6 +369,11 @@ export class Emergency {
       this.#closed.abort(error)
       this.sessions.stop()
       this.mode.close()
+    })
+    // A refusal at the limit of sessions shows that the cluster is reachable, so the wait for an emergency starts again.
+    session.on('limitReached', () => {
+      this.mode.refused()
+      this.mode.silent()
     })
     session.on('resumed', answered)
     session.on('uncertain', () => this.mode.silent())

@@ -76,7 +76,10 @@ await t.test('leases have their own limit, which a refusal and the examination n
   const message = /this certificate or token may have 5 leases/
   await t.rejects(leases[5]!.acquire(HOUR_MS), { code: 'busy', detail: { field: 'leases', max: 5 }, message })
   await t.resolves(server().session(), 'another program still connects')
-  await t.rejects(server().session(), { code: 'busy', detail: { field: 'sessions', max: 2 } })
+  await t.rejects(server().session({ deadlineMs: 2_000 }), {
+    code: 'deadline',
+    message: /limit of 2 sessions/,
+  })
   t.equal(await leases[0]!.release(), true, 'a lease can be released at the limit')
   await t.resolves(leases[5]!.acquire(HOUR_MS))
 })

@@ -2,12 +2,16 @@ package tranca;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertThrows;
+import static org.junit.Assert.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.Test;
 
 /**
@@ -15,32 +19,45 @@ import org.junit.Test;
  */
 public final class QuotaTest {
   private static final int MAX = 10_000;
+  private static final Duration HOUR = Duration.ofHours(1);
 
   @Test(timeout = 120_000)
-  public void aRefusalNamesTheLimit() throws Exception {
+  public void callsWaitAtALimitAndTheLastErrorNamesIt() throws Exception {
     Tranca.Builder admin = ClientTest.at(System.getProperty("addresses"))
         .tls(Tls.files(ClientTest.file("ca"), ClientTest.file("adminCert"), ClientTest.file("adminKey")));
     try (Tranca tranca = admin.connect()) {
-      fill(tranca, "lease");
-      RefusedException lease = assertThrows(RefusedException.class, () -> tranca.lockLease("job").tryAcquire(Duration.ofHours(1)));
-      assertEquals(Map.of("field", "leases", "max", (long) MAX), lease.detail());
-      admin.connect().close();
-      fill(tranca, "program");
-      assertEquals(Map.of("field", "sessions", "max", (long) MAX), assertThrows(RefusedException.class, admin::connect).detail());
+      LockLease first = tranca.lockLease("first");
+      assertTrue(first.tryAcquire(HOUR));
+      fill(tranca, "lease", MAX - 1);
+      CompletableFuture<Boolean> lease = CompletableFuture.supplyAsync(() -> tranca.lockLease("job").tryAcquire(HOUR));
+      assertThrows(TimeoutException.class, () -> lease.get(1, TimeUnit.SECONDS));
+      first.release();
+      assertTrue(lease.get());
+
+      Tranca other = admin.connect();
+      fill(tranca, "program", MAX - 2);
+      String message = "no session was opened in time: this certificate or token has reached its limit of " + MAX + " sessions";
+      admin.patience(Duration.ofSeconds(3));
+      assertEquals(message, assertThrows(UnreachableException.class, admin::connect).getMessage());
+      try (Connector connector = admin.connector()) {
+        assertEquals(message, assertThrows(UnreachableException.class, () -> connector.owner("ana").lock("a")).getMessage());
+        other.close();
+        while (!connector.isConnected()) Thread.yield();
+      }
     }
   }
 
   /**
-   * Uses up the credential's quota of sessions. Each session is opened with `session.begin`, so it needs no connection of its
+   * Uses `count` of the credential's sessions. Each session is opened with `session.begin`, so it needs no connection of its
    * own, and has `client` as its program name.
    */
-  private static void fill(Tranca tranca, String client) {
+  private static void fill(Tranca tranca, String client, int count) {
     Caller session = tranca.owner(client).session;
     List<Pending> sent = new ArrayList<>();
-    for (int at = 0; at < MAX; at++) {
+    for (int at = 0; at < count; at++) {
       byte[] key = ByteBuffer.allocate(16).putInt(at).putInt(client.hashCode()).array();
       sent.add(session.start("session.begin", Map.of("key", key, "client", client, "installation", "production", "ttlMs", 600_000)));
     }
-    for (Pending one : sent) one.answer.exceptionally(refusal -> null).join();
+    for (Pending one : sent) one.answer.join();
   }
 }

@@ -43,6 +43,8 @@ final class Session implements Caller, Line.Receiver {
   /** With them, the members get this time to name the next leader before any TLS handshake begins. */
   private static final long STOOD_BY_ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(150);
   private static final long BUSY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** The time for which a refusal at the limit of sessions explains why no session is open. Retries come sooner. */
+  private static final long LIMIT_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
   /** The clocks are compared so often, to notice that the machine has slept. */
   private static final long CLOCKS_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSE_TIMEOUT_MS = 5_000;
@@ -69,6 +71,9 @@ final class Session implements Caller, Line.Receiver {
   /** Nothing enters the inbox after the end. A monitor would pin virtual threads. */
   private final ReentrantLock inboxGuard = new ReentrantLock();
   private final LastAnswers answers = new LastAnswers();
+  /** The text of the last refusal at the credential's limit of sessions, or null if there was none. */
+  private volatile String reachedLimit;
+  private volatile long limitRefusedNs;
   private final Pending opened;
   private final Pending closing = new Pending("session.close", Map.of());
 
@@ -211,7 +216,7 @@ final class Session implements Caller, Line.Receiver {
     LastAnswers all = new LastAnswers();
     answers.copy().forEach(all::record);
     others.forEach(all::record);
-    return new UnreachableException("no leader was found" + all.describe(), all.copy());
+    return new UnreachableException(whyUnreachable(all.describe()), all.copy());
   }
 
   /** Ends a session that nobody wants any more, without a wait. */
@@ -540,8 +545,8 @@ final class Session implements Caller, Line.Receiver {
   private boolean isInTime() {
     Long provenNs = guarantee.provenNs();
     if (provenNs == null && System.nanoTime() >= openUntilNs) {
-      String said = describeAnswers();
-      finish(() -> new UnreachableException("no leader was found" + said, answers.copy()));
+      String message = whyUnreachable(describeAnswers());
+      finish(() -> new UnreachableException(message, answers.copy()));
     } else if (provenNs != null && guarantee.untilLostNs() == 0) {
       String when = guarantee.jumpedNs() != null
           ? "since this machine slept, or its clock was set forward"
@@ -916,7 +921,7 @@ final class Session implements Caller, Line.Receiver {
       onTakeover();
     } else if (cause.equals("sessionUnknown") && isAboutThisSession(pending)) {
       lose("the cluster has no such session any more");
-    } else if (isBriefOverload(cause, detail)) {
+    } else if (cause.equals("busy")) {
       busyUntilNs.put(id, System.nanoTime() + BUSY_PAUSE_NS);
     } else if (cause.equals("staleRequest") && pending.reissues < REISSUES_MAX) {
       // It was never acknowledged and has no answer: so it was not done, and a later one was.
@@ -939,15 +944,6 @@ final class Session implements Caller, Line.Receiver {
     }
   }
 
-  /**
-   * Returns true for a refusal with the cause `busy` that comes from a brief overload, so that a retry helps. A credential's
-   * limit on sessions or leases has the cause `busy` too, but can last for hours.
-   */
-  private static boolean isBriefOverload(String cause, Map<String, Object> detail) {
-    Object limit = detail.get("field");
-    return cause.equals("busy") && !"sessions".equals(limit) && !"leases".equals(limit);
-  }
-
   private boolean isAboutThisSession(Pending pending) {
     Object asked = pending.fields.get("session");
     return asked == null || ((Number) asked).longValue() == number;
@@ -955,10 +951,24 @@ final class Session implements Caller, Line.Receiver {
 
   private void onBindRefusal(String cause, Map<String, Object> detail) {
     if (isEndingLost()) onFarewell(cause);
-    else if (MOVED.contains(cause) || isBriefOverload(cause, detail)) drop(cause);
+    else if (cause.equals("busy") && "sessions".equals(detail.get("field"))) onLimitReached(detail.get("max"));
+    else if (MOVED.contains(cause) || cause.equals("busy")) drop(cause);
     else if (cause.equals("sessionUnknown")) lose("the cluster has no such session any more");
     else if (number == 0) finish(() -> new RefusedException("session.open", cause, detail));
     else lose("the session could not be resumed: " + cause);
+  }
+
+  /** Tries again to open the session, because other sessions of the credential may end. */
+  private void onLimitReached(Object max) {
+    limitRefusedNs = System.nanoTime();
+    reachedLimit = "this certificate or token has reached its limit of " + max + " sessions";
+    drop(reachedLimit);
+  }
+
+  /** Returns the message for a wait that has ended without a session or a leader. `said` lists the addresses' last answers. */
+  private String whyUnreachable(String said) {
+    boolean isAtLimit = number() == 0 && reachedLimit != null && System.nanoTime() - limitRefusedNs < LIMIT_KEPT_NS;
+    return isAtLimit ? "no session was opened in time: " + reachedLimit : "no leader was found" + said;
   }
 
   private void onEvent(long code, List<?> row) {
