@@ -150,6 +150,16 @@ await t.test('a settlement says that the gaps of a restore may be older than the
   for (const { notes } of [shown.plan, after]) t.strictSame(brief(notes), ['datedByRestore nf 7-7'])
 })
 
+await t.test('a gap without a restore gets no such note', async (t) => {
+  const erp = company()
+  erp.reserve('nf').end('sequence.rollback')
+  const typed = { ...erp.documents[0]!, number: '000031' }
+  await prove(erp, [...erp.documents, typed], { repair: true })
+  const unsent = { ...typed, taxState: 'unanswered' }
+  const { plan } = await erp.plan([...erp.documents, unsent], SURE)
+  t.strictSame([brief(plan.steps)[0], plan.notes], ['gap nf 31-31', []])
+})
+
 await t.test('after a restore, a month neither releases a counter nor makes gaps around it', async (t) => {
   for (const kind of [INVOICES, REPORT]) {
     const erp = new Company()

@@ -65,11 +65,8 @@ function planUnknown(
 ): void {
   const { facts, digits, rows } = view
   if (facts.spec.kind === 'fast') return
-  const unknown = without(
-    [...view.unknown, ...(facts.isHeld ? skipped : []), ...wronglyUsed(view)],
-    view.faults('voided'),
-    digits,
-  )
+  const lostInRestore = [...view.unknown, ...(facts.isHeld ? skipped : [])]
+  const unknown = without([...lostInRestore, ...wronglyUsed(view)], view.faults('voided'), digits)
   const jumps = [
     ...facts.gaps.filter(
       ({ kind, reason, filing }) =>
@@ -93,7 +90,7 @@ function planUnknown(
   else if (unused.length > 0) {
     draft.relyOnList(view.lines('noDocument', unused))
     add(draft, view.lines('gap', without(unused, coverage.gone, digits)))
-    draft.notes.push(...view.summary('datedByRestore', unused))
+    draft.notes.push(...view.summary('datedByRestore', overlap(unused, lostInRestore, digits)))
   }
 }
 
