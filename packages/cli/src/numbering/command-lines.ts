@@ -28,11 +28,11 @@ export function reconcileAdvice({ io, texts }: Context, key: TextKey, words: rea
 }
 
 /**
- * Returns a paragraph with the commands that make gaps of the numbers of rejected and unanswered invoices. The result
- * is empty if `lines` has no such numbers.
+ * Returns advice with the commands that record the numbers of rejected and unanswered invoices as gaps (unused
+ * numbers). The result is empty if `lines` has no such numbers.
  *
- * @param again the arguments of `sequence reconcile` for a new comparison. `tranca doctor` reports the old differences
- *   until one has run.
+ * @param again the arguments for running `sequence reconcile` again. `tranca doctor` reports the old differences until
+ *   that command has run.
  */
 export function declareAdvice(
   context: Context,

@@ -29,7 +29,8 @@ export class DocumentFiles extends DocumentList {
 
   /**
    * @param files the paths to read. If there are none, standard input is read.
-   * @param options with `isDialog`, a person is always offered to change the columns that are read from a report
+   * @param options `isDialog` offers the user to change which columns of a report are read, even if no column is
+   *   doubtful. The offer is made only in an interactive run that may change numbers.
    */
   constructor(
     context: Context,
@@ -61,7 +62,8 @@ export class DocumentFiles extends DocumentList {
         const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
         const mayAsk = context.io.ask !== undefined && !isScript
         if (!options.isChanging || hasDoubt || !mayAsk) return undefined
-        // A script with `--repair` may run in a terminal, so it gets a question only if a column is doubtful.
+        // A script that uses `--repair` may run in a terminal, where a question would block it. So outside a dialog,
+        // ask about the report's columns only if the meaning of a column is doubtful.
         if (!isDialog && table.doubts.length === 0) return undefined
         return changeColumn(table, (question, choices) => pick(context, question, choices))
       },
@@ -114,8 +116,8 @@ export class DocumentFiles extends DocumentList {
   }
 
   /**
-   * Stops an unattended run if its result depends on a guess about the files: their issuer, a column's meaning, or an
-   * unknown status. @throws CliError
+   * Stops an unattended `sequence reconcile` if its result depends on a guess about the input files: which company
+   * issued the invoices, what a column means, or what an unknown invoice status means. @throws CliError
    */
   readonly checkGuesses = ({ endsWithCounters, changesNumbers, changesGuessedState }: ListFit): void => {
     const { issuer, column, status } = this.guesses

@@ -17,8 +17,9 @@ export function partsText({ texts }: Context, name: string, parts: readonly List
 }
 
 /**
- * Shows what a partial list covers, and asks whether to compare only that. Without a yes, the counters are compared
- * whole, so that no loss is missed. The result is undefined if nobody can be asked.
+ * Shows which numbers a partial document list (such as one month's invoices) covers, and asks the user whether to
+ * compare only those. Without a yes, all numbers are compared, so that no lost document is missed. Returns undefined if
+ * there is no terminal to ask in.
  */
 export async function askRange(
   context: Context,

@@ -25,8 +25,9 @@ export function withoutRepeats<One extends NamedInput>({ out }: Context, inputs:
 }
 
 /**
- * Warns of two tables with the same content, such as `report.csv` and `report (1).csv`. Both are still read, because two
- * databases may really have the same numbers. Invoice files need no warning: their keys tell a copy from a second document.
+ * Warns of two report files with the same content, such as `report.csv` and `report (1).csv`. Both are still read,
+ * because two databases may really have the same numbers. Invoice files need no warning, because each invoice has a
+ * unique access key, which tells a copy from a second invoice.
  */
 export function warnOfCopies({ out }: Context, inputs: readonly NamedInput[]): void {
   const tables = inputs.filter(

@@ -94,8 +94,9 @@ export function divider(
 }
 
 /**
- * Returns true if a gap record needs no change for numbers that the tax authority has voided. Without a protocol, a gap
- * cannot be `accepted`, so `filed` is enough.
+ * Returns true if a gap record (a record of unused numbers) needs no update after the tax authority has voided its
+ * numbers. The state `accepted` requires the authority's receipt number (`protocol`), so without one, `filed` is
+ * enough.
  */
 export function isRecordedAsVoided(
   { kind, filing }: Gap,
@@ -107,9 +108,9 @@ export function isRecordedAsVoided(
 
 interface Visitor {
   onDocument?(value: string, state: NumberState): void
-  /** Called for each number that is in the list, but is neither on a document nor voided. */
+  /** Called for each number that the ERP lists with a rejected, unanswered or offline invoice. */
   onUnsent?(value: string, state: NumberState): void
-  /** Called for each range of consecutive numbers that are not in the list. */
+  /** Called for each range of consecutive numbers that the ERP's document list lacks. */
   onHole?(from: string, to: string, count: number): void
 }
 
@@ -365,8 +366,8 @@ class Comparison {
   }
 
   /**
-   * Visits the numbers that are in both `part` and `range`, in ascending order. It passes over voided numbers, which
-   * `#checkVoided` checks.
+   * Calls the visitor for the numbers that lie in both ranges, `part` and `range`, in ascending order. Skips the
+   * numbers that the tax authority has voided, because `#checkVoided` checks them.
    */
   #walk(part: Range, range: Range, { onDocument, onUnsent, onHole }: Visitor): void {
     const values = this.#values

@@ -7,23 +7,33 @@ import { type Pile, positionOf } from './pile.ts'
  * guess, such as the meaning of a column, these facts decide whether the guess matters.
  */
 export interface ListFit {
-  /** True if the list ends where its counter does. The invoices of another issuer would end elsewhere. */
+  /**
+   * True if the ERP's document list ends at the last number of each of its counters, apart from numbers that are too
+   * new to be listed. Another company's invoices would end at other numbers.
+   */
   readonly endsWithCounters: boolean
   /** True if the list differs from a counter, and the run would change numbers. */
   readonly changesNumbers: boolean
-  /** True if the run would change a number whose status in the list is unknown, although the list differs from a counter. */
+  /**
+   * True if the document list differs from a counter, and the reconciliation would change a number whose invoice status
+   * was not recognized, and so was guessed.
+   */
   readonly changesGuessedState: boolean
 }
 
 type ComparedList = Pile & Partial<Pick<Compared, 'range' | 'faults'>>
 
-/** Returns true if the list ends at the last number of each of its counters, or lacks only numbers that are too new for it. */
+/**
+ * Returns true if the ERP's document list ends at the last number of each of its counters. Later numbers may be absent
+ * if they were issued too recently to be in the list.
+ */
 export function endsWithCounters(counters: readonly ComparedList[], { kind }: Pick<Spec, 'kind'>): boolean {
   const listed = counters.filter(({ values }) => values.length > 0)
   const endsWithCounter = ({ values, range, faults = [] }: ComparedList) => {
     const last = values.at(-1)!
     if (range === undefined || last < range.from || last > range.to) return false
-    // A comparison reports no lost numbers for a fast sequence, so only its exact last number proves anything.
+    // In a sequence of the kind `fast`, a comparison never reports numbers as lost, so having no lost numbers proves
+    // nothing. The document list must then end exactly at the counter's last number.
     return kind === 'fast' ? last === range.to : !faults.some((one) => one.kind === 'lost' && one.to > last)
   }
   return listed.length > 0 && listed.every(endsWithCounter)

@@ -31,8 +31,8 @@ export class ListedRanges {
   }
 
   /**
-   * Returns the range that the list covers in a counter, or undefined if it covers none. If the list goes on in an
-   * earlier or later period, the range is open at that end.
+   * Returns the range of a counter's numbers that the document list covers, or undefined if it covers none. If the list
+   * also has documents of an earlier period, the range has no lower limit. With a later period, it has no upper limit.
    */
   rangeOf(scope: Scope): Range | undefined {
     const { first, last } = this.#ends.get(branchOf(scope)) ?? {}
@@ -81,8 +81,8 @@ export class ListedRanges {
 export const branchOf = (scope: Scope): string => scopeKey({ ...scope, period: '' })
 
 /**
- * Returns the smallest and largest number of a pile. Voided numbers do not count, because numbers are often voided a
- * month after their use.
+ * Returns a counter's smallest and largest number in the document list. Numbers that the tax authority has voided do
+ * not count, because numbers are often voided a month after their use.
  */
 export function endsOf({ values, statuses }: Pile): Range | undefined {
   const counts = (value: string) => statuses?.get(value)?.state !== 'voided'

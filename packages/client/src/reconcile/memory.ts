@@ -6,7 +6,10 @@ const DOCUMENTS_MAX = 20_000_000
  * the copies of that array for sorting.
  */
 export const DOCUMENT_SIZE = 80
-/** A number whose state is not `document` also needs an entry in a map, and takes the memory of this many documents. */
+/**
+ * A voided, rejected or otherwise unauthorized number takes as much memory as this many ordinary document numbers,
+ * because its state needs an entry in a map.
+ */
 export const STATUS_WEIGHT = 3
 /**
  * The heap bytes that are not available for document numbers. They are reserved for V8's young generation, the program

@@ -57,8 +57,8 @@ export class MissingNumbers {
     const divide = divider(values, rules)
     const parts = missing
       .flatMap((one) => divide(one, range).map((part) => ({ ...one, ...part })))
-      // Leave out the numbers that are in doubt and in the list. They need no special handling for their missing
-      // rows, because a repair confirms them like other numbers in doubt.
+      // Leave out a number that is in doubt (the cluster does not know whether it was used) if the ERP's document list
+      // has it. A repair confirms such a number anyway, so its missing row in `tranca_numbers` needs no handling.
       .filter(({ inDoubt, isListed }) => !(inDoubt && isListed))
     const isFresh = ageMs <= AGE_MAX_MS && missing.every(({ sinceMs }) => sinceMs <= rules.readMs)
     const found = isFresh ? parts.filter(({ isListed }) => isListed) : []

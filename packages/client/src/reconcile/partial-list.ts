@@ -7,7 +7,8 @@ import { groupBy } from './settle/names.ts'
 import type { CounterDocuments } from './sorter.ts'
 import type { ListPart, ReconcileOptions, Requester } from './types.ts'
 
-// This file limits the daily proof to the range that a partial list of documents covers.
+// This file limits `sequence reconcile` to the numbers that a partial document list, such as one month's invoices,
+// covers.
 
 type ComparedPile = CounterDocuments & Outcome
 
@@ -48,8 +49,9 @@ export function narrowed(compared: ComparedPile, ranges: ListedRanges): Compared
 }
 
 /**
- * Stores the result of a partial comparison, with one request for each company and branch, because each has its own
- * range. Differences outside the range are not stored, because no later run of that range could end them.
+ * Stores in the cluster the result of comparing a partial document list, such as one month's invoices. Each company and
+ * branch covers its own range of numbers, so each needs its own request. Differences outside that range are not stored,
+ * because comparing the same range again could never clear them.
  *
  * @returns how many earlier results the cluster keeps, or undefined if the cluster is below feature level 5
  */

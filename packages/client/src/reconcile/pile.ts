@@ -34,7 +34,10 @@ export class StatusRows {
     if (wins) this.#statuses.set(value, status)
   }
 
-  /** Adds the collected numbers to the sorted numbers of the counter's documents, and returns the resulting pile. */
+  /**
+   * Adds this object's voided, rejected and other unauthorized numbers to `values`, the sorted numbers of a counter's
+   * authorized documents. Returns all numbers in order, with their states.
+   */
   mergeInto(values: string[]): Pile {
     const statuses = this.#statuses
     const conflicts: string[] = []
@@ -51,7 +54,7 @@ export class StatusRows {
   }
 }
 
-/** Returns the state of a number, or undefined if the pile does not have the number. */
+/** Returns a number's state at the tax authority, or undefined if the ERP's document list does not have the number. */
 export function stateOf({ values, statuses }: Pile, value: string): NumberState | undefined {
   return statuses?.get(value)?.state ?? (includes(values, value) ? 'document' : undefined)
 }

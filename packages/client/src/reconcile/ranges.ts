@@ -97,7 +97,10 @@ export function without(ranges: readonly Range[], others: readonly Range[], digi
   return rest
 }
 
-/** Returns the parts of `ranges` that lie within `bounds`, whose ends need not be numbers. Without bounds, there are none. */
+/**
+ * Returns the parts of `ranges` that lie within `bounds`. A bound may be `''` or `END`, which means no limit at that
+ * end. Returns an empty array if `bounds` is undefined.
+ */
 export function clipped(ranges: readonly Range[], bounds: Range | undefined): Range[] {
   if (bounds === undefined) return []
   return ranges

@@ -192,6 +192,9 @@ export interface Outcome extends Compared {
   readonly gaps: readonly Gap[]
   readonly knowsFirst: boolean
   readonly unchecked: number
-  /** True if the cluster no longer knows which numbers were confirmed after the document list was read. */
+  /**
+   * True if the document list was read so long ago that the cluster has forgotten which numbers were confirmed since. A
+   * number that is newer than the list could then be mistaken for a lost one.
+   */
   readonly isListOld?: boolean
 }

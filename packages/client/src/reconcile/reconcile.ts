@@ -32,8 +32,9 @@ const LISTED_MAX = 10_000
 const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
 
 /**
- * The cluster's refusal codes for which a repair skips a voided number without an error, and leaves it to `--settle`.
- * A daily job may lack the administrator rights that recording the number needs.
+ * If the cluster refuses to record a voided number as a gap with one of these codes, `--repair` skips the number
+ * without an error, and leaves it to `sequence reconcile --settle`. A daily job may lack the administrator rights that
+ * the request needs.
  */
 const BEYOND_REPAIR = ['denied', 'levelTooLow', 'unknownOperation']
 

@@ -177,8 +177,9 @@ export class Sorter {
   }
 
   /**
-   * Completes and sorts the piles. Call it once, after the last document. It throws if every document number has a
-   * suffix such as `-1`, because the suffix is then part of the number format and does not mark amendments.
+   * Completes and sorts each counter's list of numbers. Call it once, after the last document. It throws if every
+   * document number has a suffix such as `-1`. Such a suffix normally marks an amendment of another document, but if
+   * all numbers have one, it must be part of the number format.
    */
   finish(): void {
     if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment

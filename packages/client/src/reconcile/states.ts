@@ -18,13 +18,16 @@ export type NumberState = 'document' | 'voided' | 'rejected' | 'unanswered' | 'o
  * the number counts when the counter's last number is determined.
  */
 export interface Meaning {
-  /** True if the number passes as used: it confirms a number in doubt, and counts as used after a restore. */
+  /**
+   * True if a number in this state counts as used when the cluster does not know whether it was: after a restore, or
+   * because its reservation ended in doubt.
+   */
   readonly isDocument: boolean
   /** True if the number proves that a gap record with this number is wrong. */
   readonly takesGapBack: boolean
   /**
-   * What happens to a listed number that the cluster would issue again: it is marked as `used`, becomes a `gap`, or
-   * may be `reissued`. After a restore, a `reissued` number becomes a gap too.
+   * What a correction does if the ERP lists the number, but the cluster would issue it again: mark it as `used`, record
+   * it as a `gap`, or let it be `reissued`. After a restore, `reissued` is treated like `gap`.
    */
   readonly ifFree: 'used' | 'gap' | 'reissued'
   /** The kind of difference that is reported until a gap record accounts for the number. */

@@ -36,9 +36,11 @@ export class VoidedNumbers {
   }
 
   /**
-   * Records the ascending `ranges`, and returns those that are now completely recorded.
+   * Records the voided `ranges`, which must be in ascending order, as gaps. Returns those that are now completely
+   * recorded.
    *
-   * @param unless the refusal codes for which a range that needs the administrator's `sequence.declareLost` is skipped
+   * @param unless some ranges need the request `sequence.declareLost`, which only an administrator may send. If the
+   *   cluster refuses with one of these codes, the range is skipped without an error.
    */
   async record<T extends VoidedRange>(ranges: readonly T[], unless: readonly string[] = []): Promise<T[]> {
     const { digits, kind } = this.#spec
@@ -108,11 +110,13 @@ export class VoidedNumbers {
     for (const gap of gaps.filter((one) => crosses(one, range) && !isRecordedAsVoided(one, range))) {
       const part = overlap([gap], [range], digits)[0]!
       const state = gap.filing?.state
-      // `sequence.declareLost` comes first, so that a caller who lacks the right to it leaves the gap record unchanged.
+      // Send `sequence.declareLost` before any other change to the gap record. Only an administrator may send it, so
+      // any other caller fails here, and leaves the record unchanged.
       const { count } = await declare(part, { replace: true })
       if (count > 0) continue
-      // The request has not split this gap record. The cluster also splits an open record when a part of it is reported
-      // as used, so reopen the record, report the part, and then make that part a gap again.
+      // `sequence.declareLost` has not split the voided part off this gap record. But the cluster also splits a record
+      // that is not yet exported or filed when a part of it is reported as used. So reopen the record, report the
+      // voided part as used, and then make that part a gap again.
       if (state === 'exported' || state === 'filed') await this.#file(gap, 'reopened')
       await reportDocumented(this.#session, { ...this.#about, repair: true }, [part])
       await declare(part, { replace: true })

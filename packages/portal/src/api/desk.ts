@@ -120,8 +120,8 @@ export interface MailRow {
   readonly tries: number
   readonly error?: string
   /**
-   * True if the desk may get this e-mail's link with `passOnLink`. Absent if the e-mail has no link, or if the mail
-   * server delivers it.
+   * True if the vendor's staff may get the link for choosing a password from this e-mail, with `passOnLink`. Absent if
+   * the e-mail has no such link, or if the mail server delivers the e-mail.
    */
   readonly canPassOn?: boolean
   readonly atMs: number

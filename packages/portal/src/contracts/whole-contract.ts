@@ -46,8 +46,9 @@ export async function endWholeContract(tx: Tx, contract: string): Promise<void> 
 }
 
 /**
- * Rewrites the share of `holder`, the installation that gets all units, to match the current contract. An installation
- * of the type `shared` keeps the units that it has for development.
+ * Recalculates how many license units `holder` has after a change of the contract. `holder` is the installation that
+ * automatically gets all units. If its type is `shared` (both production and development), its development units stay
+ * unchanged, and only its production units change.
  */
 export async function followContract(
   tx: Tx,

@@ -32,7 +32,9 @@ export interface Answered {
   readonly answer: SignedAnswer
 }
 
-/** How an activation request has arrived, and which optional fields it asks for. */
+/**
+ * How a cluster's license request has reached the portal, and which optional fields the cluster wants in the answer.
+ */
 interface Arrival {
   /**
    * True if a person carries the request and the answer between the cluster and the portal. The authorization then

@@ -131,7 +131,8 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   await portal.locator('nav').getByRole('link', { name: texts.pages.installations }).click()
   await portal.locator('tr', { hasText: 'Matriz' }).getByText(texts.states.active, { exact: true }).waitFor()
 
-  // The vendor sells five more units, and user 21 gets in without a further step.
+  // The vendor raises the contract from 20 to 25 units. The 21st user then gets a license, although the customer does
+  // nothing.
   const refresh = async () => {
     await monitor.getByRole('button', { name: 'Refresh licenses' }).filter({ visible: true }).click()
     await press(dialog, 'Close')

@@ -12,9 +12,9 @@ import { listOf, type SetupOptions } from '../options.ts'
 import { connectedTo, startAlarms } from '../service.ts'
 import { writeClusterFiles } from '../writer.ts'
 
-// Both `tranca init --config` and people edit alarm.yml. The command writes a setting only when its option has changed
-// since the last run. It keeps digests of that run's options in a comment of the file, so that a join and a restore
-// carry them along with the settings.
+// Both `tranca init --config` and people edit alarm.yml. To keep edits by hand, the command writes a setting only when
+// the option for that setting has changed since the last run. The command stores digests of its last options in a
+// comment line of alarm.yml, so that the digests are copied with the file when a member joins or a backup is restored.
 
 const RECORD_START = '# Keep this line. tranca init --config last applied: '
 const RECORD_LINE = new RegExp(`^${RECORD_START}(.*)\\r?\\n?`, 'm')
@@ -80,7 +80,8 @@ export async function planAlarms(
   for (const option of Object.keys(given) as AlarmOption[]) {
     const isLogin = option === 'smtpUser' || option === 'smtpPasswordFile'
     const isNewServer = applied.includes('smtp')
-    // If alarm.yml keeps another mail server than the options name, that server must not get the options' login.
+    // Skip the SMTP user and password of the options if alarm.yml keeps a different mail server than the options name.
+    // Otherwise the login for one server would be sent to another.
     if (isLogin && !isNewServer && options.smtp !== undefined && options.smtp !== current?.smtp?.url) continue
     // A new mail server inherits neither the login nor `tls: false` from the old one, and a new login needs TLS. These
     // settings then come from the options alone, even if they were edited by hand.
@@ -196,8 +197,8 @@ function changeTargets(
     readonly added: readonly string[]
     readonly dropped: readonly string[]
     /**
-     * True if the option has exactly one value, both before and now. The alarm target is then edited in place, and
-     * keeps its other fields, such as its quiet hours.
+     * True if the option has exactly one address, both in the last run and in this one. The address's entry under
+     * `targets` in alarm.yml is then edited in place, and keeps its other fields, such as its quiet hours.
      */
     readonly isSingle: boolean
   },

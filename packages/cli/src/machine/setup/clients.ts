@@ -39,8 +39,8 @@ export async function addClients(
     const missing = missingIn(await connected.withAdmin(knownClients))
     for (const client of missing) {
       const kept = certificateFiles(memberFiles(folder).certs).client(client.name)
-      // Never overwrite an existing key. `tranca cert client` may have written one while the cluster was unreachable,
-      // so the cluster does not know that client.
+      // Never overwrite an existing private key. A client that the cluster does not know may still have one, because
+      // `tranca cert client` may have written it while the cluster was unreachable.
       mustBeNew([kept.key, ...(existsSync(kept.cert) ? [] : [join(client.folder, `${client.name}.key`)])])
       mkdirSync(dirname(client.folder), { recursive: true, mode: 0o700 })
       await writeClient(connected, folder, client)
@@ -63,8 +63,8 @@ export function warnOfClients(
 ): void {
   const keptOf = certificateFiles(memberFiles(folder).certs).client
   const keptFolder = dirname(keptOf('any').cert)
-  // Find the clients that `writeClient` has added: they have a certificate but no key in `keptFolder`. `tranca cert
-  // client` keeps both.
+  // Find the clients that `tranca init --config` has added. For those, `keptFolder` has a certificate but no private
+  // key. For a client from `tranca cert client`, the folder has both files.
   const added = (existsSync(keptFolder) ? readdirSync(keptFolder) : [])
     .map((file) => parse(file).name)
     .filter((name) => !existsSync(keptOf(name).key))

@@ -25,8 +25,9 @@ const REASON = 'settled by a reconciliation'
 const REASON_LENGTH = { min: 15, max: 255 }
 const COUNTERS_AT_ONCE = 50
 /**
- * The notes that are kept from the executed plan, because its steps remove their evidence: that a database was reset
- * to older data, or that a new gap comes from a restore.
+ * The notes of a correction plan that are still shown after the plan was executed. They say that a database was reset
+ * to older data, or that a new gap comes from a restore. Planning again would not find them, because the corrections
+ * remove the evidence.
  */
 const LASTING_NOTES: ReadonlySet<string> = new Set(['mayHaveLost', 'datedByRestore'])
 

@@ -18,7 +18,10 @@ export interface Coverage {
    * from the list means nothing.
    */
   readonly from: string
-  /** The last number that the document list covers. It is `END` unless the user wants only a part compared. */
+  /**
+   * The last number that the document list covers. It is `END` (no upper limit) unless the user has limited the
+   * comparison to a range of numbers.
+   */
   readonly to: string
   /** The numbers that were in use, but whose documents no longer exist according to a person's answer. */
   readonly gone: readonly Range[]
@@ -200,8 +203,9 @@ function areArchived(
     oldest.at(-1)!.to > (facts.last ?? '') ||
     lacked.some(({ from }) => from < (values[0] ?? END))
   const question = { code: 'archived', about: view.summary('numbers', oldest) } as const
-  // Also ask whether the oldest documents are archived if an earlier comparison stored more differences than this list
-  // shows. Those differences may be lost documents among the oldest numbers.
+  // Ask the user whether the oldest documents are archived if their absence is suspect, or if an earlier comparison
+  // stored more differences than the current one finds. The extra differences may be lost documents among the oldest
+  // numbers.
   const answer = isSuspect || result.recorded > result.count ? draft.ask(question) : true
   if (answer === undefined && isSuspect) draft.refusals.push(causeOf(view, oldest))
   if (answer === undefined) result.count += view.count(oldest)

@@ -177,9 +177,9 @@ export class Draft {
     ]
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
-    // If the user has confirmed that the document list is `complete`, count that as a yes to the question `latest` (is
-    // this the counter's last number?). Scripts written for release 0.4.0 answer only `complete`. But a list
-    // that is complete for one month says nothing about later numbers.
+    // Scripts written for release 0.4.0 answer the question `complete` (is the document list complete?), but not
+    // `latest` (is this the counter's last number?). So the first answer also counts for the second question, except
+    // for a partial list: a list that is complete for one month says nothing about later numbers.
     const isPart = this.answerTo('range') === 'yes' || this.ranges.size > 0
     const answer = this.answerTo('latest') ?? (isPart ? undefined : this.answerTo('complete'))
     if (isListed && !this.mayBeCut && answer === 'yes') return true

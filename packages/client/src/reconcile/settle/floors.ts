@@ -64,8 +64,9 @@ export class FloorFinder {
    */
   get floors(): ListedFloor[] {
     const name = this.#name
-    // Give no last numbers for a lost sequence if the option `to` limits the comparison. The numbers after `to` must be
-    // recorded as unknown, and the cluster can do that only after the sequence is defined again.
+    // If the cluster has lost this sequence's definition and the user compares only up to the number `to`, return no
+    // last numbers. The numbers after `to` must be recorded as of unknown use, and the cluster can do that only after
+    // the sequence is defined again.
     if (this.#isUnclear || (this.#options.to !== undefined && !this.isEmpty))
       return [{ name, scope: { company: '', branch: '', period: '' }, value: '', absent: 0 }]
     return [...this.#counters.values()].map((counter) => {

@@ -74,7 +74,8 @@ function planUnknown(
     ),
     ...skipped,
   ]
-  // A row in `tranca_numbers` shows only that the ERP has stored an invoice, and not that the tax authority has it.
+  // Find the numbers that do not count as used even if they have a row in the ERP's table `tranca_numbers`. Such a row
+  // shows only that the ERP has stored an invoice, and not that the tax authority has it.
   const disproved = [...(coverage?.gone ?? []), ...view.numbersWith(({ finding }) => finding !== undefined)]
   const inTables = without(overlap([...unknown, ...jumps], rows, digits), disproved, digits)
   const used = [...view.onDocuments([...unknown, ...jumps]), ...inTables]
@@ -107,8 +108,9 @@ function planMissing(
   const found = view.inList(lacked)
   const absent = view.notInList(lacked.filter(({ isLoss }) => isLoss))
   const lost = clipped(absent, coverage)
-  // These numbers have lost their rows in `tranca_numbers`, and lie outside the range that the document list covers.
-  // With a whole list, they count as archived. With a partial list, they stay reported as lost.
+  // These numbers have lost their rows in the ERP's table `tranca_numbers`, and lie outside the range that the document
+  // list covers. Their documents normally count as archived. But if the user compares only a range, such as one month,
+  // the numbers stay reported as lost.
   const outside = without(absent, lost, digits)
   const isPart = draft.ranges.has(keyOf(facts))
   if (isPart) draft.open.push(...view.summary('lost', outside))

@@ -5,7 +5,10 @@ import { Draft } from './draft.ts'
 import { keyOf } from './names.ts'
 import type { Answers, SettlementFacts, SettlementPlan, Step } from './types.ts'
 
-/** The steps that a plan can have although every number of the document list matches its counter. */
+/**
+ * The kinds of steps that a correction plan can have even if the ERP's document list and the cluster's counters do not
+ * differ.
+ */
 const MATCHING: ReadonlySet<Step['code']> = new Set([
   'confirm',
   'free',
@@ -26,11 +29,11 @@ export function fitOfPlan(facts: SettlementFacts, answers: Answers, plan: Settle
   const isMatch = plan.open.length === 0 && steps.every(({ code }) => MATCHING.has(code))
   const changes = isMatch ? [] : steps
   const hasGuess = ({ code, name, scope, from, to, value }: Step) => {
-    // The step `expect` recreates a sequence that a restore has lost. The statuses of its rows are not kept, so assume
-    // that one of them is unknown.
+    // The step `expect` recreates a sequence that a restore has lost. The invoice statuses of such a sequence's
+    // documents are not kept, so assume that one of them was guessed.
     if (code === 'expect') return true
-    // Only a step for a number in doubt depends on the status of its `value`. Other steps with a `value` move the
-    // counter, and a number counts as the last one whatever its status is.
+    // A step's `value` is a document number. Its invoice status matters only if the step decides whether that number
+    // was used. The other steps with a `value` set the counter's last number, whatever its status is.
     const isDoubt = code === 'confirm' || code === 'free' || code === 'gapDoubt'
     const range = isDoubt ? single(value!) : from && to && { from, to }
     const pile = name && scope && piles.get(keyOf({ name, scope }))
@@ -40,8 +43,8 @@ export function fitOfPlan(facts: SettlementFacts, answers: Answers, plan: Settle
     endsWithCounters:
       views.length > 0 &&
       views.every(({ pile, compared, facts }) => endsWithCounters([{ ...pile, ...compared }], facts.spec)),
-    // Count a refused plan as a change. It has no steps yet, but its questions may propose a last number that comes
-    // from a misread column.
+    // A plan with refusals (reasons why it cannot run yet) counts as a change. It has no steps, but its questions to
+    // the user may propose a counter's last number that comes from a misread column of a report.
     changesNumbers: changes.length + plan.refusals.length > 0,
     changesGuessedState: changes.some(hasGuess),
   }

@@ -8,10 +8,12 @@ import type { Draft } from './draft.ts'
 import { branchKeyOf, groupBy, keyOf } from './names.ts'
 
 /**
- * Decides whether the plan concludes anything from the absence of numbers outside the range that the document list
- * covers. Invoice files and reports often hold only one month, so a person is asked if they end before the numbers in
- * use. A list that lacks only its oldest numbers needs no question, because those count as archived. After a
- * restore it does need one, because such a list may also end early, and the cluster no longer knows the later numbers.
+ * Decides whether the correction plan compares all numbers, or only the range that the document list covers.
+ *
+ * Invoice files and reports often hold only one month, so the user is asked if the list ends before the last number in
+ * use. A list that lacks only the oldest numbers needs no question, because their documents count as archived. After a
+ * restore, such a list does need the question: it may also end early, which the cluster cannot see, because it no
+ * longer knows the later numbers.
  */
 export function planRange(draft: Draft, views: readonly CounterView[]): void {
   const { documents } = draft.facts
@@ -59,7 +61,10 @@ function absentOf(view: CounterView) {
   return [...view.faults('lost'), ...view.notInList([...rows, ...unknown, ...upToAnswered(view)])]
 }
 
-/** Returns the range from after the counter's largest known number up to the last number that the user has entered. */
+/**
+ * Returns the numbers after the counter's largest known number, up to the one that the user has entered as the last one
+ * used. If no number is known, or the entered one is not larger, returns only the entered number.
+ */
 function upToAnswered({ answered, facts, values, digits }: CounterView): Range[] {
   if (answered === undefined || /^0+$/.test(answered)) return []
   const known = largest(facts.last, values.at(-1))
@@ -67,7 +72,10 @@ function upToAnswered({ answered, facts, values, digits }: CounterView): Range[]
   return [{ from: successor(known, digits) ?? answered, to: answered }]
 }
 
-/** Returns true if the counter is held after a restore, and the list lacks its first numbers. */
+/**
+ * Returns true if the counter is held (it issues no numbers after a restore until it is checked), and the ERP's
+ * document list lacks the counter's first numbers.
+ */
 function beginsLate({ facts, pile }: CounterView, parts: readonly ListPart[]): boolean {
   if (!facts.isHeld) return false
   if (facts.last === undefined) return (endsOf(pile)?.from ?? '') > facts.spec.start

@@ -6,13 +6,14 @@ import type { Draft } from './draft.ts'
 import type { Move } from './plan-last.ts'
 import { reportUnresolved } from './unresolved.ts'
 
-// This file plans what follows for the numbers that are in the document list, but are not on a document. The table in
-// `../states.ts` gives the meaning of each state.
+// This file plans the corrections for numbers that the ERP lists without an authorized invoice, such as voided or
+// rejected ones. The table in `../states.ts` gives the meaning of each state.
 
 /**
- * Returns the free numbers that become gaps because a rejected or unanswered invoice has them. A rejected invoice's
- * number may be issued again after an ordinary rollback. But after a restore, the cluster may only have forgotten that
- * it issued the number again, and the ERP may still send that invoice.
+ * Returns the numbers that the cluster would issue again, but that must become gaps because the ERP may still send an
+ * invoice with them. This always applies to an invoice that the tax authority has not answered. It applies to a
+ * rejected invoice only after a restore: its number may normally be reused, but the restored cluster may have forgotten
+ * that it has already issued the number again.
  */
 export function freeToDeclare({ facts: { evidence } }: Draft, view: CounterView): Range[] {
   const { runs, isHeld } = view.facts

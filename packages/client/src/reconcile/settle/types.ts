@@ -11,8 +11,8 @@ export type Evidence = ResultOf<'sequence.evidence'>
 export type Floor = Evidence['floors'][number]
 
 /**
- * The largest document number of a counter that the cluster does not have. `absent` is how many numbers up to it are on
- * no document.
+ * The largest number on the ERP's documents for a counter that is unknown to the cluster. `absent` is how many numbers
+ * up to that one are on no document.
  */
 export type ListedFloor = Floor & { readonly absent: number }
 
