@@ -13,7 +13,10 @@ import { ignoreOutcome, type Pending } from './requests.ts'
 import type { SessionEvents, SessionStatus, Taken } from './session-events.ts'
 
 const REVOKED = "an administrator has revoked this client's certificate or token"
-/** The time for which a refusal at the limit of sessions explains why no session is open. Retries come sooner. */
+/**
+ * For this long after the cluster has refused a session because the certificate or token has too many, timeout errors
+ * name that limit as their cause. The client retries sooner, so the time does not run out while the refusals continue.
+ */
 const LIMIT_KEPT_MS = 10_000
 
 interface Listener {

@@ -43,13 +43,19 @@ final class Session implements Caller, Line.Receiver {
   /** With them, the members get this time to name the next leader before any TLS handshake begins. */
   private static final long STOOD_BY_ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(150);
   private static final long BUSY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
-  /** The time for which a refusal at the limit of sessions explains why no session is open. Retries come sooner. */
+  /**
+   * For this long after the cluster has refused a session because the certificate or token has too many, timeout errors name
+   * that limit as their cause. The client retries sooner, so the time does not run out while the refusals continue.
+   */
   private static final long LIMIT_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
   /** The clocks are compared so often, to notice that the machine has slept. */
   private static final long CLOCKS_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSE_TIMEOUT_MS = 5_000;
   private static final String REVOKED = "an administrator has revoked this client's certificate or token";
-  /** The interval at which a queued lock call of a thread that holds locks tries to overtake the other calls of its owner. */
+  /**
+   * Lock calls of one owner wait in a local queue. At this interval, a waiting thread that already holds locks tries to move
+   * its call ahead of the others.
+   */
   private static final long OVERTAKE_NS = TimeUnit.SECONDS.toNanos(1);
   private static final int TAKEOVERS_MAX = 5;
   private static final int REISSUES_MAX = 3;
@@ -71,7 +77,9 @@ final class Session implements Caller, Line.Receiver {
   /** Nothing enters the inbox after the end. A monitor would pin virtual threads. */
   private final ReentrantLock inboxGuard = new ReentrantLock();
   private final LastAnswers answers = new LastAnswers();
-  /** The text of the last refusal at the credential's limit of sessions, or null if there was none. */
+  /**
+   * The message for the last time that the cluster refused a session because the certificate or token had too many, or null.
+   */
   private volatile String reachedLimit;
   private volatile long limitRefusedNs;
   private final Pending opened;
@@ -871,9 +879,9 @@ final class Session implements Caller, Line.Receiver {
   }
 
   /**
-   * Returns true if this is a request for semaphore permits or a record code, and an `owner.release` that was sent after it
-   * ends its grant. Permits and codes are released without a token, so releasing them again could end a later grant of the
-   * same owner.
+   * Returns true if `pending` acquires semaphore permits or reserves a record code, and the client has since sent an
+   * `owner.release`, which frees all that the owner holds. The client must not release those permits or that code again: such
+   * a release does not name a particular grant, so it could free what the owner has acquired later.
    */
   private boolean precedesOwnerRelease(long id, Pending pending) {
     boolean hasNoToken = List.of("semaphore.acquire", "code.reserve", "bundle").contains(pending.operation.name);
@@ -958,7 +966,10 @@ final class Session implements Caller, Line.Receiver {
     else lose("the session could not be resumed: " + cause);
   }
 
-  /** Tries again to open the session, because other sessions of the credential may end. */
+  /**
+   * Handles the cluster's refusal to open a session because the certificate or token already has `max` sessions. Drops the
+   * connection so that the client tries again, since one of those sessions may end.
+   */
   private void onLimitReached(Object max) {
     limitRefusedNs = System.nanoTime();
     reachedLimit = "this certificate or token has reached its limit of " + max + " sessions";
