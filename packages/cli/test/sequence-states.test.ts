@@ -47,9 +47,11 @@ async function prepare(name: string, third: string, end?: 'sequence.rollback') {
   mkdirSync(folder)
   for (const [at, text] of [invoice(1, 100), invoice(2, 100), third].entries())
     writeFileSync(join(folder, `${at}.xml`), text)
-  // `sequence reconcile` assumes that XML invoices were exported when its own process started. So it must run in a new
-  // process, which starts after the numbers were drawn.
-  const command = [BIN, 'sequence', 'reconcile', name, folder, '--grace', '0s']
+  // `sequence reconcile` assumes that XML invoices were exported when its own process started, and subtracts the delay of
+  // a request from that time. Numbers that were drawn just before could then seem newer than the files. So the command
+  // runs in a process that reports an uptime of 0, which dates the files to the moment of the comparison.
+  const noUptime = '--import=data:text/javascript,process.uptime=()=>0'
+  const command = [noUptime, BIN, 'sequence', 'reconcile', name, folder, '--grace', '0s']
   return (...more: string[]) => startProcess(process.execPath, [...command, ...more], here).ended
 }
 
