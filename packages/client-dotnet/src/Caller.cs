@@ -164,7 +164,7 @@ namespace Tranca
                             var isFresh = Learn(request, answer, sentMs, jumps) && loss == null && LeftMs > 0;
                             if (!isFresh || answer.StatusCode == HttpStatusCode.Accepted) continue;
                             var text = await TextOfAsync(answer).ConfigureAwait(false);
-                            var read = IsPassing(answer.StatusCode) ? null : Read(request, answer, text);
+                            var read = IsPassing(answer.StatusCode) && !IsAtLimitOfLeases(text) ? null : Read(request, answer, text);
                             if (read != null) return read;
                             failure = "answered " + (int)answer.StatusCode + CauseOf(text);
                             retryMs = (int)(answer.Headers.RetryAfter?.Delta?.TotalMilliseconds ?? 0);
@@ -349,6 +349,23 @@ namespace Tranca
             return status == HttpStatusCode.BadGateway
                 || status == HttpStatusCode.ServiceUnavailable
                 || status == HttpStatusCode.GatewayTimeout;
+        }
+
+        /// <summary>
+        /// Returns true if a response says that the credential has too many leases. That refusal has the status 503, but it is not
+        /// retried, because it can last for hours.
+        /// </summary>
+        private static bool IsAtLimitOfLeases(string text)
+        {
+            try
+            {
+                var problem = Json.Parse(text);
+                return problem["type"]?.ToString() == "busy" && problem["field"]?.ToString() == "leases";
+            }
+            catch (JsonException)
+            {
+                return false;
+            }
         }
 
         internal static bool IsBreak(Exception error)

@@ -249,14 +249,14 @@ internal static class Web
             between.Answer = (path, body) => path != "/v1/sessions" ? null : Problem(503, "busy", body.Contains("\"lease\"") ? "leases" : "sessions");
             using (var refused = open(new ClientOptions { Handler = between, Patience = TimeSpan.FromSeconds(1) }))
             {
-                var lease = fast.LockLease("f").TryAcquireAsync(Hour);
                 var opening = refused.ClientAsync();
                 var code = await CodeAsync(opening);
                 var message = opening.Exception.InnerException.Message;
-                Print("too many", code, message.StartsWith("No session was opened") && message.EndsWith("limit of 7 sessions"), lease.IsCompleted);
+                Print("too many", code, message.StartsWith("No session was opened") && message.EndsWith("limit of 7 sessions"));
+                Print("too many leases", await CodeAsync(fast.LockLease("f").TryAcquireAsync(Hour)));
                 between.Answer = (path, body) => null;
                 await UntilAsync(() => Task.FromResult(refused.IsConnected));
-                Print("room again", await CodeAsync(lease));
+                Print("room again", await CodeAsync(refused.ClientAsync()));
             }
         }
     }

@@ -211,13 +211,18 @@ class Seats(Case):
 
         return mock.patch.object(Session, "_on_message", refuse)
 
-    def test_calls_wait_at_the_limit_of_sessions_or_leases(self) -> None:
+    def test_a_client_waits_at_the_limit_of_sessions(self) -> None:
+        refusals = [None, None]
+        with self.at_limit("sessions", refusals):
+            self.assertTrue(self.blocking().client())
+        self.assertEqual(refusals, [])
+
+    def test_the_limit_of_leases_is_reported_and_not_waited_for(self) -> None:
         connector = self.blocking()
-        for field, call in (("sessions", connector.client), ("leases", lambda: connector.lock_lease("a").try_acquire(HOUR_MS))):
-            refusals = [None, None]
-            with self.at_limit(field, refusals):
-                self.assertTrue(call())
-            self.assertEqual(refusals, [])
+        connector.client()
+        with self.at_limit("leases", [None]), self.assertRaises(tranca.Refused) as caught:
+            connector.lock_lease("a").try_acquire(HOUR_MS)
+        self.assertEqual((caught.exception.code, caught.exception.detail), ("busy", {"field": "leases", "max": 7}))
 
     def test_the_error_after_the_patience_names_the_limit_of_sessions(self) -> None:
         with self.at_limit("sessions", [None] * 1_000):

@@ -930,7 +930,7 @@ class Session:
             self._on_takeover()
         elif cause == "sessionUnknown" and pending.fields.get("session", self.number) == self.number:
             self._lose("the cluster has no such session any more")
-        elif cause == "busy":
+        elif cause == "busy" and detail.get("field") != "leases":
             self._answers[self._line.address] = cause
             self._busy.append((time.monotonic() + BUSY_PAUSE_S, identity))
         elif cause == "staleRequest" and pending.reissues < REISSUES_MAX:

@@ -2,16 +2,12 @@ package tranca;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertThrows;
-import static org.junit.Assert.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.Test;
 
 /**
@@ -22,17 +18,13 @@ public final class QuotaTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @Test(timeout = 120_000)
-  public void callsWaitAtALimitAndTheLastErrorNamesIt() throws Exception {
+  public void theErrorAtALimitNamesIt() throws Exception {
     Tranca.Builder admin = ClientTest.at(System.getProperty("addresses"))
         .tls(Tls.files(ClientTest.file("ca"), ClientTest.file("adminCert"), ClientTest.file("adminKey")));
     try (Tranca tranca = admin.connect()) {
-      LockLease first = tranca.lockLease("first");
-      assertTrue(first.tryAcquire(HOUR));
-      fill(tranca, "lease", MAX - 1);
-      CompletableFuture<Boolean> lease = CompletableFuture.supplyAsync(() -> tranca.lockLease("job").tryAcquire(HOUR));
-      assertThrows(TimeoutException.class, () -> lease.get(1, TimeUnit.SECONDS));
-      first.release();
-      assertTrue(lease.get());
+      fill(tranca, "lease", MAX);
+      RefusedException lease = assertThrows(RefusedException.class, () -> tranca.lockLease("job").tryAcquire(HOUR));
+      assertEquals(Map.of("field", "leases", "max", (long) MAX), lease.detail());
 
       Tranca other = admin.connect();
       fill(tranca, "program", MAX - 2);

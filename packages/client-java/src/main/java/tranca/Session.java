@@ -929,7 +929,8 @@ final class Session implements Caller, Line.Receiver {
       onTakeover();
     } else if (cause.equals("sessionUnknown") && isAboutThisSession(pending)) {
       lose("the cluster has no such session any more");
-    } else if (cause.equals("busy")) {
+    } else if (cause.equals("busy") && !"leases".equals(detail.get("field"))) {
+      // Other overloads pass soon, but a credential can stay at its limit of leases for hours.
       busyUntilNs.put(id, System.nanoTime() + BUSY_PAUSE_NS);
     } else if (cause.equals("staleRequest") && pending.reissues < REISSUES_MAX) {
       // It was never acknowledged and has no answer: so it was not done, and a later one was.
