@@ -107,8 +107,9 @@ export class EarlierLeaders {
 
   /** Records what the follower `from` reports about earlier leaders. */
   learn(from: number, answer: LeaseAnswer, nowMs: number): void {
-    // If the follower itself still has the virtual IP address, record it as a leader until now, whose lease has no
-    // known end. The other members' reports may not mention it, because they may never have followed it.
+    // If the follower itself still has the virtual IP address, record the follower as an earlier leader that led until
+    // now, with a lease that has no known end. The other members may never have followed it, so their reports of
+    // earlier leaders may omit it.
     if (answer.holds) {
       this.#before.bound(from, from, nowMs)
       this.#leases.bound(from, from, Number.POSITIVE_INFINITY)

@@ -19,9 +19,9 @@ export interface ShortLeasePorts {
 /** One attempt to extend the short lease by connecting to all other members. */
 interface Round {
   readonly beganMs: number
-  /** The addresses of the members that have been reached. */
+  /** The addresses of the members that this attempt to extend the lease has connected to. */
   readonly reached: Set<string>
-  /** The functions that close the connections of this attempt. */
+  /** The functions that close the TCP connections which this attempt to extend the lease has opened. */
   readonly cancels: Cancel[]
 }
 

@@ -16,7 +16,7 @@ const member = `const { createServer } = require('node:net')
 
 /**
  * The source of a program that calls `knock` (which opens an empty TCP connection) for each address in its arguments,
- * and prints the addresses that were reached. It waits for each address except the first.
+ * and prints the addresses that were reached. It does not wait for the first address, which the test makes unreachable.
  */
 const knocker = `import { knock } from '${new URL('../src/linux/knock.js', import.meta.url)}'
   const [first, ...others] = process.argv.slice(1)
@@ -36,7 +36,8 @@ await t.test('a knock arrives at a stalled member, but not with half a handshake
   t.teardown(() => stalled.kill('SIGKILL'))
   await once(stalled.stdout, 'data')
   stalled.kill('SIGSTOP')
-  // At port 5656, only the first packet of a connection gets through, as if the cable were pulled after the reply.
+  // On port 5656, the firewall lets only the first packet (SYN) of a connection in, so the TCP handshake never
+  // completes on the listening side. That simulates a cable that is pulled during the handshake.
   const rules = `add table inet lab; add chain inet lab input { type filter hook input priority 0; }
     add rule inet lab input tcp dport 5656 tcp flags & syn == 0 drop`
   await lab.ip(...inHost('b'), 'nft', rules)

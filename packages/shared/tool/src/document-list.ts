@@ -70,12 +70,17 @@ export class DocumentList {
     this.#tables = new Tables(this.#options)
   }
 
-  /** How the tables were read, once for each set of titles. */
+  /**
+   * Describes which columns were read from the files, and for what. Files with the same column titles share one entry.
+   */
   get tables(): TableColumns[] {
     return this.#tables.all.map(({ columns }) => columns)
   }
 
-  /** The questions that `read` has passed over without an answer. Each text names the option that answers it. */
+  /**
+   * The questions about the files (which issuer, which column, what a status word means) for which `read` had to guess
+   * the answer. Each message names the command-line option that gives the answer.
+   */
   get guesses(): Record<'issuer' | 'column' | 'status', Sentence | undefined> {
     return {
       issuer: this.#reader?.invoices.issuerDoubt,

@@ -17,7 +17,10 @@ const portuguese: ReadonlyMap<string, string> = new Map([
   ['numbers that the center gave to this site', 'números que a central cedeu a este site'],
 ])
 
-/** Matches the prefix that the ledger puts before the reason of a gap after a restore, and the reason itself. */
+/**
+ * Matches the reason of a gap in a numbering after a restore, such as `restored from index 42: REASON`. It captures the
+ * log index and the original reason.
+ */
 const AFTER_RESTORE = /^restored from index (\d+): (.*)$/s
 
 /** Returns the reason of a gap in the reader's language. A reason that a person has typed stays as it is. */

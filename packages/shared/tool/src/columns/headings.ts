@@ -34,7 +34,8 @@ export class Headings {
     const first = plainTitle(labels[0]![0].slice(0, -1))
     if (COUNT.test(first)) return 'footer'
     if (TITLES.number.test(first) || REPORT_NUMBER.test(first)) return undefined
-    // A line such as `Obs:;7` looks like a heading, but may be the row of document 7. A known label makes it a heading.
+    // A line such as `Obs:;7` looks like the heading of a group of rows, but may be the row of document number 7. It
+    // counts as a heading only if its label is a known column title, such as `Filial`.
     const isKnown = Object.values(TITLES).some((title) => title.test(first))
     if (!isKnown && /^[^:]*\d[^:]*$/.test(cells[numberAt] ?? '')) return undefined
     const next = new Map([...this.current, ...labels])

@@ -6,7 +6,10 @@ const REMEMBERED = 250_000
 
 /** Joins the rows of a report that has one row for each item, in bounded memory. */
 export class Items {
-  /** The first item of each recent document. When this map is full, it replaces `#older`. */
+  /**
+   * Maps each recently read document to the value of the item column in its first row. To bound memory, a full map
+   * becomes `#older`, and a new map begins.
+   */
   #recent = new Map<string, string>()
   #older = new Map<string, string>()
 

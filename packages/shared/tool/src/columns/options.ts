@@ -28,7 +28,10 @@ export interface TableOptions extends ReaderOptions {
    * to `01`, but not if the whole cell is a known code.
    */
   readonly knownCodes?: (() => Promise<ReadonlySet<string>>) | undefined
-  /** The name of the sequence to compare. Rows of another sequence, company or branch raise no questions or warnings. */
+  /**
+   * The name of the cluster's numbering sequence with which the files are compared. Rows of another sequence, company
+   * or branch raise no questions or warnings.
+   */
   readonly name?: string | undefined
   readonly company?: string | undefined
   readonly branch?: string | undefined

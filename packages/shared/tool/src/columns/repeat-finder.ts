@@ -1,12 +1,18 @@
 /** How many consecutive numbers share one block of bits. A block of 30 bits is stored as a small integer. */
 const BLOCK_SIZE = 30
-/** The limit on the blocks of all counters. It is enough for 30 million consecutive numbers. */
+/**
+ * The most blocks of bits that `RepeatFinder` keeps, over all counters. That is enough to track 30 million consecutive
+ * document numbers.
+ */
 const BLOCKS_MAX = 1_000_000
 const COUNTERS_MAX = 20_000
 
 /** Finds out, in bounded memory, which counters have the same number on two rows of a table. */
 export class RepeatFinder {
-  /** The numbers of each counter, as blocks of bits. Null means that the counter may repeat a number. */
+  /**
+   * The document numbers seen so far for each counter, as a bit set that is stored in blocks. Null means that the
+   * counter has repeated a number, or is no longer tracked because the memory limit was reached.
+   */
   readonly #seen = new Map<string, Map<number, number> | null>()
   #blockCount = 0
 

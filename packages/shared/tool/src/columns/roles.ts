@@ -38,9 +38,12 @@ export interface ColumnDoubt {
 
 /** Describes which columns of a table are read, and for what. Files with the same column titles share one description. */
 export interface TableColumns {
-  /** The name of the first file with these titles. */
+  /** The name of the first file that was read with this table's column titles. */
   readonly label: string
-  /** The table's titles. A heading of groups, such as `Filial: 0101`, counts as a column with the title `Filial:`. */
+  /**
+   * The table's column titles. A line that heads a group of rows in a report, such as `Filial: 0101`, counts as an
+   * extra column with the title `Filial:`.
+   */
   readonly titles: readonly string[]
   /** The first few different values under each title. */
   readonly examples: readonly (readonly string[])[]

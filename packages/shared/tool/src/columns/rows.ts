@@ -21,7 +21,10 @@ export type DocumentRow = Readonly<Partial<Record<(typeof FIELDS)[number], strin
   readonly taxState?: RowState
   /** The authority's protocol number for a `voided` number. */
   readonly taxProtocol?: string
-  /** True if the row counts as a document only because nobody has said what its status means. */
+  /**
+   * True if the row's status column has an unknown word that the user has not explained. The row's number is then
+   * assumed to be used by a document.
+   */
   readonly isStateGuessed?: true
 }
 type Row = { -readonly [Field in keyof DocumentRow]: DocumentRow[Field] }

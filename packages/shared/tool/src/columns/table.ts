@@ -46,7 +46,10 @@ export class Table {
     return this.#sample.titles.filter((title, at) => title !== '' && !used.includes(at))
   }
 
-  /** The first doubt about the columns that must be decided before the rows change any number. */
+  /**
+   * A message about the first problem that the user must resolve before this table may change the cluster's data: a
+   * column whose meaning is unclear, or mixed document types (such as NF-e and NFC-e) in one numbering.
+   */
   get openDoubt(): Sentence | undefined {
     const doubt = this.#doubts().find(({ needsAnswer }) => needsAnswer)
     return doubt === undefined ? this.rows.mixedModels : this.#advice(doubt)
@@ -102,8 +105,10 @@ export class Table {
   }
 
   /**
-   * Asks about columns that became suspect only after the first rows, and returns the table's warnings. @throws
-   * SentenceError
+   * Finishes the table after its last row, and returns its warnings. It first asks the user about unused columns that,
+   * judged by all rows, may hold data such as the series or the status.
+   *
+   * @throws SentenceError
    */
   async close(): Promise<Sentence[]> {
     const { model, statuses = {} } = this.#options

@@ -167,7 +167,8 @@ function addToRange(column: Watched, counter: string, cell: string, value: numbe
 function areNumberings(ranges: readonly Range[]): boolean {
   const surplusOf = ({ min, max, count }: Range) => count - (max - min + 1)
   const rows = ranges.reduce((sum, { count }) => sum + count, 0)
-  // A column with a new value in most rows, such as an amount, would divide any list into ranges, so it proves nothing.
+  // If most rows have their own value in the column (as with amounts), the groups of rows are so small that gaps
+  // between their document numbers are no sign of separate series.
   if (ranges.length * 2 > rows) return false
   const [first, ...others] = ranges.toSorted((a, b) => a.min - b.min)
   const joined = { ...first! }
@@ -183,8 +184,9 @@ function areNumberings(ranges: readonly Range[]): boolean {
 }
 
 /**
- * Returns true if the rows of each value of a column fill holes in the numbers of the other values, as when two series
- * draw from one counter. Separate numberings cannot do that. The caller must check that no number is repeated.
+ * Returns true if groups of rows fill the gaps in each other's document numbers, such as 1, 3, 5 and 2, 4, 6. Such
+ * groups share one counter, and are not numbered separately. `ranges` has one entry for each group. The caller must
+ * check that no number is repeated.
  */
 function takeTurns(ranges: readonly Range[]): boolean {
   const holesOf = ({ min, max, count }: Range) => max - min + 1 - count

@@ -23,8 +23,8 @@ export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) 
 export interface Choosing extends DocumentChoices {
   readonly ask?: Ask | undefined
   /**
-   * True if nobody can be asked. Doubtful files are then read in the most likely way, and the caller must check
-   * `DocumentList.guesses` before it changes a number.
+   * True if no user is present to answer questions. Ambiguous files are then read in the most likely way, so the caller
+   * must check `DocumentList.guesses` before it uses the result to change the cluster's data.
    */
   readonly isUnattended?: boolean | undefined
   /**
@@ -47,7 +47,10 @@ export async function choose<Option>(
   throw new SentenceError(unanswered(about, options, describe))
 }
 
-/** Returns the refusal for a question without an answer. It names the choices, and the flags with which a script answers. */
+/**
+ * Returns the error message for a question that the user has not answered. The message lists the possible answers, and
+ * the command-line flags that give an answer in advance.
+ */
 export function unanswered<Option>(
   about: Topic,
   options: readonly Option[],

@@ -48,7 +48,10 @@ type Selecting = Choosing & {
 
 /** The numbers of all invoice files, by issuer, model and series. */
 export class InvoiceIndex {
-  /** The open question about the issuer, if `select` has taken the most likely one because nobody could be asked. */
+  /**
+   * A message that asks which invoice series to compare. It is set if the files have several issuers, and `select`
+   * chose the most likely one because it could not ask the user.
+   */
   issuerDoubt: Sentence | undefined
   readonly #series = new Map<string, InvoiceSeries>()
   readonly #owners = new InvoiceOwners()
@@ -123,9 +126,9 @@ export class InvoiceIndex {
   /** Returns the numbers and states of every series, sorted so that the series with the most invoices comes first. */
   #tallies(nowMs: number): Tally[] {
     const all = [...this.#series.values()]
-    // Some ERPs keep only the signed invoice files, and not the tax authority's answers. To recognize them, count each
-    // company's invoices in the series that have no answer at all. One such invoice may simply be unsent, so it takes
-    // several.
+    // Some ERPs keep only the signed invoice files, and not the tax authority's answers. To recognize such an ERP, take
+    // the series for which the files have no answer at all, and count their invoices by company. A single invoice
+    // without an answer may simply be unsent, so the count must be at least two.
     const unsent = new Map<string, number>()
     for (const files of all.filter(({ hasAnswers }) => !hasAnswers)) {
       const company = companyOf(files.issuer)
@@ -151,9 +154,10 @@ export class InvoiceIndex {
     const owners = this.#owners.candidates(all)
     const isOwn = ({ files }: Tally) =>
       named === undefined ? owners.includes(companyOf(files.issuer)) : files.issuer === named
-    // Decides whether an invoice series may have been issued by the company whose files these are. That is possible if
-    // the files have only events of the series (such as cancellations), because events do not name an invoice's
-    // parties. But if one event is a recipient's acknowledgment, the series is assumed to be a supplier's.
+    // Decides whether an invoice series may have been issued by the company that owns the files. That is possible if
+    // the owner is unknown, or if the files have only events of the series (such as cancellations), which name no
+    // seller or buyer. But if one event is a buyer's acknowledgment of an invoice, the series is assumed to be a
+    // supplier's.
     const mayBeOwn = ({ files }: Tally) =>
       named === undefined &&
       (owners.length === 0 || (files.issuerName === undefined && !files.isAcknowledged))
@@ -184,8 +188,9 @@ export class InvoiceIndex {
 }
 
 /**
- * Returns the only series of the company that every invoice names, if all other series are its carriers' CT-e. They must
- * end at other numbers, so that the counter's last number can show whose files these are.
+ * Returns the invoice series of `company`, if it has only one, and all other series are freight documents (CT-e) of
+ * transport companies. Each of those series must end at a different number than the company's series, so that a
+ * comparison with the cluster's last issued number can reveal a wrong choice.
  */
 function shipperOf(all: readonly Tally[], company: string | undefined): Tally | undefined {
   const shipper = all.find(({ files }) => companyOf(files.issuer) === company)

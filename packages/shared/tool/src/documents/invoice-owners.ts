@@ -1,7 +1,7 @@
 import type { InvoiceSeries, StatedNumber } from './invoice-series.ts'
 import type { InvoiceRecord } from './invoice-xml.ts'
 
-/** A series with its numbers, in order. */
+/** An invoice series with its invoice numbers in ascending order. */
 interface Numbered {
   readonly files: InvoiceSeries
   readonly numbers: readonly StatedNumber[]
