@@ -74,7 +74,7 @@ export abstract class LedgerQueries {
     return this.#core.wallMs
   }
 
-  /** The index of the last log entry for which `begin` was called. */
+  /** The index of the latest Raft log entry that the ledger has applied or is applying. */
   get index(): number {
     return this.#core.index
   }
@@ -113,7 +113,10 @@ export abstract class LedgerQueries {
     return this.#core.lineage?.key
   }
 
-  /** The current position of this ledger: its incarnation, Raft term and log index. Undefined below feature level 6. */
+  /**
+   * How far this ledger has come in the Raft log: the term, the index, and the incarnation (an id that changes when the
+   * cluster is restored from a backup). Undefined below feature level 6.
+   */
   get position(): Position | undefined {
     return positionOf(this.#core)
   }
@@ -284,7 +287,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * Counts the users of production systems who were refused a license since the last grant. It changes no stored data.
+   * Counts the users of production systems who were refused a license since the cluster last granted a license to any
+   * such user. The method changes no stored data.
    */
   refusedUsers(wallMs: number): RefusedUsersReport | undefined {
     return this.#refusedUsers.report(wallMs)
@@ -361,7 +365,8 @@ export abstract class LedgerQueries {
   }
 
   /**
-   * The count of numbers that are in doubt (possibly on a document), because their database transactions ended early.
+   * The count of document numbers that a client has reported as in doubt (possibly on a document), because the ERP's
+   * database transaction that was to save the document ended early.
    */
   get numbersOfLostTransactions(): number {
     return this.#state.sequences.doubts.ofLostTransactions
@@ -455,9 +460,10 @@ export abstract class LedgerQueries {
 
   /**
    * Returns the license key in force (its serial number, canonical JSON and signature), and `nowMs`, the current time
-   * for checking whether the key is valid. This method runs on every timer tick. A license key lists the hardlocks (USB
-   * or TPM devices) that the cluster needs. If the list of a newer key applies already, `hardlockFile` is that newer
-   * key.
+   * for checking whether the key is valid. This method runs on every timer tick.
+   *
+   * Each license key names the hardlocks (USB or TPM devices) that the cluster must have. The hardlocks of a newer key
+   * can be required before that key comes into force. In that case, `hardlockFile` is the newer key.
    */
   licenseKey(): { serial: number; body: string; signature: string; nowMs: number; hardlockFile?: KeyFile } {
     const { validity } = this.#state.licenses

@@ -22,7 +22,10 @@ class Network {
   readonly urls: string[] = []
   /** The service is that of the release before confirmations. */
   isOld = false
-  /** The fake vendor's answer to whether it has more license units. Undefined imitates a service that does not say. */
+  /**
+   * What the fake license service answers when the cluster asks whether a new license key would have more units. With
+   * undefined, the service ignores that question.
+   */
   hasMoreUnits: boolean | undefined
   unitQuestions = 0
   /** Changes an answer on its way; undefined: it is lost. */
@@ -524,7 +527,7 @@ await t.test('fewer units than are in use are told, and nobody loses one', async
   )
 })
 
-/** Returns a cluster whose three units are in use, and which has refused a fourth user. */
+/** Starts a cluster whose three license units are all in use, and which has refused a license to a fourth user. */
 async function startShort(t: Test, sendUsage?: boolean) {
   const started = start()
   const { clock, erp } = started

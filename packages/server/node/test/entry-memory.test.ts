@@ -30,7 +30,8 @@ for (const make of [proposed, received]) {
   for (const size of [50, 3_000, 7_500, 20_000]) {
     t.test(`${make.name} entries of ${size} bytes keep no other traffic alive`, async (t) => {
       const log = Array.from({ length: ENTRIES }, (_, index) => {
-        // Allocate from Node's buffer pool between two Raft entries, as requests and responses do in a real member.
+        // Imitate a real member, where requests and responses take memory from Node's shared buffer pool between the
+        // allocations of two Raft entries.
         Buffer.allocUnsafe(4_000)
         return make(size, index % 256)
       })

@@ -1,4 +1,5 @@
-// Makes the list of findings in both languages from the product's texts. `npm run generate` runs this file.
+// Generates the manual page that lists all findings (the results of the cluster's health checks), in English and
+// Portuguese, from the product's own messages. `npm run generate` runs this file.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { reports } from '@tranca/node/texts'
@@ -21,7 +22,7 @@ const MARK =
 
 /** Matches the end of a clause. A colon before a placeholder only introduces a value. */
 const CLAUSE_END = /\. |: (?!\{)/g
-/** Matches a clause of an English message that tells the reader what to do. */
+/** Matches the clause at which the advice begins in an English health message, such as "Check the disk". */
 const ADVICE =
   /, so check |^(The page|This command|It must|It cannot connect|Nobody gets a license until|If(?! one more| it fails| it leads| its disk is lost)|To|Unless|When (you|all)|Before each|For|At the|On \{names|First|tranca key refresh|Add|Agree|Ask|Begin|Bring|Check|Compare|Confirm|Copy|Correct|Create|Decide|Declare|Distribute|Do not|Every day|Find|Finish|Give|Grant|Keep|Let|Look|Make|Move|Note|Open|Plug|Read|Remove|Renew|Repair|Run|See|Set|Settle|Start|Stop|Switch|Try|Upgrade|Use|Write)\b/i
 
@@ -29,13 +30,13 @@ interface Entry {
   readonly heading: string
   readonly template: Both
   readonly severities?: Severities
-  /** The codes of related findings, whose entries have the remedy or more details about it. */
+  /** The codes of related health findings. The manual refers the reader to them for the remedy or for details. */
   readonly see?: readonly string[]
 }
 
 /**
- * Splits a message into the fact and the advice. The English text decides, for both languages, at which clause the
- * advice begins.
+ * Splits a health message into the part that says what is wrong and the part that says what to do. The first clause of
+ * advice is found in the English text, and the Portuguese text is split at the same clause.
  */
 function halvesOf({ heading, template, severities }: Entry, column: 0 | 1): [string, string] {
   const at = template[0].split(CLAUSE_END).findIndex((clause, index) => index > 0 && ADVICE.test(clause))

@@ -2,22 +2,22 @@ import type { FindingCode, Severity } from '../../src/finding.ts'
 import type { Both } from './examples.ts'
 
 /**
- * The severities that a finding can have. The health rules decide them, and a test compares them with the rules' source
- * where it can.
+ * The severities that one kind of health finding can have, separated by spaces. They repeat what the health rules
+ * decide, so a test checks them against the source code of the rules where possible.
  */
 export type Severities = Severity | 'warn bad' | 'info warn' | 'info bad' | 'info warn bad'
 
 interface Topic {
   readonly title: Both
   readonly about?: Both
-  /** The pages of the manual about this topic. */
+  /** The manual pages that explain this group of health findings, each with its English and Portuguese file name. */
   readonly guides: readonly Both[]
   readonly codes: Readonly<Partial<Record<FindingCode, Severities>>>
 }
 
 /**
- * The sections of the manual's list of findings. Each finding is in one section, which lists the most severe ones
- * first.
+ * The sections of the manual page that lists all findings (the results of the cluster's health checks). Each finding is
+ * in one section, which lists the most severe ones first.
  */
 export const topics: readonly Topic[] = [
   {

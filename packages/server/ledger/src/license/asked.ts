@@ -143,8 +143,9 @@ export class LicenseRequest implements Found {
     let key = ''
     for (const part of consumerKey) {
       if (key !== '' || part !== consumerKey[0]) key += '\0'
-      // A product may let all grants of one session, or of one owner, share a license unit. A seat (a license that a
-      // user keeps for a fixed time) belongs to no program's session, so for such a product each seat gets its own key.
+      // Grants with the same `key` share one license unit. A product may build that key from the session or the owner.
+      // A seat (a license that a user keeps for a fixed time) belongs to no program's session, so for such a product
+      // each seat gets a key of its own, and shares no unit.
       if (this.isTimed && (part === 'session' || part === 'owner'))
         key += `seat/${this.session.namespace.length}/${this.session.namespace}/${this.owner}`
       else if (part === 'session') key += this.session.id

@@ -29,14 +29,14 @@ interface Located extends Found {
    */
   readonly keeper: Session | undefined
   /**
-   * The user's current license grant. It may be undefined while the seat's lease still runs, because an administrator
-   * or a rule may have ended the grant.
+   * The user's current license grant. It may be undefined even before the fixed time for which the user took the
+   * license is over, because an administrator or a rule may have ended the grant early.
    */
   readonly grant: Grant | undefined
 }
 
 interface Acquirable extends Located {
-  /** The license check-out that has passed all checks and can be granted. Undefined if the user has a grant already. */
+  /** The request for a license, which has passed all checks. Undefined if the user already holds the license. */
   readonly asked?: LicenseRequest
 }
 

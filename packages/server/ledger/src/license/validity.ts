@@ -68,8 +68,9 @@ export class Validity implements Row {
    */
   #usageTerms = ''
   /**
-   * The license units of the contract that were not assigned to any installation when the vendor sent a license key,
-   * together with that key's serial number. The list is outdated once another key is in force.
+   * The license units that the customer has bought but not assigned to any installation. The vendor reports them with
+   * each license key. That key's serial number is stored too, because the figures are outdated once another key is in
+   * force.
    */
   #undistributed: ValidityRow['undistributed'] = undefined
   /** The reason why the last online validation of the license key failed. Undefined if it did not fail. */

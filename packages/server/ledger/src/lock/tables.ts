@@ -17,8 +17,8 @@ const shape = rowOf({
    */
   delay: optional(tuple(ms, count)),
   /**
-   * The ids (`order`) of this lock's holds that have `isScoped` set: the client knows exactly which of its concurrent
-   * tasks hold the lock. A hold that is listed here but not in `ofTasks` is re-entrant.
+   * The ids (field `order`) of this lock's holds for which the client knows exactly which of its concurrent tasks hold
+   * the lock (`isScoped`). A hold whose id is in this list, but not in the list `ofTasks`, is re-entrant.
    */
   scoped: optional(list(count)),
   /**

@@ -16,9 +16,9 @@ export function isLeaseSession({
 }
 
 /**
- * Returns the two session counts of a namespace, each of which may reach the limit `sessionsMax`. `programs` counts
- * ordinary sessions, and `leases` counts those that only hold a lock or licenses for a fixed time. Below feature level
- * 9, both are the number of all sessions in the namespace.
+ * Returns the two session counts of a namespace. The limit `sessionsMax` applies to each count separately. `programs`
+ * counts ordinary sessions, and `leases` counts those that only hold a lock or licenses for a fixed time. Below feature
+ * level 9, both are the number of all sessions in the namespace.
  */
 export function sessionCountsOf(
   level: number,

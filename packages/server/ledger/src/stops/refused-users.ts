@@ -61,7 +61,7 @@ export class RefusedUsers {
   }
 
   /**
-   * Counts the stored users whose license request would be refused again now, and forgets the other users. Returns
+   * Counts the recently refused users whose license request would be refused again now, and forgets the others. Returns
    * undefined if no user remains.
    */
   report(wallMs: number): RefusedUsersReport | undefined {

@@ -48,7 +48,10 @@ export interface SettlementStart {
    * means that the uploaded table has no such column.
    */
   readonly columns?: ColumnChoices
-  /** The states that the caller gives in advance for unknown words in the status column. */
+  /**
+   * The meaning of each word in an uploaded table's status column that the file reader does not know, such as `{
+   * Anulada: 'voided' }`. The caller supplies these meanings before the files are read.
+   */
   readonly statuses?: Readonly<Record<string, WordState>>
 }
 
@@ -60,14 +63,14 @@ export interface Choice {
 }
 
 /**
- * The columns of an uploaded table, for review. For each of the `roles`, the user picks one of the columns in
- * `options`, or none.
+ * The columns of an uploaded table of invoices, for the user to review. For each invoice field in `roles`, such as the
+ * series, the user picks the column in `options` that holds the field, or none.
  */
 export interface ColumnsView {
   readonly file: string
   /**
-   * The roles that a column can have, such as the series. `picked` is the position of the proposed column, from 1, with
-   * 0 for none.
+   * The invoice fields that a column of the uploaded table can hold, such as the series. `picked` is the position in
+   * `options` of the column that is proposed for the field. It counts from 1, and 0 means no column.
    */
   readonly roles: readonly {
     readonly role: keyof ColumnChoices
@@ -75,7 +78,10 @@ export interface ColumnsView {
     readonly picked: number
   }[]
   readonly options: readonly { readonly title: string; readonly examples: readonly string[] }[]
-  /** Warnings about columns that are not read, but may hold a field that matters, such as the invoice's series. */
+  /**
+   * Warnings about columns of the uploaded table that will be ignored, although they may hold an important field, such
+   * as the invoice's series.
+   */
   readonly doubts: readonly string[]
 }
 
@@ -126,7 +132,7 @@ export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes'
   readonly version: number
   readonly rows: number | undefined
   readonly unusedColumns: readonly string[]
-  /** Which columns or invoices were read, and what was left out. */
+  /** Notes for the user on which columns or invoices were read from the uploaded files, and which were left out. */
   readonly fileNotes?: readonly string[]
   /** Warnings about unclear columns in the uploaded files, and about options that have no effect on those files. */
   readonly warnings?: readonly string[]

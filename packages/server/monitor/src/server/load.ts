@@ -12,7 +12,7 @@ export interface Load {
   readonly delayMs: readonly (number | null)[]
 }
 
-/** The time between two samples of a member. */
+/** The interval at which each member of the cluster measures its load. */
 const stepMs = 10_000
 
 /** Merges the samples that the members have taken between `fromMs` and `toMs` into one series. */

@@ -49,8 +49,9 @@ export interface Shortages {
   /** Of all shortages, each product once; absent: more units would not help. */
   readonly wanted?: readonly WantedUnits[]
   /**
-   * License units that the customer has bought but not yet assigned to any installation, and that would let refused
-   * users in. `wanted` (the additional units that are needed) leaves out the shortages that these units cover.
+   * License units that the customer has bought but not yet assigned to any installation, and that would give licenses
+   * to users who are now refused. A shortage that these units cover is not counted in `wanted`, the list of additional
+   * units that the customer needs.
    */
   readonly undistributed?: Undistributed
 }

@@ -72,8 +72,8 @@ export class RefreshSchedule {
   }
 
   /**
-   * Returns true if it is time to check whether users are refused for lack of license units, and then schedules the
-   * next check. If users are refused, the caller asks the vendor for more units.
+   * Returns true if it is time to check whether users are refused for lack of license units, and in that case schedules
+   * the next check.
    */
   beginUnitsCheck(nowMs: number): boolean {
     if (nowMs < this.#askUnitsMs) return false
@@ -82,8 +82,8 @@ export class RefreshSchedule {
   }
 
   /**
-   * Records the vendor's answer to the question whether it has more license units. If it has, a refresh of the license
-   * key becomes due. `hasMore` is undefined if the vendor did not say.
+   * Records the vendor's answer to whether a new license key would have more units than the current one. If so, the
+   * cluster should fetch a new key. `hasMore` is undefined if the vendor did not say.
    */
   askedForUnits(hasMore: boolean | undefined, nowMs: number): void {
     this.#hasMoreUnits = hasMore === true

@@ -45,7 +45,10 @@ export interface AskOptions {
   readonly vendor: Vendor
   /** The cluster's private key, which signs the request to the vendor. */
   readonly privateKeyPem: string
-  /** True if the request that confirms a license key also asks the vendor whether a new key would have more units. */
+  /**
+   * True to add a question when the cluster confirms its current license key to the vendor: would a new key have more
+   * license units?
+   */
   readonly asksMoreUnits?: boolean
 }
 

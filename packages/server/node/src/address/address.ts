@@ -88,9 +88,10 @@ export class Address implements Part, FollowsLeader {
     const { config, environment, logger, members, storage } = this.#context
     const { address, prefix, interface: device } = addressPlace(this.#config)
     const times = addressTimes(this.#config, config.timing)
-    // A leader that loses contact drops the virtual IP address when its lease ends. An additional, shorter lease speeds
-    // up the failover. Use it only if the ordinary lease is at its minimum: an administrator who has raised the
-    // election timeout or set a lifetime for the address wants the cluster to tolerate longer delays.
+    // A leader that loses contact with the other members may keep the virtual IP address for a limited time, called its
+    // lease. An additional, shorter lease speeds up the failover. Use the short lease only if the ordinary one is at
+    // its minimum: an administrator who has raised the election timeout or set a lifetime for the address wants the
+    // cluster to tolerate longer delays.
     const hasShortLease = times.leaseMs === limits.addressLeaseMsMin
     this.#address = new VirtualAddress({
       self: config.id,
@@ -138,8 +139,9 @@ export class Address implements Part, FollowsLeader {
   }
 
   /**
-   * Records a new connection at the port for members. The connection may be a knock: an empty TCP connection by which
-   * the leader's helper process extends its short lease on the virtual IP address.
+   * Records that a TCP connection has arrived at the port on which the members talk to each other. The connection may
+   * be a knock: an empty connection from the leader's machine, which lets the leader keep the virtual IP address a
+   * moment longer.
    */
   knocked(): void {
     this.#address?.knocked()

@@ -52,9 +52,10 @@ export function decodeAddressMessage(bytes: Uint8Array): AddressMessage {
 }
 
 /**
- * Removes `knockAt` from a member's answer, unless this machine reaches that member directly, quickly and over one
- * network path. `knockAt` is where the leader's helper process connects to extend a short lease on the virtual IP
- * address. Without it, the leader uses no short lease.
+ * Returns a member's message about the virtual IP address, without its field `knockAt` unless this machine reaches that
+ * member directly, quickly and over one network path. `knockAt` is an address of the member. A process on the leader's
+ * machine keeps connecting to it, and each connection lets the leader keep the virtual address a moment longer. This
+ * "short lease" speeds up a failover, and is not used without `knockAt`.
  *
  * A proxy could acknowledge a connection that the member never saw, and the reply of a distant member would come too
  * late. A switch to a second network path can take longer than what is left of a short lease.

@@ -10,7 +10,10 @@ interface Totals {
   readonly nowMs: number
   /** The number of commands that this member has applied. */
   readonly applied: number
-  /** The number of commands that this member has answered as the leader. `delayMs` is the sum of their delays. */
+  /**
+   * The number of commands that this member has answered as the leader. The field `delayMs` is the total time that it
+   * took to answer them.
+   */
   readonly answered: number
   readonly delayMs: number
 }

@@ -17,7 +17,7 @@ export class ServiceReport implements Part {
   readonly #context: NodeContext
   readonly #sites: SiteReport
   #leaderLostMs: number | undefined
-  /** True if the last evaluation of the health rules has found that everybody is refused a license. */
+  /** True if the last health check found that the cluster refuses a license to every user who asks for one. */
   #refusesEverybody = false
 
   constructor(context: NodeContext) {

@@ -82,7 +82,10 @@ export abstract class FramedConnection implements Worker {
   readonly #frames = new FrameReader({ frameSizeMax: limits.helloSizeMax })
   readonly #writer = new Writer()
   #flushWanted = false
-  /** The nonce of the latest ping that has not been answered yet. Earlier pings need no pong. */
+  /**
+   * The value that the client sent in its latest unanswered ping, which the pong must repeat. Undefined if no pong is
+   * due. Only the latest ping is answered.
+   */
   #pongDue: number | undefined
 
   constructor(stream: ClientStream, host: FrameHost, clock: Pick<Clock, 'after' | 'endOfTurn'>) {
@@ -100,7 +103,10 @@ export abstract class FramedConnection implements Worker {
     }
   }
 
-  /** The client's authenticated identity. A connection that has none is closed after the timeout for `hello`. */
+  /**
+   * The client's authenticated identity. The connection is closed if the client has not authenticated with its first
+   * request, `hello`, within `helloTimeoutMs`.
+   */
   abstract get principal(): Principal | undefined
 
   /** Filters a result or the detail of a refusal down to the data that the client may see. */
@@ -123,15 +129,18 @@ export abstract class FramedConnection implements Worker {
     return this.#relay !== undefined
   }
 
-  /** Cancels the timeout for `hello`, and allows frames of full size. */
+  /**
+   * Lifts the two limits that apply until the client has authenticated with the request `hello`: the time limit for
+   * doing so, and the smaller maximum frame size.
+   */
   protected liftHelloLimits(): void {
     this.#cancelDeadline()
     this.#frames.frameSizeMax = wireLimits.frameSizeMax
   }
 
   /**
-   * Sets the relay through which the leader answers this client. Pass undefined if the leader could not be reached, so
-   * that this node answers.
+   * Sets the relay, which forwards this client's requests to the leader and brings back the responses. Pass undefined
+   * if the leader could not be reached, so that this node answers the client itself.
    */
   relayBy(relay: Relay | undefined): void {
     this.#relay = relay
@@ -283,8 +292,8 @@ export abstract class FramedConnection implements Worker {
   }
 
   /**
-   * Buffers a mark (the signed record of how far the cluster has come), so that it is sent in one write with the next
-   * response. Skips a mark that equals the last one sent.
+   * Buffers a mark: a signed position in the Raft log, which the client shows later so that the cluster can detect lost
+   * data. The mark is sent in one write with the next response, unless it is the same as the last mark sent.
    */
   sendMark(mark: Uint8Array | undefined): void {
     if (mark === undefined || mark === this.#markSent || this.#isClosed || this.#relay) return

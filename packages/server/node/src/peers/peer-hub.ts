@@ -83,8 +83,9 @@ export interface PeerHandlers {
   /** Returns true if the local member knows of a current leader. */
   isLed(): boolean
   /**
-   * Called for each TCP connection at the port for members, as soon as it is accepted. The leader's helper process
-   * extends its short lease on the virtual IP address with an empty connection, so this member must record each one.
+   * Called as soon as a TCP connection is accepted at the port on which the members talk to each other. This member
+   * must record even an empty connection, because the leader's machine opens such connections to extend the time for
+   * which the leader may keep the virtual IP address.
    */
   onConnection(): void
   /**

@@ -17,9 +17,9 @@ import { base64Of } from './files.ts'
 const WORK_MS = 15 * 60_000
 
 interface Answer {
-  /** The text of the question that was answered. */
+  /** The wording of the question at the time when the user gave this answer. */
   readonly text: string
-  /** The document numbers that were shown with the question. */
+  /** The document numbers that the page listed with the question when the user gave this answer. */
   readonly about?: Lines
   readonly value: string
   /**
@@ -41,7 +41,7 @@ export interface Input {
 
 /** The user's answers since the files were chosen. They are reused when the plan is made again. */
 interface Said {
-  /** The picked options for each question about the files. The key is the question as JSON. */
+  /** The options that the user picked for each question about the uploaded files, keyed by the question as JSON. */
   readonly picks: Map<string, readonly number[]>
   answered: Answered
 }
@@ -60,7 +60,7 @@ export interface Settling extends State {
   /** What is being done now, in words; empty: nothing. */
   readonly busy: string
   readonly trouble: string
-  /** A message that confirms the user's last action, or an empty string if there is none. */
+  /** A message that tells the user that their last action succeeded, or an empty string if there is none. */
   readonly confirmation: string
   /** The namespace that the person has chosen for the next list. */
   readonly chosen: string | undefined
@@ -69,7 +69,8 @@ export interface Settling extends State {
   /** Makes a new plan with the same files, options and answers. */
   repeat(): void
   /**
-   * Compares the files with the cluster again after the user has changed numbers, and shows the message `confirmation`.
+   * Compares the uploaded documents with the cluster's numbers again, after the user has declared some
+   * numbers a gap. `confirmation` is the message that tells the user that the change succeeded.
    */
   compareAfter(confirmation: string): void
   pick(picked: readonly number[]): void
@@ -98,7 +99,10 @@ function stillValid(earlier: Answered, { questions }: PlanView): Answered {
   return Object.fromEntries(same.map(({ id }) => [id, earlier[id]!]))
 }
 
-/** Returns true if applying `plan` changes no number, and only stores the result of the comparison. */
+/**
+ * Returns true if applying `plan` would change no document number, and would only store the result of comparing the
+ * ERP's documents with the numbers that the cluster has issued.
+ */
 function onlyRecords({ steps: { shown, total }, questions }: PlanView): boolean {
   const records = shown.filter(({ code }) => code === 'record')
   return total > 0 && records.length === total && questions.every(({ isOptional }) => isOptional)
@@ -139,7 +143,10 @@ export function useSettlement(): Settling {
     }
     return 'choice' in reply || 'columns' in reply ? { asked: reply } : { answered, plan: reply }
   }
-  /** Uploads the chosen files, and returns the first plan or question. */
+  /**
+   * Uploads the document files that the user has chosen. Returns the server's first reply: a plan (the proposed
+   * corrections to the numbering), or a question about the files.
+   */
   const open = async (answered: Answered): Promise<State> => {
     const { namespace, options, files } = input.current!
     setState({})
@@ -158,7 +165,10 @@ export function useSettlement(): Settling {
     id.current = (await post<{ id: string }>('start', start)).id
     return { start, ...(await planWith(answered).catch(abandon)) }
   }
-  /** Plans again with the same files, and answers each question that the person has answered before. */
+  /**
+   * Uploads the same document files again and requests a new plan (the proposed corrections to the numbering).
+   * Questions that the user has answered before get the same answers automatically.
+   */
   const reopen = async (): Promise<State> => {
     const { picks, answered: earlier } = said.current
     const { start, ...first } = await open({})
@@ -223,8 +233,9 @@ export function useSettlement(): Settling {
       setConfirmation(done)
       run(words.planning, async () => {
         const next = await reopen()
-        // An applied plan stores the differences between the files and the cluster, and they raise an alarm until a
-        // newer comparison is stored. So apply the new plan without asking, if all it does is store its comparison.
+        // If the user has already applied a plan (proposed corrections to the numbering), the cluster has stored how
+        // the uploaded documents differed from its numbers. These differences raise an alarm until a newer comparison
+        // is stored. So apply the new plan without asking, if all it does is store its comparison.
         return state.applied && next.plan && onlyRecords(next.plan) ? applyPlan(next.plan, '') : next
       })
     },

@@ -23,7 +23,10 @@ import type { Upload } from './upload.ts'
 
 const VALUES_MAX = 50
 
-/** Shows a question to the person, and returns the positions of the picked options, from 1, with 0 for none. */
+/**
+ * Shows the user a question about the uploaded files, and returns the positions of the options that the user picks.
+ * Positions count from 1, and 0 means that no option was picked.
+ */
 type Ask = (asked: Asked) => Promise<readonly number[]>
 
 interface Answer {
@@ -31,7 +34,7 @@ interface Answer {
   readonly picked: readonly number[]
 }
 
-/** A document list that also collects the series of its rows. */
+/** Reads the invoices in the uploaded files, and also collects the distinct invoice series that occur in them. */
 class SeriesList extends DocumentList {
   readonly series = new Set<string>()
 
@@ -53,9 +56,12 @@ export class ListReader {
   readonly #answers: Answers
   readonly #language: Language
   readonly #ask: Ask
-  /** The person's answers during this reading of the files. */
+  /** The answers that the user has given to questions during the current pass over the uploaded files. */
   readonly #given: Answer[] = []
-  /** The answers from the previous reading of the files. Each is reused once, if its question comes again. */
+  /**
+   * The user's answers from the previous pass over the uploaded files. Each answer is reused once, if the current pass
+   * raises the same question.
+   */
   #earlier: Answer[] = []
 
   constructor(
@@ -121,7 +127,10 @@ export class ListReader {
     })
   }
 
-  /** Shows the columns of a table, and returns those that the person has changed. */
+  /**
+   * Lets the user check which column of an uploaded table holds each invoice field, such as the series. Returns the
+   * fields for which the user has picked a different column, with that column's title.
+   */
   async #review({ label, titles, examples, taken, doubts }: TableColumns): Promise<ColumnChoices> {
     const named = [...new Set(titles)].filter(Boolean)
     const roles = ROLES.map((role) => ({
