@@ -198,7 +198,8 @@ class Seats(Case):
         self.assertEqual(len(error.detail["holders"]), 100)
 
     def at_limit(self, field: str, refusals: list[None]) -> Any:
-        """Turns one answer to the opening of a session into a refusal for each item of `refusals`, and removes that item."""
+        """Returns a patch that makes attempts to open a session fail with `busy`, as if the limit named `field` were reached.
+        Each failure removes one item from `refusals`, and attempts succeed again once that list is empty."""
         receive = Session._on_message
 
         def refuse(session: Session, message: list[Any]) -> None:

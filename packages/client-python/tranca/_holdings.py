@@ -50,7 +50,8 @@ class Holdings:
     def __init__(self, on_change: Callable[[Key], None]) -> None:
         """Creates an empty table of what a session holds. `on_change` is called with a key, such as ("lock", owner, lock name),
         when the session begins to hold the resource with that key, and again when it no longer holds it."""
-        # It grows with everything that may have taken a grant away before its answer has come.
+        # Counts the events that can take a resource from this session, such as a forced release or a broken connection. If
+        # the count changes while a request is in flight, the client checks that it still holds what the answer grants.
         self.changes = 0
         self._on_change = on_change
         self._by_owner: dict[str, dict[Key, list[Holding]]] = {}

@@ -62,7 +62,7 @@ def enter(task: object, holding: Holding, names: list[str]) -> None:
 
 
 def enter_block(end: Future, names: list[str]) -> None:
-    """Records that the running code is inside the locks with these names, until `end` is done."""
+    """Records that the current thread or task holds the locks with these names, until the future `end` is done."""
     _blocks.set((*(block for block in _blocks.get() if not block[0].is_done), (end, names))[-INSIDE_MAX:])
 
 
@@ -92,7 +92,8 @@ def has_lock_without_block(session: Session, owner: str, thread: object) -> bool
         if (unentered := holding.unentered) is None or holding.end.is_done:
             continue
         taker, since = unentered
-        # A lock that another thread has only just got does not count yet, because that thread may be about to enter `with`.
+        # Skip a lock that another thread got only a moment ago, because that thread may be about to use it in a `with`
+        # statement.
         if taker == thread or time.monotonic() - since >= WITHOUT_BLOCK_S:
             return True
     return False

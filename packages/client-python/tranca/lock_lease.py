@@ -141,8 +141,8 @@ class LockLease:
         beat = None
         while True:
             if operation == "lock.lease":
-                # Keep waiting for the answer even in an outage of the cluster. The request may already have taken effect, so
-                # after an error the lock could stay held for hours without the caller's knowledge.
+                # Keep waiting for the answer even while the cluster is down. The cluster may already have granted the lock
+                # lease. If this call raised an error, the lock could stay held for hours without the caller's knowledge.
                 yield answer, HEARTBEAT_S
             else:
                 yield from carrier.wait_for(answer, HEARTBEAT_S)

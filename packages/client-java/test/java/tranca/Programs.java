@@ -152,7 +152,10 @@ public final class Programs {
     else clients.get(request.get("client")).withLock(locks.user((String) request.get("user")), work);
   }
 
-  /** Stores the handle that the test's command `take` has acquired, and answers that command with the token or the number. */
+  /**
+   * Stores a resource, such as a lock, that was acquired for the test driver's command `take`. Replies to the driver with the
+   * fencing token, or with the value of a reserved number.
+   */
   private void grant(Map<String, Object> request, Holdable handle) {
     stopAsking(request);
     handles.put(request.get("handle"), handle);
@@ -160,7 +163,10 @@ public final class Programs {
     answer(request, "ok", isNumber ? Map.of("value", ((ReservedNumber) handle).value()) : Map.of("token", ((Held) handle).token()));
   }
 
-  /** Marks the request as no longer waiting, so that the test's command `cancel` cannot interrupt its thread any more. */
+  /**
+   * Unregisters the thread that runs this request, so that a later `cancel` command from the test driver cannot interrupt the
+   * thread. Also clears a pending interrupt.
+   */
   private void stopAsking(Map<String, Object> request) {
     synchronized (asking) {
       asking.remove(request.get("handle"));

@@ -40,8 +40,8 @@ public final class QuotaTest {
   }
 
   /**
-   * Uses `count` of the credential's sessions. Each session is opened with `session.begin`, so it needs no connection of its
-   * own, and has `client` as its program name.
+   * Opens `count` sessions, to use up the session quota of the client's certificate or token. Each session is opened with
+   * `session.begin`, so it needs no connection of its own, and has `client` as its program name.
    */
   private static void fill(Tranca tranca, String client, int count) {
     Caller session = tranca.owner(client).session;

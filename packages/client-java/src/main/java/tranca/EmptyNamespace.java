@@ -14,8 +14,9 @@ import java.util.UUID;
  * Connector tranca = new EmptyNamespace().builder().connector();
  * }</pre>
  *
- * <p>Units and the date belong to a whole cluster. So {@link #withProducts} and {@link #withDate} each start a separate member, which
- * {@link #close} stops. At most 8 separate members may run at once.
+ * <p>The licensed products and the date apply to a whole cluster, and cannot differ between namespaces. So
+ * {@link #withProducts} and {@link #withDate} each start a separate member, which {@link #close} stops. At most 8 separate
+ * members may run at once.
  */
 public final class EmptyNamespace implements AutoCloseable {
   private static final int SEPARATE_MAX = 8;
@@ -38,7 +39,8 @@ public final class EmptyNamespace implements AutoCloseable {
   }
 
   /**
-   * Starts a separate member whose license has these products in place of the sample product. Units count by `user` and `group`.
+   * Starts a separate member (server process) whose license has these products in place of the sample product. License usage
+   * is counted for each distinct pair of `user` and `group`.
    *
    * @param units the number of units for each product, such as {@code Map.of(4000, 5)}
    */

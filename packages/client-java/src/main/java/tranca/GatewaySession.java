@@ -47,8 +47,8 @@ final class GatewaySession {
     Map<String, Object> result = command("license.checkout", asked);
     GatewayLicense license = new GatewayLicense(this, Map.of("owner", asked.get("owner"), "grant", result.get("grant")), result);
     licenses.add(license);
-    // A license can arrive from the gateway after the session has ended with all its licenses. Mark such a late one as lost
-    // too.
+    // The session with the emergency gateway may have ended while this request was in flight. Its other licenses were then
+    // marked as lost, so mark the new license as lost too.
     if (end != null) license.lose(end.get() instanceof ClosedException ? "closed" : "sessionLost");
     return license;
   }

@@ -36,7 +36,7 @@ final class Holding implements Holdable {
    * holds. Only the thread that took the lock uses this list.
    */
   List<String> grantedNames;
-  /** The session that has the grant, or null for a lock without names. */
+  /** The session that holds this resource. Null if this is the placeholder for a lock call with an empty list of names. */
   final Session session;
   /** Null, {@link #GIVEN_BACK} or the reason of the loss. */
   private final AtomicReference<String> end = new AtomicReference<>();

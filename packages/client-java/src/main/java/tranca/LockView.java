@@ -6,7 +6,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The locks of one call of `withLock`, as its work sees them. The loss of one name counts as the loss of all. */
+/**
+ * The argument that `withLock` passes to its callback. It represents all locks of that call, and counts as lost as soon as
+ * one of them is lost.
+ */
 public final class LockView implements Holdable {
   final List<Lock> locks;
 

@@ -84,7 +84,8 @@ final class OutageDetector {
   }
 
   /**
-   * Returns true if an outage may end the caller's wait for this request, although the request may already have been sent.
+   * Returns true if the caller may stop waiting for this request, and fail, when the cluster is found to be down. The request
+   * may already have been sent by then.
    */
   static boolean mayLeave(Pending pending) {
     // Never stop waiting for `lock.lease`. The cluster may have granted the lease, and an error would leave the lock held for
@@ -120,8 +121,8 @@ final class OutageDetector {
   }
 
   /**
-   * Returns the latest wait for an answer of the cluster, or null. If that answer belongs to a probe (a test read), first
-   * extends the wait's time limit by any pause of this process.
+   * Returns the record of the latest request by which this detector tests the cluster, or null. If that request is a probe (a
+   * test read), first extends its time limit by the time for which this process was paused.
    */
   private Awaited checkLatest() {
     Awaited awaited = latest.get();

@@ -44,8 +44,8 @@ final class Session implements Caller, Line.Receiver {
   private static final long STOOD_BY_ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(150);
   private static final long BUSY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
   /**
-   * For this long after the cluster has refused a session because the certificate or token has too many, timeout errors name
-   * that limit as their cause. The client retries sooner, so the time does not run out while the refusals continue.
+   * After the cluster has refused a session because the certificate or token has too many sessions, timeout errors name that
+   * cause for this long. The client retries at shorter intervals, and each new refusal restarts the period.
    */
   private static final long LIMIT_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
   /** The clocks are compared so often, to notice that the machine has slept. */
@@ -78,7 +78,8 @@ final class Session implements Caller, Line.Receiver {
   private final ReentrantLock inboxGuard = new ReentrantLock();
   private final LastAnswers answers = new LastAnswers();
   /**
-   * The message for the last time that the cluster refused a session because the certificate or token had too many, or null.
+   * The error text for the cluster's latest refusal to open a session because the client's certificate or token had too many
+   * sessions. Null if there was no such refusal.
    */
   private volatile String reachedLimit;
   private volatile long limitRefusedNs;
@@ -101,7 +102,9 @@ final class Session implements Caller, Line.Receiver {
 
   // All below belongs to the session's thread.
   private final Map<Long, Pending> table = new LinkedHashMap<>();
-  /** For each owner, the id of the latest `owner.release` that has no answer yet. */
+  /**
+   * For each owner, the request id of its latest unanswered `owner.release`, the request that frees all that the owner holds.
+   */
   private final Map<Object, Long> ownerReleases = new HashMap<>();
   private final List<Long> unsent = new ArrayList<>();
   private final Map<Long, Long> busyUntilNs = new LinkedHashMap<>();
@@ -199,7 +202,8 @@ final class Session implements Caller, Line.Receiver {
   }
 
   /**
-   * Returns how many nanoseconds a call may wait for the session to open. `patienceNs` is the connector's limit on that wait.
+   * Returns how many nanoseconds a call may wait for the session to open. That is `patienceNs`, the configured time limit,
+   * unless the option `failFast` is set: the outage detector then decides.
    */
   long beginOpeningWait(long patienceNs) {
     return outage == null ? patienceNs : outage.beginOpeningWait();
@@ -930,7 +934,8 @@ final class Session implements Caller, Line.Receiver {
     } else if (cause.equals("sessionUnknown") && isAboutThisSession(pending)) {
       lose("the cluster has no such session any more");
     } else if (cause.equals("busy") && !"leases".equals(detail.get("field"))) {
-      // Other overloads pass soon, but a credential can stay at its limit of leases for hours.
+      // Send the request again after a pause, because a `busy` cluster usually recovers soon. The condition above excludes
+      // the limit on lock leases, because a certificate or token can stay at that limit for hours.
       busyUntilNs.put(id, System.nanoTime() + BUSY_PAUSE_NS);
     } else if (cause.equals("staleRequest") && pending.reissues < REISSUES_MAX) {
       // It was never acknowledged and has no answer: so it was not done, and a later one was.
@@ -977,7 +982,10 @@ final class Session implements Caller, Line.Receiver {
     drop(reachedLimit);
   }
 
-  /** Returns the message for a wait that has ended without a session or a leader. `said` lists the addresses' last answers. */
+  /**
+   * Returns the error message for a call that timed out while it waited for a session or a leader. `said` describes the
+   * result of the last connection attempt at each server address.
+   */
   private String whyUnreachable(String said) {
     boolean isAtLimit = number() == 0 && reachedLimit != null && System.nanoTime() - limitRefusedNs < LIMIT_KEPT_NS;
     return isAtLimit ? "no session was opened in time: " + reachedLimit : "no leader was found" + said;

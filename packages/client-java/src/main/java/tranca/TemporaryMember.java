@@ -34,7 +34,10 @@ final class TemporaryMember {
     }
   }
 
-  /** Sends one setting to the member, and returns when the setting is in force. */
+  /**
+   * Sends a setting (`products` or `date`) to the child process that runs the test server, and waits until the server has
+   * applied it.
+   */
   synchronized void set(String setting, Object value) {
     if (!knownSettings.contains(setting)) {
       throw new TrancaException("levelTooLow", setting + ": the command tranca on the PATH is too old, expected the version of this client");

@@ -19,8 +19,9 @@ import java.util.function.Predicate;
 final class Turns {
   private static final int OF_OWNER_MAX = 10_000;
   /**
-   * Lock calls of one owner wait in a queue in the client, and a call whose thread holds locks checks that queue once per second.
-   * After this many checks without progress, it may overtake even an older call that asks for several locks at once.
+   * Lock calls of one owner wait in a queue in the client. A call whose thread already holds locks checks once per second
+   * whether it may skip ahead. After this many checks in which the queue has not moved, the call may skip even an older call
+   * that asks for several locks at once.
    */
   private static final int STILL_CHECKS_MAX = 3;
   private static final String OWN_LOCK =
@@ -40,9 +41,15 @@ final class Turns {
     final boolean mayWait;
     /** The tokens of the locks that its thread holds. */
     final List<Long> within;
-    /** True if the calling thread holds a lock that {@link ThreadLocks} records, through any owner of the session. */
+    /**
+     * True if the calling thread already holds a lock in this session, under any owner. Only mutexes, non-reentrant locks and
+     * locks of `withLock` count, because {@link ThreadLocks} tracks only those.
+     */
     final boolean holdsLocks;
-    /** True if another call of the owner for one of the same names was in flight together with this call's last request. */
+    /**
+     * True if this lock call's latest request was in flight at the same time as another request of the same owner for one of
+     * the same locks.
+     */
     volatile boolean hasRival;
     /** Completes when the request may be sent. */
     volatile CompletableFuture<Map<String, Object>> ready;
@@ -52,7 +59,9 @@ final class Turns {
      * The number of older lock calls of the same owner that were queued when {@link Turns#overtake} last checked this call.
      */
     private int olderCount = -1;
-    /** The number of consecutive checks at which the number of older queued calls (`olderCount`) has stayed the same. */
+    /**
+     * How many times in a row {@link Turns#overtake} has found the same number of older lock calls queued ahead of this one.
+     */
     private int stillChecks;
 
     Turn(String owner, List<String> names, Form form, boolean mayWait, List<Long> within, boolean holdsLocks) {
@@ -174,7 +183,9 @@ final class Turns {
     }
   }
 
-  /** Returns the grants of the call's owner that must be released before the call can get its names. */
+  /**
+   * Returns the locks that block the queued lock call `turn`, and that its own owner holds (for example, in another thread).
+   */
   private List<Holding> blockersOf(Turn turn) {
     List<Holding> holders = new ArrayList<>();
     for (String name : turn.names) holders.addAll(grants.apply(turn.owner, name));
