@@ -69,7 +69,10 @@ export class OutageDetector {
     return this.#downAtMs !== undefined && this.#parts.clock.now() >= this.#downAtMs
   }
 
-  /** Notes that a call waits for the session to open, and returns how long that call may wait. */
+  /**
+   * Records that a call has begun to wait for the session to open. Returns the ms that remain until the cluster counts
+   * as down.
+   */
   beginOpeningWait(): number {
     const nowMs = this.#parts.clock.now()
     this.#downAtMs ??= nowMs + this.#parts.patienceMs

@@ -1,4 +1,5 @@
-// The compiler makes most of these checks: the real classes and the handwritten doubles fit the same interfaces.
+// Tests that the client's real classes and handwritten test doubles fit the same interfaces. Most of the checks are
+// type checks, which the compiler makes.
 import t from 'tap'
 import {
   Connector,

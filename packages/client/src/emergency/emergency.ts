@@ -370,7 +370,8 @@ export class Emergency {
       this.sessions.stop()
       this.mode.close()
     })
-    // A refusal at the limit of sessions shows that the cluster is reachable, so the wait for an emergency starts again.
+    // The cluster has refused a session because the credential has too many. The cluster is therefore reachable, so
+    // restart the timer that starts emergency mode when the cluster does not answer.
     session.on('limitReached', () => {
       this.mode.refused()
       this.mode.silent()

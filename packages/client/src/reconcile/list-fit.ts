@@ -3,8 +3,8 @@ import type { Compared, Range } from './compare.ts'
 import { type Pile, positionOf } from './pile.ts'
 
 /**
- * How a list of documents fits the counters, and what a run would change because of it. If the reader of the files had to
- * guess, such as the meaning of a column, these facts decide whether the guess matters.
+ * How well the ERP's document list matches the cluster's counters, and what reconciling them would change. If the file
+ * parser had to guess something, such as the meaning of a column, these facts decide whether the guess matters.
  */
 export interface ListFit {
   /**
@@ -12,7 +12,9 @@ export interface ListFit {
    * new to be listed. Another company's invoices would end at other numbers.
    */
   readonly endsWithCounters: boolean
-  /** True if the list differs from a counter, and the run would change numbers. */
+  /**
+   * True if the ERP's document list differs from a counter, and the reconciliation would change numbers in the cluster.
+   */
   readonly changesNumbers: boolean
   /**
    * True if the document list differs from a counter, and the reconciliation would change a number whose invoice status

@@ -12,10 +12,16 @@ type CounterPile = Pile & { readonly scope: Scope }
 
 /** Finds the range of numbers that a partial document list, such as one month's invoices, covers in each counter. */
 export class ListedRanges {
-  /** The list's first and last number for each company and branch, with their periods. */
+  /**
+   * For each company and branch, the first and last number in the document list, each with its period (such as the
+   * year).
+   */
   readonly #ends = new Map<string, Record<'first' | 'last', { period: string; value: string }>>()
 
-  /** @param given the options `from` and `to`, which replace the list's own ends */
+  /**
+   * @param given the first and last number to compare, if the user gave them. They are used instead of the smallest and
+   *   largest number in the document list.
+   */
   constructor(counters: readonly CounterPile[], given: Partial<Record<keyof Range, string | undefined>>) {
     for (const counter of counters) {
       const own = endsOf(counter)
@@ -54,7 +60,7 @@ export class ListedRanges {
   }
 
   /**
-   * Describes what the list covers of a counter, and what lies outside.
+   * Returns the range of a counter's numbers that the ERP's document list covers, and the ranges outside it.
    *
    * @param absent the counter's numbers that are in use, but are not in the list
    */

@@ -53,7 +53,8 @@ export function narrowed(compared: ComparedPile, ranges: ListedRanges): Compared
  * branch covers its own range of numbers, so each needs its own request. Differences outside that range are not stored,
  * because comparing the same range again could never clear them.
  *
- * @returns how many earlier results the cluster keeps, or undefined if the cluster is below feature level 5
+ * @returns how many results of earlier comparisons the cluster keeps because their differences were not compared again,
+ *   or undefined if the cluster is below feature level 5
  */
 export async function recordRanges(
   session: Requester,

@@ -21,7 +21,9 @@ export interface Pile {
  */
 export class StatusRows {
   readonly #statuses = new Map<string, TaxStatus>()
-  /** The numbers that are on more than one signed invoice. */
+  /**
+   * The numbers that are on more than one invoice in the state `signed` (the ERP keeps no answer of the tax authority).
+   */
   readonly #repeated = new Set<string>()
 
   add(value: string, status: TaxStatus): void {

@@ -40,7 +40,9 @@ const BEYOND_REPAIR = ['denied', 'levelTooLow', 'unknownOperation']
 
 interface Repairs {
   counter(scope: Scope): CounterRepair
-  /** Records the numbers that the tax authority has voided as gaps, and returns the differences that it repaired. */
+  /**
+   * Records the numbers that the tax authority has voided as gaps. Returns those of `faults` that this has repaired.
+   */
   voided(scope: Scope, faults: readonly Fault[]): Promise<readonly Fault[]>
 }
 
@@ -219,7 +221,10 @@ export function earlierThan(counters: readonly Counter[]): (scope: CounterDocume
   return (scope) => scope.period < (firsts.get(scopeKey({ ...scope, period: '' })) ?? firsts.get('') ?? '')
 }
 
-/** Returns the numbers that a repair would change. The result is empty if the list matches every counter. */
+/**
+ * Returns the numbers that `reconcile` would change with the option `repair`. The result is empty if the ERP's document
+ * list matches every counter.
+ */
 async function plannedRepairs(
   reader: ClusterReader,
   compared: readonly (CounterDocuments & Outcome)[],
@@ -262,7 +267,8 @@ async function judgeDoubts(
     )
       continue
     const state = stateOf(counter, value)
-    // Skip a number in doubt that the tax authority has voided, because `listDifferences` reports and repairs it.
+    // Skip a number that the tax authority has voided, although the cluster is in doubt whether it was used.
+    // `listDifferences` reports and repairs voided numbers.
     if (state === 'voided') continue
     const isOnDocument = hasDocument(counter, value)
     const hasLoss =
@@ -306,8 +312,8 @@ async function listDifferences(
       for (const fault of await repairs.voided(scope, voided)) repaired.add(fault)
     }
     const unused = gaps.filter(({ filing }) => filing?.state !== 'used')
-    // A number that the tax authority has voided is no difference if the counter already has it as a gap. Only the
-    // authority's answer remains to be recorded.
+    // A number that the tax authority has voided is not reported as a difference if the counter already has it as a gap
+    // (an unused number). The gap's record then lacks only the note that the authority has voided it.
     const outside = without(voided, unused, digits)
     const outsideEnds = outside.map(({ to }) => to)
     const isGap = ({ from, to }: Fault) => (outside[positionOf(outsideEnds, from)]?.from ?? END) > to

@@ -5,7 +5,7 @@ import { copyOf } from './memory.ts'
 /** Keeps the documents of different series apart, because each series has its own numbering. */
 export class SeriesFilter<Counter> {
   readonly #asked: string | undefined
-  /** The series of each counter's first document. */
+  /** For each counter, the invoice series of the first document that was read for that counter. */
   readonly #first = new Map<Counter, string>()
 
   /** @param asked the option `series`, which selects the documents of one series */

@@ -85,7 +85,7 @@ export class Sorter {
    */
   readonly #found = new Map<string, CounterDocuments | null | 'closed'>()
   readonly #statusRows = new Map<CounterDocuments, StatusRows>()
-  /** The memory that the collected numbers take, in units of `DOCUMENT_SIZE`. */
+  /** The memory that the document numbers read so far take. An ordinary number counts as 1 (`DOCUMENT_SIZE` bytes). */
   #weight = 0
   #position = 0
 

@@ -23,14 +23,17 @@ export interface Meaning {
    * because its reservation ended in doubt.
    */
   readonly isDocument: boolean
-  /** True if the number proves that a gap record with this number is wrong. */
+  /** True if a number in this state is certainly used, so that a record of it as unused (a gap record) is wrong. */
   readonly takesGapBack: boolean
   /**
    * What a correction does if the ERP lists the number, but the cluster would issue it again: mark it as `used`, record
    * it as a `gap`, or let it be `reissued`. After a restore, `reissued` is treated like `gap`.
    */
   readonly ifFree: 'used' | 'gap' | 'reissued'
-  /** The kind of difference that is reported until a gap record accounts for the number. */
+  /**
+   * The kind of difference that a comparison reports for a number in this state, until the cluster has recorded the
+   * number as a gap (an unused number).
+   */
   readonly finding?: 'voided' | 'unanswered' | 'rejected'
 }
 

@@ -15,8 +15,9 @@ export interface VoidedRange extends Range {
 const REASON = 'voided at the tax authority'
 
 /**
- * Records the voided numbers of one counter as gaps: `accepted` with their protocol, or `filed` if the protocol is
- * unknown. After an interruption, the next repair finishes the remaining ranges.
+ * Records the numbers of one counter that the tax authority has voided as gaps (unused numbers). A gap gets the state
+ * `accepted` if the authority's receipt number (`protocol`) is known, and `filed` otherwise. After an interruption, the
+ * next repair records the remaining numbers.
  */
 export class VoidedNumbers {
   readonly #session: Requester
@@ -82,8 +83,9 @@ export class VoidedNumbers {
   }
 
   /**
-   * Makes gaps of the voided numbers that are free or in doubt. A voided number that is reserved is marked, so that it
-   * is not issued again after a rollback.
+   * Records the numbers in `ranges`, which the tax authority has voided, as gaps if they are free or in doubt (perhaps
+   * used). A number that a transaction has reserved is reported as taken instead, so that it is not issued again after
+   * a rollback.
    */
   async #takeOpenNumbers(ranges: readonly Range[]): Promise<void> {
     const { digits } = this.#spec
@@ -101,7 +103,10 @@ export class VoidedNumbers {
     }
   }
 
-  /** Makes gaps of the confirmed numbers in `range`, and splits the gap records that extend beyond `range`. */
+  /**
+   * Records the numbers of `range` that the cluster counts as used as gaps (unused numbers). An existing gap record
+   * that lies only partly in `range` is split.
+   */
   async #declare(range: VoidedRange, runs: readonly Run[], gaps: readonly Gap[]): Promise<void> {
     const { digits } = this.#spec
     const declare = (part: Range, more = {}) =>

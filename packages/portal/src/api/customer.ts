@@ -464,8 +464,8 @@ export interface CustomerActions {
       /** True if the new installation gets all units that are undistributed now, and none that are bought later. */
       readonly takesFreeUnits?: boolean
       /**
-       * True if the new installation gets all undistributed units. If no other installation has units, it also gets
-       * those of later changes to the contract, until somebody distributes units by hand.
+       * True if the new installation gets all of the contract's undistributed license units. If no other installation
+       * has units, the new one also gets units that are bought later, until somebody distributes units by hand.
        */
       readonly takesWholeContract?: boolean
     }

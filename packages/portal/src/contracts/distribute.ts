@@ -81,7 +81,10 @@ export async function distributeFreeUnits(
   await distribute(service, tx, contract, question, by)
 }
 
-/** Gives an installation the whole contract. It is refused if another installation would lose units. */
+/**
+ * Gives an installation all license units of the contract, now and after each change of the contract. Throws if another
+ * installation would lose units.
+ */
 async function chooseWholeContract(tx: Tx, contract: StoredContract, installation: string): Promise<void> {
   const holder = [wholeHolderOf(contract), ...wholeCandidatesOf(contract)].find(
     (one) => one?.id === installation,

@@ -34,7 +34,10 @@ export async function sharedContract(db: Db, contract: ContractRow, nowMs: numbe
   return sharedAmong(await sharersOf(db, contract.id), contract, await catalogOf(db), nowMs)
 }
 
-/** Combines a contract with installations that the caller has already read from the store. */
+/**
+ * Returns a contract's products together with its installations, like `sharedContract`, for a caller that has already
+ * read the installations from the database.
+ */
 export function sharedAmong(
   installations: readonly StoredSharer[],
   contract: ContractRow,

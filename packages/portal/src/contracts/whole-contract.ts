@@ -13,7 +13,10 @@ export function wholeHolderOf({ installations, isLegacy }: StoredContract): Stor
     : installations.find(({ role, row }) => role === 'counted' && row.hasWholeContract)
 }
 
-/** The installations that can get the whole contract without taking a unit from another one. */
+/**
+ * Returns the installations that can be chosen to get all license units of the contract automatically, because no other
+ * installation has any units.
+ */
 export function wholeCandidatesOf(contract: StoredContract): readonly StoredSharer[] {
   if (contract.isLegacy || wholeHolderOf(contract) !== undefined) return []
   const counted = contract.installations.filter(({ role }) => role === 'counted')

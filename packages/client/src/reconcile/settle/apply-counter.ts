@@ -27,8 +27,8 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
   const voidings = steps.filter(isVoiding)
   for (const [at, step] of steps.entries()) {
     if (isVoiding(step)) {
-      // Execute all steps that record voided numbers together, when the loop reaches the first one. They follow each
-      // other in the plan, so this keeps the order of the steps.
+      // Execute all steps that record voided numbers as one batch, when the loop reaches the first of them. These steps
+      // are adjacent in the plan, so the batch does not change the order of execution.
       if (step !== voidings[0]) continue
       const voided = new VoidedNumbers(work.session, work.counter, work.author.owner)
       for (const recorded of await voided.record(voidings)) done.push(recorded)

@@ -96,7 +96,8 @@ export function coverageOf(
   const named = overlap(absent, namedAsGone(draft, view), digits)
   const rest = without(absent, named, digits)
   const smallest = endsOf(view.pile)?.from ?? values[0] ?? END
-  // If the user has chosen where the compared part begins, no number of that part counts as archived.
+  // Numbers below the document list's smallest one may normally belong to archived documents. This does not apply if
+  // the user has chosen the number at which the comparison begins.
   const isBeginningChosen = range !== undefined && (from !== '' || draft.answerTo('range') === 'yes')
   const oldest = isBeginningChosen ? [] : rest.filter((one) => one.to < smallest)
   const endsEarly = values.length === 0 || (to === END && values.at(-1)! < (view.answered ?? ''))

@@ -44,13 +44,13 @@ export class Draft {
    */
   readonly compared = new Set<string>()
   /**
-   * The range to compare, by `keyOf`, for each counter that the user wants compared only in part. Undefined means that
-   * none of the counter's numbers is compared.
+   * The range of numbers to compare for each counter that the user wants compared only in part. The map's keys come
+   * from `keyOf`. The value undefined means that none of the counter's numbers is compared.
    */
   readonly ranges = new Map<string, Range | undefined>()
   /**
-   * The first and last compared number with their periods, for each sequence, company and branch (`branchKeyOf`) that
-   * the user wants compared only in part.
+   * The first and last number to compare, each with its period (such as the year), where the user wants only some
+   * numbers compared. Each key comes from `branchKeyOf`, and names a sequence, company and branch.
    */
   readonly spans = new Map<string, Span | undefined>()
   /**

@@ -64,9 +64,9 @@ export class FloorFinder {
    */
   get floors(): ListedFloor[] {
     const name = this.#name
-    // If the cluster has lost this sequence's definition and the user compares only up to the number `to`, return no
-    // last numbers. The numbers after `to` must be recorded as of unknown use, and the cluster can do that only after
-    // the sequence is defined again.
+    // If the cluster has lost this sequence's definition and the user compares only up to the number `to`, return a
+    // placeholder instead of each counter's largest number. The cluster must record that nobody knows whether the
+    // numbers after `to` were used, and it can do that only after the sequence is defined again.
     if (this.#isUnclear || (this.#options.to !== undefined && !this.isEmpty))
       return [{ name, scope: { company: '', branch: '', period: '' }, value: '', absent: 0 }]
     return [...this.#counters.values()].map((counter) => {

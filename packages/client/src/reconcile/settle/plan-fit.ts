@@ -18,7 +18,10 @@ const MATCHING: ReadonlySet<Step['code']> = new Set([
   'open',
 ] as const)
 
-/** Returns how the document list of a correction plan fits the counters, and what the plan would change because of it. */
+/**
+ * Returns whether the ERP's document list ends at each counter's last number, and whether the correction plan made from
+ * that list would change any numbers.
+ */
 export function fitOfPlan(facts: SettlementFacts, answers: Answers, plan: SettlementPlan): ListFit {
   const draft = new Draft(facts, answers)
   const views = facts.counters
@@ -29,8 +32,9 @@ export function fitOfPlan(facts: SettlementFacts, answers: Answers, plan: Settle
   const isMatch = plan.open.length === 0 && steps.every(({ code }) => MATCHING.has(code))
   const changes = isMatch ? [] : steps
   const hasGuess = ({ code, name, scope, from, to, value }: Step) => {
-    // The step `expect` recreates a sequence that a restore has lost. The invoice statuses of such a sequence's
-    // documents are not kept, so assume that one of them was guessed.
+    // A step with the code `expect` recreates a sequence that the cluster lost in a restore. For such a sequence, the
+    // invoice statuses (such as voided) are not kept when the documents are read. So assume that one of them was not
+    // recognized and had to be guessed.
     if (code === 'expect') return true
     // A step's `value` is a document number. Its invoice status matters only if the step decides whether that number
     // was used. The other steps with a `value` set the counter's last number, whatever its status is.

@@ -129,7 +129,8 @@ export function planResults(draft: Draft): void {
   for (const [key, { name, scope, recorded, count, documents }] of draft.results) {
     if (!isSelected({ name, scope }, selection)) continue
     const differs = { code: 'differs', name, scope, count: recorded } as const
-    // The cluster keeps earlier differences outside a partial list's range, unless the user wants them forgotten.
+    // The cluster stores the differences that each comparison finds. If the document list covers only some numbers, the
+    // stored differences for the other numbers are kept, unless the user wants them forgotten.
     const keepsEarlier =
       draft.spans.has(key) &&
       !(recorded > count && draft.ask({ code: 'forget', about: [differs], isOptional: true }))

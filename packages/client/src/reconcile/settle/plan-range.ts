@@ -62,8 +62,9 @@ function absentOf(view: CounterView) {
 }
 
 /**
- * Returns the numbers after the counter's largest known number, up to the one that the user has entered as the last one
- * used. If no number is known, or the entered one is not larger, returns only the entered number.
+ * Returns the numbers that only the user says were used. For example, if the cluster and the document list know numbers
+ * up to 10, and the user has entered 13 as the last one used, returns 11 to 13. If no number is known, or the entered
+ * one is not larger, returns only the entered number.
  */
 function upToAnswered({ answered, facts, values, digits }: CounterView): Range[] {
   if (answered === undefined || /^0+$/.test(answered)) return []

@@ -34,7 +34,10 @@ export function wronglyUsed(view: CounterView): Range[] {
   return [...view.faults('rejected'), ...view.faults('unanswered')].filter(({ gap }) => gap !== undefined)
 }
 
-/** Plans the steps that record voided numbers as gaps. They must follow the step that moves the counter. */
+/**
+ * Plans the steps that record the numbers which the tax authority has voided as gaps. These steps must come after the
+ * step that advances the counter's last number.
+ */
 export function planVoided(draft: Draft, view: CounterView, { skipped }: Move): void {
   const { facts, digits } = view
   if (facts.spec.kind === 'fast') return

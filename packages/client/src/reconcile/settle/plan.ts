@@ -52,8 +52,8 @@ export function planSettlement(facts: SettlementFacts, answers: Answers = {}): S
   else if (draft.facts.documents !== undefined) checkList(draft, draft.facts.documents)
   if (draft.refusals.length === 0) planAll(draft)
   const isRefused = draft.firmRefusals.length > 0
-  // Do not call a refused document list wrong while the question `range` is open. The list may hold only one month,
-  // and a yes to that question then limits the comparison to that month.
+  // A refused document list does not count as wrong while the user is being asked whether to compare only the numbers
+  // that it covers (the question `range`). The list may be correct, but hold only one month.
   const isListWrong = isRefused && !draft.questions.has('range')
   const decisive = isListWrong ? 'goneNumbers' : 'range'
   const refusals = distinct(refusalsOf(draft))

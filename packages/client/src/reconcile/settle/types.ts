@@ -30,7 +30,9 @@ export interface SequenceDocuments {
   readonly piles: ReadonlyMap<string, CounterDocuments>
   /** The first number to compare, if the user gave one. The documents with smaller numbers are archived. */
   readonly from: string | undefined
-  /** The last number to compare, if the user gave one. Larger numbers of the list still count as used. */
+  /**
+   * The last number to compare, if the user gave one. Larger numbers in the ERP's document list still count as used.
+   */
   readonly to?: string | undefined
 }
 
@@ -136,7 +138,10 @@ export interface SettlementFacts {
   /** The numbers that clients report as committed, in sequences that the cluster does not have. */
   readonly unknownClaims: readonly { readonly key: string; readonly name: string; readonly value: string }[]
   readonly reconciliations: ResultOf<'sequence.reconciliations'>['reconciliations']
-  /** True if the result of comparing a partial list has just been stored, so that storing it again would change nothing. */
+  /**
+   * True if the cluster has just stored the result of a comparison with a document list that covers only some numbers.
+   * The correction plan then needs no step that stores this result again.
+   */
   readonly isPartRecorded?: boolean
 }
 
