@@ -11,7 +11,7 @@ const usage = `npm run site -- [--serve | --base PATH]
   --serve       then serve the site on this machine, until Ctrl-C
   --base PATH   the path at which a web server will publish it, such as /tranca/; default: /`
 
-/** @throws Error that says which argument is wrong */
+/** Parses the command-line options. @throws Error that says which option is wrong */
 function readOptions() {
   const { values } = parseArgs({
     options: { serve: { type: 'boolean' }, base: { type: 'string' }, help: { type: 'boolean', short: 'h' } },

@@ -80,7 +80,10 @@ const WORD = /(?:(?:\(|[\w-]+=)?(?:'(?:'\\''|[^']|'(?=\p{L}))*'|"[^"]*"))?[^ ]* 
 /** Matches the start of a command that our messages tell the user to run, by the name of its program. */
 const PROGRAM =
   /^\(?(?:tranca(?:-vendor)?|sudo|npx|systemctl|journalctl|chown|chmod|install(?= -)|scp|openssl|docker|kubectl|sc\.exe|schtasks|powershell|more(?= [A-Z]:)) /
-/** Matches a word that ends with punctuation. Inside a sentence, such a word marks the end of a command. */
+/**
+ * Matches a word that ends with punctuation. When a message has a shell command in the middle of a sentence, such a
+ * word is taken as the command's last word.
+ */
 const END_OF_COMMAND = /(?:[^ .][.,)?]|;) +$/
 
 /** Splits a sentence into the pieces between which a line may end. */

@@ -7,7 +7,10 @@ const CARRIER = '99888777000166'
 const protocol = '135260000009999'
 const unsent = { status: 0 }
 
-/** Returns each row as its number, state and protocol. */
+/**
+ * Reads the given invoice files. Each of the returned `rows` has an invoice number, its state at the tax authority, and
+ * the authority's protocol (receipt) number.
+ */
 async function read(files: readonly string[], options?: DocumentListOptions) {
   const inputs = files.map((file, at) => ({
     label: `file${at}`,

@@ -10,7 +10,8 @@ function block(owner: OwnerName, name: string, more: Partial<Entered>): Entered 
   return { call: 'reentrant', mode: 'exclusive', owner, names: [name], ...rest, ...more }
 }
 
-// Ana holds A and Maria holds B. Another task of each waits for the lock of the other.
+// In each case, Ana holds lock A and Maria holds lock B, while a second task of Ana waits for B and a second task of
+// Maria waits for A.
 const cases: [string, Partial<Entered>, Partial<Entered>, boolean][] = [
   ['old re-entrant locks and old requests', {}, {}, true],
   ['a request that has waited for 9 s', {}, { askedMs: 2_000 }, false],

@@ -153,8 +153,8 @@ async function play(random: Random): Promise<void> {
   for (const one of SERIES) office.issue(one, 'authorized')
   const restores: (() => void)[] = []
   for (let moment = 0; moment < MOMENTS; moment += 1) {
-    // Reserve a number, so that the backup has it as free again, or as in doubt (unknown whether an invoice has it).
-    // After the backup, an invoice gets that number.
+    // Reserve an invoice number, and end the reservation so that the backup records the number either as free again or
+    // as in doubt (unknown whether an invoice has it). After the backup, an invoice gets that number.
     const open = erp.reserve(SERIES[1].name)
     if (random.chance(0.5)) open.end('sequence.rollback')
     else open.end('sequence.depart', { document: 'transactionLost' })
@@ -174,8 +174,8 @@ async function play(random: Random): Promise<void> {
 
   // Sometimes the user first corrects the restored counter without invoice files, by typing in the last number used.
   if (random.chance(0.3)) await erp.settle(undefined, { 'last:erp/nf1/01': String(office.lastOf(1)) })
-  // The report mixes two invoice series. Correcting a counter from it without saying which series to use must either
-  // fail with an error message, or leave the final checks below intact.
+  // In the format `report`, the ERP's list of invoices mixes two invoice series. Correcting a counter from that list
+  // without naming a series must either fail with an error message, or do no harm that the checks below would find.
   if (format === 'report')
     await office.settle(SERIES[0], false).catch((error: Error) => ok(error instanceof SentenceError, error))
   for (const one of SERIES) {
@@ -183,8 +183,9 @@ async function play(random: Random): Promise<void> {
     erp.changesLeft = random.integer(0, 12)
     await office.settle(one).catch((error: Error) => equal(error.message, 'interrupted'))
     erp.changesLeft = Number.POSITIVE_INFINITY
-    // `settle` returns the numbers of rejected and unanswered invoices as unresolved. Declare them as lost, as a user
-    // is advised to do, which records them as gaps.
+    // `settle` corrects a counter after a restore, and returns the numbers of invoices that the tax authority rejected
+    // or never answered as unresolved. Declare those numbers as lost, as a user is advised to do, which records them as
+    // gaps in the numbering.
     for (const { code, name, from, to } of await office.settle(one)) {
       const declaration = { owner: 'clerk', name, scope: SCOPE, from, to, reason: 'it was never authorized' }
       if (code === 'rejected' || code === 'unanswered')

@@ -103,7 +103,8 @@ t.test('a voided number becomes an accepted gap from any state, also after an in
         await run(erp)
         results.add([found, isUnchanged, gaps(erp), await proof(erp, list), erp.post('nf')].join('|'))
       }
-      // A voided number that is a gap already is no difference.
+      // The comparison with the ERP's documents reports the voided invoice number 3 as a difference, unless the cluster
+      // has already recorded that number as a gap in the numbering.
       const found = ['open', 'exported', 'filed'].includes(name) ? '' : 'voided 3'
       t.strictSame([...results], ['interrupted', `${found}|true|3 accepted P1||4`], `${name}, ${way}`)
     }

@@ -5,14 +5,17 @@
 
 export type Language = 'typescript' | 'java'
 
-/** A heading on the first page of an API reference, with the names that are listed below it. */
+/** A heading on the start page of a client's API reference, with the classes, functions and types listed below it. */
 export interface Group {
   readonly title: string
   readonly description: string
   readonly names: readonly string[]
 }
 
-/** The names that the guides teach, in the order in which a program meets them. */
+/**
+ * The classes, functions and types that the manual's guides teach, in the order in which a typical program first uses
+ * them.
+ */
 const startHere: Record<Language, string> = {
   typescript: `
     Connector ConnectorOptions TlsOptions Seat SeatOptions SeatGrant TaskLock WithLockOptions

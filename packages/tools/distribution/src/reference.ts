@@ -13,7 +13,7 @@ import { epochOf } from './release.ts'
 import { versionOf } from './version.ts'
 import { zip } from './zip.ts'
 
-/** The part of TypeDoc's JSON model that decides how the first page is sorted. */
+/** The part of TypeDoc's JSON output that is needed to group the exported names on the API reference's start page. */
 interface TypeDocModel {
   readonly children: readonly { readonly id: number; readonly name: string }[]
 }
@@ -55,7 +55,7 @@ function writeTypeDoc(project: string, out: string): void {
   )
   put(model, JSON.stringify(withGroups(JSON.parse(readFileSync(model, 'utf8')))))
   // This style sheet hides TypeDoc's list "On This Page" in a narrow window. There the list would share the sidebar
-  // with the groups, and the sidebar would open scrolled to the last names.
+  // with the navigation menu, and the sidebar would open scrolled down to the last API names.
   const css = join(out, '../../custom.css')
   put(css, '@media (max-width: 1199px) { .tsd-page-navigation { display: none } }')
   run('--entryPointStrategy', 'merge', '--navigation.includeGroups', '--customCss', css, '--out', out, model)

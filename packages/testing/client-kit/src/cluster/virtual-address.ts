@@ -21,7 +21,10 @@ export class VirtualAddress {
     this.#cluster = cluster
   }
 
-  /** Starts the proxy, with the address at the first node. The members' own addresses are unreachable, as behind a firewall. */
+  /**
+   * Starts a proxy that simulates a virtual IP address, and at first forwards connections to the cluster's first node.
+   * The nodes' own addresses are unreachable for the client, as behind a firewall.
+   */
   static async start(cluster: KitCluster): Promise<VirtualAddress> {
     const virtual = new VirtualAddress(cluster)
     await new Promise<void>((resolve) => virtual.#server.listen(0, '127.0.0.1', resolve))

@@ -18,7 +18,7 @@ export interface Entered extends Pick<Block, 'call' | 'mode'> {
   /** The time at which the request was granted or refused. It is undefined while the request waits. */
   answeredMs?: number
   isRefused?: boolean
-  /** The time at which the task began to leave the block. */
+  /** The time at which the task began to release the locks of this `withLock` call. */
   leftMs?: number
 }
 

@@ -24,10 +24,10 @@ export interface Block {
    */
   readonly reenters: boolean
   readonly mode: 'exclusive' | 'shared'
-  /** The time for which the task works in the block before it begins the inner blocks. */
+  /** How long the task works inside this `withLock` call before it makes the nested calls in `inner`. */
   readonly workMs: number
   readonly inner: readonly Block[]
-  /** True if each inner block runs in its own child task, as with `Promise.all`. */
+  /** True if each nested `withLock` call runs in its own child task, as with `Promise.all`. */
   readonly isParallel: boolean
 }
 

@@ -103,7 +103,7 @@ class FixedOrderPlayer {
     await this.#ask('leave', { task, throws: false })
   }
 
-  /** Asks for the locks of a block, and returns true if the task is now inside the block. */
+  /** Requests the locks of one `withLock` call of the test program, and returns true if they were granted. */
   async #take(entered: Entered, task: string, names: readonly string[]): Promise<boolean> {
     const { call, mode, owner, text } = entered
     const caller = call === 'connector' ? { user: owner } : { owner, reentrant: call === 'reentrant' }
@@ -131,7 +131,10 @@ class FixedOrderPlayer {
     return true
   }
 
-  /** Sends a request to the driver, and returns true if it succeeds. An error that is not allowed fails the program. */
+  /**
+   * Sends a request to the driver (the program that operates the client under test), and returns true if it succeeds.
+   * An error code that `isAllowed` rejects fails the test.
+   */
   async #ask(op: string, fields: object, text = op, isAllowed = (_code: string) => false): Promise<boolean> {
     const outcome = await this.#stage.ask(op, fields)
     this.#lastAnswerMs = this.#stage.nowMs()

@@ -15,7 +15,10 @@ export interface ProgramOptions extends SearchOptions {
 /** No busy machine ends a session. */
 const ttlMs = 120_000
 const pauseMaxMs = 100
-/** The number of ordinary programs that are played for each program with a fixed lock order, which takes much longer. */
+/**
+ * For every this many ordinary generated test programs, one program that takes its locks in a fixed order is run. Those
+ * are fewer because each takes much longer.
+ */
 const programsPerFixedOrder = 10
 /** Shrinking meets many failures, and each one takes the whole patience. */
 const shrinkingPatienceMs = 4_000

@@ -48,8 +48,8 @@ export const leaders: readonly Scenario[] = [
         virtual.freeze()
         const answered = next()
         answered.catch(() => undefined)
-        // Wait until the client, which gets no answer, opens a new connection and begins a handshake (a `greeting`).
-        // That handshake hangs too, because the address still leads to the frozen leader.
+        // The client's request gets no answer. Wait until the client opens a new connection and begins a handshake (a
+        // `greeting`). That handshake hangs too, because the virtual address still leads to the hung leader.
         await until('the silent address was not dialed', async () => virtual.arrivals.includes('greeting'))
         if (virtual.arrivals[0] !== 'knock')
           throw new Unexpected('the silent leader got a greeting before a knock')

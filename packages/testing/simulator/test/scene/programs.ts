@@ -109,7 +109,10 @@ export function searchFixedOrderOnSimulator(folder: string, options: Search): Pr
   )
 }
 
-/** Returns a function that plays one program on a simulated cluster, and starts a new cluster when necessary. */
+/**
+ * Returns a function that runs one generated test program on a simulated cluster. The function reuses the cluster of an
+ * earlier program if that cluster is still usable.
+ */
 function scenePlayer(folder: string, { seed, level }: Search) {
   /** By the number of members. */
   const scenes = new Map<number, ProgramScene>()

@@ -41,8 +41,8 @@ const restored = [
 const STOPS_A_MEMBER = /-stopped$|^(leader|all)-off$/
 
 export const acts: Readonly<Record<string, Act>> = {
-  // This test step, which pulls the leader's cable, comes first, because `tranca doctor` warns when the leader is lost
-  // for the third time in an hour.
+  // This test step, which pulls the leader's cable, runs before the other steps that stop a leader. Run later, it could
+  // be the third loss of a leader in an hour, about which `tranca doctor` warns.
   cable: {
     about: "tranca drill runs on the ERPs' machine, and the leader's cable is pulled",
     explains: ['drill.began by', 'leader.changed', 'drill.ended by'],

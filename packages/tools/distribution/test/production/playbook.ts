@@ -11,7 +11,10 @@ import { INSTALLATION } from './vendor.ts'
 /** The heading of the README whose command has no options. */
 const PLAIN = 'Upgrade'
 const CHANGE = 'Change the cluster'
-/** The virtual address of the example inventory, and the address of the mail relay. */
+/**
+ * Two IP addresses: the cluster's virtual address in the example Ansible inventory, and an address that is already in
+ * use, by the test's mail relay.
+ */
 const [VIRTUAL, IN_USE] = ['10.0.0.10', '10.0.0.25']
 
 /** From empty machines to working ERPs. */

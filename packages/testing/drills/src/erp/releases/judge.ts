@@ -124,9 +124,9 @@ function isStored({ tries }: Document): boolean {
 
 function newErrors(release: Outcome, build: Outcome): Difference[] {
   const known = errorsOf(release)
-  // `typedIn` has the numbers of invoices that were stored without Tranca. Duplicate-key errors at those numbers are
-  // ignored here, because with any version of Tranca, a document that later gets such a number fails. `moreTries`
-  // checks how often that happens.
+  // `typedIn` has the invoice numbers that were stored in the ERP's database without Tranca. When Tranca later issues
+  // such a number, saving the document fails with a duplicate key, in any version of Tranca. So those errors are
+  // ignored here, and `moreTries` checks how often they happen.
   return [...errorsOf(build, build.typedIn)]
     .filter(([kind]) => !known.has(kind))
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
