@@ -10,7 +10,7 @@ import type { DevCluster } from '@tranca/dev-cluster'
  */
 export const DEV_SETTINGS = ['products', 'date']
 
-/** The units of each product, by the product's id. */
+/** The number of license units of each licensed product, by the product's id. */
 export type Products = Readonly<Record<string, number>>
 
 /**

@@ -1,5 +1,6 @@
 // Needs: cluster
-// `tranca drill` on a cluster with TLS and hardlocks, and behind a proxy that falsifies an answer.
+// Tests `tranca drill`, the failover test. The cases include a cluster with TLS and hardlocks (license dongles), and a
+// proxy that falsifies an answer of the cluster.
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'

@@ -1,5 +1,6 @@
 // Needs: cluster
-// One member serves an ERP, grows to three, and is lost: real members, with the commands of docs/members.md.
+// Tests the commands of docs/members.md on real server processes. A cluster of one member serves an ERP program, grows
+// to three members, and then loses the original member.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -105,7 +105,8 @@ await t.test('the printed commands have the chosen range, and end the alarm', as
 
 await t.test('the printed commands have the chosen issuer, model and series', async (t) => {
   const folder = folderWith('two', [1, 2])
-  // The cluster has never issued this number, so the comparison prints a command to settle it.
+  // Add an invoice with the number 61, which the cluster has never issued. `sequence reconcile` then finds a
+  // difference, and prints a command that corrects it.
   writeFileSync(join(folder, '2-61.xml'), invoice(61, 2))
   const args = ['sequence', 'reconcile', 'nf', folder, '--range', 'listed']
   const { commands } = await atTerminal(args, [[/Which CNPJ/, '1']])

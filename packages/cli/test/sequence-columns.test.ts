@@ -1,5 +1,6 @@
 // Needs: cluster
-// The columns of a report, as a script and a person at a terminal choose them.
+// Tests how the user tells `tranca sequence reconcile` which columns of an ERP report to read: with options in a
+// script, or by answering prompts at a terminal.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'
@@ -48,7 +49,8 @@ await t.test('a script gets a warning or a refusal, and answers with options', a
     flat(compared.stderr),
     /branch "Filial"\. No column for: series.*"Talão" is not used, but it may be the series/,
   )
-  // A repair never moves a counter for a document, so it has nothing to change here.
+  // The report has a column that may be the series, so `--settle` stops with a usage error. `--repair` only reports the
+  // differences: it never advances a counter to match a document, so it has nothing to change here.
   for (const [code, ...change] of [
     [exitCodes.refused, '--repair'],
     [exitCodes.usage, '--settle', '--yes'],

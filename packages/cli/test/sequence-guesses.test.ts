@@ -1,5 +1,6 @@
 // Needs: cluster
-// A script cannot answer a question about its files. It is refused only if the answer matters.
+// Tests `tranca sequence reconcile` in a script, where nobody can answer a prompt about an ambiguous input file. The
+// command must refuse to run only if the answer would affect the result.
 import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'
@@ -55,7 +56,10 @@ async function sequence(letters: string): Promise<string> {
   return about.name
 }
 
-/** Writes a list whose time is clearly after the draws, so that no number counts as too new for it. */
+/**
+ * Writes a file of ERP documents, and dates it one second in the future. `sequence reconcile` takes the file's time as
+ * the time of the export, and must not treat any number that the test has drawn as newer than the export.
+ */
 function writeList(path: string, text: string): void {
   writeFileSync(path, text)
   const afterDraws = new Date(Date.now() + 1_000)
@@ -71,7 +75,8 @@ function withReport(name: string, titles: string, rows: string, flags: readonly 
 }
 
 function withInvoices(name: string, files: readonly string[], flags: readonly string[] = []) {
-  // The command takes the age of a list from its file, unless the name ends in `.xml`.
+  // `sequence reconcile` takes a file's modification time as the time of its export, unless the file's name ends in
+  // `.xml`. This test sets that time, so the name has no extension.
   const path = join(state, 'invoices')
   writeList(path, `<lote>${files.join('')}</lote>`)
   return tranca(['sequence', 'reconcile', name, path, '--grace', '0s', ...flags], here)

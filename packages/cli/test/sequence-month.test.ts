@@ -1,5 +1,6 @@
 // Needs: cluster
-// A report of one month, as a script and a person at a terminal compare it.
+// Tests `tranca sequence reconcile` with an ERP report that lists only one month's documents, both from a script and at
+// a terminal.
 import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'

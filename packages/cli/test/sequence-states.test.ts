@@ -1,5 +1,6 @@
 // Needs: cluster
-// Voided and rejected numbers in invoice files, with the advice that the command gives for them.
+// Tests the advice that `tranca sequence reconcile` prints when the invoice files show that a number was voided, or
+// that the tax authority has rejected an invoice.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'

@@ -1,5 +1,5 @@
 // Needs: cluster
-// What people see at a terminal of 80 columns, with names as long as those of a real company.
+// Tests the output of the `tranca` commands at a terminal of 80 columns, with names as long as a real company's.
 import { rejects } from 'node:assert/strict'
 import { join } from 'node:path'
 import { connect, RefusedError, type Session } from '@tranca/client'
@@ -33,7 +33,7 @@ const named = {
 } as const
 const keyFile = writeKeyFile(state, exampleLicense({ products: [product, named], features: [] }), vendor)
 
-/** The commands that show something, each with the arguments of its calls. */
+/** The read-only `tranca` commands whose output this test checks. Each is run once for each of its argument strings. */
 const listings: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(
     `status, health, history, upgrade check, member list, address status, hardlock status, semaphore list, session list,

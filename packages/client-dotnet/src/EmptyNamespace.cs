@@ -23,7 +23,10 @@ namespace Tranca
         /// </summary>
         private static readonly List<TemporaryMember> OwnMembers = new List<TemporaryMember>();
 
-        /// <summary>The member that belongs to this namespace alone; null if the namespace is on the shared member.</summary>
+        /// <summary>
+        /// The server process that serves only this test namespace. Null if the namespace uses the process that all
+        /// tests share.
+        /// </summary>
         private readonly TemporaryMember own;
 
         /// <summary>The address of the member's gateway.</summary>
@@ -85,8 +88,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Stops the separate member of a namespace that was made with products or a date. The member that all other tests
-        /// share keeps running.
+        /// Stops the server process that was started for this test namespace alone, if the namespace was created with
+        /// its own licensed products or date. The server process that all other tests share keeps running.
         /// </summary>
         public void Dispose()
         {

@@ -85,7 +85,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Throws <c>unreachable</c> if the cluster is down. A gateway in emergency mode still grants licenses and seats.</summary>
+        /// <summary>
+        /// Throws <c>unreachable</c> if the cluster is down, unless the session has ended or its HTTP gateway works
+        /// without the cluster (emergency mode). Such a gateway still grants licenses and seats.
+        /// </summary>
         internal void ThrowIfDown(Caller caller)
         {
             if (Clock.ElapsedMilliseconds >= DownAtMs && !caller.IsAlone && !caller.HasEnded) throw caller.Unreachable();

@@ -39,7 +39,10 @@ namespace Tranca
             return new SeatGrant(await SendAsync("seat.acquire", asked, cancellationToken).ConfigureAwait(false));
         }
 
-        /// <summary>Ends the seat, whichever process took it. Returns false if the seat was not held.</summary>
+        /// <summary>
+        /// Releases the user's license seat, even if another process acquired it. Returns false if the seat was not
+        /// held.
+        /// </summary>
         public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default(CancellationToken))
         {
             var asked = new JObject(fields);

@@ -33,8 +33,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Sends products or a date to the child process, and waits until they are in force. The child process checks the
-        /// values, and has its own time limit for applying them.
+        /// Sends settings to the <c>tranca dev</c> child process, and waits until it has applied them. The settings are
+        /// the licensed products with their units, or the date that the test cluster takes as today. The child process
+        /// checks the values, and has its own time limit for applying them.
         /// </summary>
         internal void Apply(JObject settings)
         {
@@ -47,7 +48,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>Ends the member, and waits until it has removed its data.</summary>
+        /// <summary>Ends the <c>tranca dev</c> child process, and waits until that process has removed its data.</summary>
         internal void Stop()
         {
             lock (process)

@@ -34,7 +34,10 @@ export function faultCommand(line: string, timeoutMs: number, { env }: Io): Faul
   }
 }
 
-/** Resolves with the cause of a failure, or with undefined if the command has ended with the exit code 0. */
+/**
+ * Waits for a child process. The returned `promise` resolves with undefined after the exit code 0, and otherwise with
+ * the cause of the failure, such as `timeout` or `exit 1`.
+ */
 function endOf(child: ReturnType<typeof spawn>, timeoutMs: number, signal: AbortSignal) {
   let cancel = (): void => undefined
   const promise = new Promise<string | undefined>((resolve) => {

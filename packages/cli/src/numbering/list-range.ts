@@ -11,7 +11,10 @@ export function rangeOption({ texts }: Context, text: string | undefined): 'list
   throw usage(texts.get('reconcile.badRange', { text }))
 }
 
-/** Returns the text that says which numbers of each counter the ERP's document list covers, and which it lacks. */
+/**
+ * Returns the text that says which of the numbers issued by the sequence `name` are within the range of the ERP's
+ * document list, and which are outside it.
+ */
 export function partsText({ texts }: Context, name: string, parts: readonly ListPart[]): string {
   return parts.map((part) => wrapped(texts.phrase(settlementText({ ...part, name })))).join('')
 }

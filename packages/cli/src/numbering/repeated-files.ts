@@ -14,7 +14,7 @@ const COMPARED_SIZE_MAX = 16 * 1024 * 1024
 export function withoutRepeats<One extends NamedInput>({ out }: Context, inputs: readonly One[]): One[] {
   const seen = new Set<string>()
   return inputs.filter(({ path, label }) => {
-    // A path such as /dev/stdin may lead to a file that has no name.
+    // Keep pipes and paths such as /dev/stdin unchecked, because they may have no real path to compare.
     if (path === undefined || path.startsWith('/dev/')) return true
     const real = realpathSync(path)
     const isFirst = !seen.has(real)

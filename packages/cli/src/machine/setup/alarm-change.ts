@@ -48,7 +48,7 @@ export interface AlarmChange {
    * its settings may have been edited by hand.
    */
   readonly undecided: readonly string[]
-  /** The texts to write, by the names of their files. */
+  /** The new content of each alarm file that must be written, such as alarm.yml, by the file's name. */
   readonly files: Readonly<Record<string, string>>
 }
 
@@ -104,7 +104,8 @@ export async function planAlarms(
     else record.set(option, wanted.map(idOf).join(','))
     const isForced = isForNewWebhook || (isReset && wanted[0] !== actual[0])
     const isTarget = option === 'mail' || option === 'webhook'
-    // An alarm target that the option no longer names is removed only if a new one replaces it.
+    // A mail address or webhook that was removed from the options stays in alarm.yml, unless the same option also adds
+    // a new one.
     const isChanged = added.length > 0 || (dropped.length > 0 && !isTarget)
     if (!isChanged && !isForced) continue
     const overwrites = actual.length > 0 && option !== 'mail' && option !== 'language'
@@ -197,8 +198,9 @@ function changeTargets(
     readonly added: readonly string[]
     readonly dropped: readonly string[]
     /**
-     * True if the option has exactly one address, both in the last run and in this one. The address's entry under
-     * `targets` in alarm.yml is then edited in place, and keeps its other fields, such as its quiet hours.
+     * True if the mail or webhook option of `tranca init --config` names exactly one address, both in the last run and
+     * in this one. The address's entry under `targets` in alarm.yml is then edited in place, and keeps its other
+     * fields, such as its quiet hours.
      */
     readonly isSingle: boolean
   },
@@ -230,7 +232,7 @@ function changeField(
   }
 }
 
-/** The indexes of the targets that have one of these addresses. */
+/** Returns the indexes of the entries under `targets` in alarm.yml that send alarms to one of these addresses. */
 function placesOf(document: Document, way: 'mail' | 'webhook', addresses: readonly string[]): number[] {
   const { targets = [] } = document.toJS() as Partial<AlarmSettings>
   return targets.flatMap((target, at) => (addresses.includes(target[way] ?? '') ? [at] : []))

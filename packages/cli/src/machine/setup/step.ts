@@ -72,8 +72,8 @@ export async function takeStep(context: Context, store: SetupStore): Promise<Cli
   } else if (decision.action === 'finish') await joinWith(context, options)
   store.endPending()
   if (hasSystemd(folder)) await runProgram(['systemctl', 'disable', '--no-reload', 'tranca-setup.service'])
-  // Apply this machine's alarm options. After a join, it has a copy of another member's alarm.yml, which may predate
-  // them.
+  // Apply this machine's alarm options. A machine that has just joined the cluster has a copy of another member's
+  // alarm.yml, which may be older than those options.
   await changeAlarms(context, folder, await planAlarms(context, folder, options))
   return undefined
 }
