@@ -23,7 +23,7 @@ export interface Settings {
   readonly phone: string
   /** Of letters to people whose language is not known. */
   readonly language: Language
-  /** True if no mail server is set up, so e-mails stay in the queue. */
+  /** True if the portal has no mail server configured, so its outgoing e-mails stay queued and are not sent. */
   readonly lacksMail?: boolean
 }
 

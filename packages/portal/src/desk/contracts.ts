@@ -101,7 +101,10 @@ interface ImportOptions {
   readonly kept?: readonly Kept[]
   /** The contract is that of a site, which may have no units of its own. */
   readonly delegation?: Delegation | undefined
-  /** True if the contract comes from an order, which also says who gets its units. */
+  /**
+   * True if the contract is imported as part of a customer's order. The order assigns the contract's license units
+   * itself, so the import must not assign them automatically.
+   */
   readonly isOrder?: boolean
   /** What the caller has seen: see `contractsVersion`. */
   readonly version?: string | undefined
@@ -269,7 +272,7 @@ async function apply(
   return { contract: contract.id, kind, changes, over: await overIn(tx, contract), ...effects }
 }
 
-/** Returns the products for which the installations have more units than the contract provides. */
+/** Returns the products of which more license units are assigned to installations than the contract provides. */
 async function overIn(tx: Tx, contract: ContractRow): Promise<readonly number[]> {
   return (await distributedIn(tx, contract.id)).flatMap(({ product, units }) =>
     units > (productOf(contract, product)?.quantity ?? 0) ? [product] : [],

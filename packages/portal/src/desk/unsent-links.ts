@@ -11,8 +11,8 @@ import type { Settings } from '../service.ts'
 const templatesWithLink = ['invitation', 'password']
 
 /**
- * Returns true if the vendor's desk may see the link in an e-mail. The link gives access to an account, so it is shown
- * only if the e-mail cannot be sent.
+ * Returns true if the vendor's staff may see the password link in an e-mail, to pass it on to the recipient. The link
+ * gives access to an account, so it is shown only if the e-mail cannot be sent.
  */
 export function canPassOn(
   { lacksMail }: Settings,
@@ -60,7 +60,8 @@ export const unsentLinkActions: Pick<ActionRoutes, 'passOnLink'> = {
           .select('customer')
           .where('email', '=', email)
           .execute()
-        // Record who has seen the link, in the history of each customer that the e-mail's recipient belongs to.
+        // Record which employee of the vendor has viewed the password link of an unsent e-mail. The record goes into
+        // the audit history of each customer that the e-mail's recipient belongs to.
         for (const { customer } of memberships.length > 0 ? memberships : [{ customer: '' }]) {
           await record(tx, { by, action: 'passOnLink', customer, target: email }, service.now())
         }

@@ -37,13 +37,13 @@ export interface Answered {
  */
 interface Arrival {
   /**
-   * True if a person carries the request and the answer between the cluster and the portal. The authorization then
-   * lasts longer.
+   * True if the cluster does not contact the portal itself, and a person carries the request and the answer between
+   * them. The license that the portal issues is then valid for longer.
    */
   readonly isOffline: boolean
-  /** True if the cluster has asked for the contract's undistributed units. */
+  /** True if the cluster has asked how many of the contract's license units are not assigned to any installation. */
   readonly readsUndistributed?: boolean
-  /** True if the cluster has asked whether a refresh would bring more units. */
+  /** True if the cluster has asked the portal whether a new license key would have more units than its current key. */
   readonly readsMoreUnits?: boolean
 }
 

@@ -5,8 +5,8 @@ import type { Db } from '../store/store.ts'
 import { endOf, type Found } from './outcome.ts'
 
 /**
- * Returns true if a new license key would give the installation more production units for today than its key with this
- * `serial` does. Changes nothing in the database.
+ * Returns true if a license key issued now would give the installation more license units for production use today than
+ * its existing key with the number `serial`. Changes nothing in the database.
  */
 export async function hasMoreUnits(db: Db, found: Found, serial: number, nowMs: number): Promise<boolean> {
   const { installation, contract } = found

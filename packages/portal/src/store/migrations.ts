@@ -119,8 +119,8 @@ const steps: Readonly<Record<string, readonly string[]>> = {
     `alter table authorizations add column has_successions boolean not null default false`,
   ],
   '0011-extra-units': [`alter table authorizations add column extra_units jsonb not null default '{}'`],
-  // This migration leaves existing shares unchanged. No installation gets all units automatically until an
-  // administrator chooses that.
+  // This migration adds the flag that gives an installation all license units of its contract automatically. The flag
+  // starts as false, so each installation keeps its current units until an administrator sets the flag.
   '0012-whole-contract': [
     `alter table installations add column has_whole_contract boolean not null default false`,
   ],

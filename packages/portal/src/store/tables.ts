@@ -243,7 +243,8 @@ export interface InstallationTable {
   /** Whether its cluster can follow a succession of the vendor's key; null: nobody has said it. */
   follows: ColumnType<boolean | null, boolean | null | undefined, boolean | null>
   /**
-   * True while the installation gets all units of its contract, also after changes: see `contracts/whole-contract.ts`.
+   * True if the installation automatically gets all license units of its contract, even when the contract's quantities
+   * change. See `contracts/whole-contract.ts`.
    */
   hasWholeContract: Defaulted<boolean>
   /** The last advice that was mailed about the vendor's key. */

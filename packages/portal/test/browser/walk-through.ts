@@ -131,8 +131,8 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   await portal.locator('nav').getByRole('link', { name: texts.pages.installations }).click()
   await portal.locator('tr', { hasText: 'Matriz' }).getByText(texts.states.active, { exact: true }).waitFor()
 
-  // The vendor raises the contract from 20 to 25 units. The 21st user then gets a license, although the customer does
-  // nothing.
+  // The vendor raises the contract from 20 to 25 license units. A 21st user must then get a license without any action
+  // by the customer.
   const refresh = async () => {
     await monitor.getByRole('button', { name: 'Refresh licenses' }).filter({ visible: true }).click()
     await press(dialog, 'Close')
@@ -146,8 +146,8 @@ await t.test('from a contract to a working cluster', { skip: process.platform !=
   t.equal((await checkOut('user21')).product, 4000)
   await monitor.locator('tbody').getByText('Full user: 20 → 25').waitFor()
 
-  // The customer distributes only 21 units by hand. The monitor then points to the undistributed units, and does not
-  // advise buying more.
+  // The customer assigns only 21 of the 25 purchased license units to the installation. The monitor must then mention
+  // the 4 unassigned units, and must not advise buying more.
   await portal.locator('nav').getByRole('link', { name: texts.pages.licenses }).click()
   await portal.getByText(texts.licenses.whole('Matriz')).waitFor()
   await portal.locator('.dense-grid input').first().fill('21')

@@ -54,7 +54,10 @@ export class TestCluster {
   namesKeys = false
   /** It can follow successions. Older clusters refuse an answer that has them. */
   follows = false
-  /** True if the simulated cluster asks for the undistributed units. Older clusters refuse an answer that has them. */
+  /**
+   * True if the simulated cluster asks the portal how many purchased license units are not assigned to any
+   * installation. Clusters of older releases refuse an answer that includes those counts.
+   */
   readsUndistributed = false
 
   constructor(hands: Hands, name: string, installation: string) {

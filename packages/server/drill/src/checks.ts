@@ -44,7 +44,10 @@ export class Checks {
     this.#now = now
   }
 
-  /** Takes note of a request that is about to be sent, and returns the function that checks its answer. */
+  /**
+   * Registers a request that the session `holder` is about to send. Returns a function that checks the request's answer
+   * for lost or duplicate numbers, locks and licenses.
+   */
   sent(holder: Holder, request: TaskRequest): (answer: Answer) => void {
     switch (request.op) {
       case 'lock.acquire': {
@@ -98,8 +101,8 @@ export class Checks {
   }
 
   /**
-   * Handles the finding that the counter of the sequence `name` stands at `last`. If the drill has already received
-   * larger numbers, the cluster has forgotten them, so they count as lost. Numbers above `highest` are not counted.
+   * Checks the cluster's claim that `last` is the last number issued by the sequence `name`. Any larger number that the
+   * drill has already received, up to `highest`, counts as lost, because the cluster has forgotten it.
    */
   counterIsAt(name: string, last: number, highest = Number.POSITIVE_INFINITY): void {
     for (const number of this.#numbersOf(name).given.above(last)) {
@@ -108,7 +111,10 @@ export class Checks {
     }
   }
 
-  /** Handles a number that the cluster shows as reserved. The number counts as lost if it was already confirmed. */
+  /**
+   * Checks a number that the cluster lists as reserved but unconfirmed in the gapless sequence `name`. If the drill has
+   * already confirmed that number, the cluster has forgotten the confirmation, and the number counts as lost.
+   */
   isReserved(name: string, number: number): void {
     if (this.#numbersOf(name).given.has(number)) this.#foundNumber('lost', name, number)
   }

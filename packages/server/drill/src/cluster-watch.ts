@@ -12,7 +12,7 @@ import { pause } from './waiting.ts'
  * virtual IP address.
  */
 export class ClusterWatch {
-  /** The latest status of a leader. */
+  /** The latest status that the drill has received from the cluster's leader. */
   status: NodeStatus
   readonly #admin: Admin
   readonly #rollCall: RollCall

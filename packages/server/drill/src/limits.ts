@@ -49,7 +49,7 @@ export const limits = {
   calmMs: 1_000,
   /** How long the drill waits for the cluster to become healthy between two faults. A machine may have to boot. */
   healthWaitMs: 300_000,
-  /** How long the drill waits for a fault after the user's command has ended. */
+  /** After the user's command for causing a fault has exited, the drill waits this long to observe that fault. */
   faultWaitMs: 10_000,
   /**
    * The duration that the drill sets when it drains a member (makes it hand over the leadership, as before

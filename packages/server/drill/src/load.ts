@@ -29,7 +29,9 @@ interface Lane {
   readonly meter: SilenceMeter
   /** The owner names (simulated users) that are not running a task, and so are free for the next one. */
   readonly idle: string[]
-  /** The member that gave the latest answer. */
+  /**
+   * The id of the cluster member that last answered this client, and that the client therefore takes for the leader.
+   */
   leader: number | undefined
 }
 

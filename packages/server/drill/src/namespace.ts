@@ -165,8 +165,8 @@ async function remove({ connection }: Access, namespace: string): Promise<undefi
   const within = { deadlineMs: connection.deadlineMs }
   await withSession({ ...connection, namespace }, async (session) => {
     const closed = await session.request({ op: 'sequence.close', ...TENANT }, within)
-    // The cluster removes sequences only if it gets the hash of an export of their audit records. The drill's numbers
-    // are on no document, so the drill exports nothing and sends the hash of empty input.
+    // `sequence.remove` requires the hash of an export of the sequences' audit records. No real document uses the
+    // drill's numbers, so the drill exports nothing and sends the hash of empty input.
     const request = { op: 'sequence.remove', ...TENANT, ...closed, digest: EMPTY_DIGEST } as const
     let after: string | undefined
     do {

@@ -26,7 +26,7 @@ export interface DrillReport {
   /** The longest period without answers that still lets the drill pass. */
   readonly maxSilenceMs: number
   readonly faults: readonly Fault[]
-  /** How many numbers, locks, fencing tokens and licenses the cluster gave to a client and later no longer knew. */
+  /** How many sequence numbers, locks, fencing tokens and licenses the cluster granted to a client and then forgot. */
   readonly lost: number
   /** How many sequence numbers, exclusive locks, fencing tokens and license grants the cluster gave out twice. */
   readonly twice: number
@@ -40,8 +40,8 @@ export interface DrillReport {
   /** The highest rate of answers in the mode `capacity`. It is null if the cluster's limit was not reached. */
   readonly capacity: number | null
   /**
-   * The changes that the drill could not undo: its namespace, or the drain of a member. The next drill tries again to
-   * remove the namespace, and a drain expires by itself.
+   * What the drill left in the cluster and could not undo: its test namespace, or a member that it has drained (barred
+   * from leading). The next drill tries again to remove the namespace, and a drain expires by itself.
    */
   readonly leftBehind: readonly Leftover[]
   /** The namespaces of earlier drills that this run has removed. */
@@ -113,7 +113,7 @@ export interface Finding {
   readonly atMs: number
   readonly kind: 'lost' | 'twice'
   readonly thing: 'number' | 'lock' | 'token' | 'license'
-  /** The name of the sequence, lock or product. */
+  /** The name of the sequence, lock or licensed product in which the drill found a loss or a duplicate. */
   readonly name: string
   /** The sequence number, fencing token or license grant id that was lost or given out twice. */
   readonly value: string
@@ -125,7 +125,7 @@ export interface Finding {
  */
 export interface Timeline {
   readonly stepMs: number
-  /** The timeline has one point for each interval of `stepMs` in which answers arrived. */
+  /** The drill's response times, with one point for each interval of `stepMs` in which answers arrived. */
   readonly points: readonly TimelinePoint[]
 }
 

@@ -37,7 +37,8 @@ export class SilenceLog {
       return
     }
     this.count++
-    // A full list drops its shortest silence, because the verdict depends on the longest.
+    // When the list of silences (periods without answers) is full, drop the shortest one, because the longest one
+    // decides whether the drill passes.
     if (this.silences.length >= limits.eventsMax) {
       const lengths = this.silences.map(lengthOf)
       this.silences.splice(lengths.indexOf(Math.min(...lengths)), 1)

@@ -2,7 +2,7 @@
 export interface SilentPeriod {
   readonly fromMs: number
   readonly lengthMs: number
-  /** The number of requests that were open at the end of the period. */
+  /** The number of requests that were still waiting for an answer at the end of this period without answers. */
   readonly waiting: number
 }
 

@@ -23,7 +23,10 @@ export interface TaskClient {
   readonly locks: number
   readonly lockWaitMs: number
   readonly random: Random
-  /** The task awaits this callback while it holds its lock or license. */
+  /**
+   * A load task calls this function after it has acquired its lock or license, and releases that lock or license only
+   * when the returned promise has settled.
+   */
   readonly hold?: () => Promise<void>
   perform<N extends TaskOperation>(request: RequestOf<N>): Promise<ResultOf<N>>
 }

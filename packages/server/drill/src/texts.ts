@@ -78,7 +78,9 @@ const { say } = catalog(
   },
 )
 
-/** The error codes that have their own text in the catalog of this file. */
+/**
+ * The error codes for which this file has an explanation in words. The drill's report shows other codes as they are.
+ */
 const causes = [
   'denied',
   'deadline',
@@ -107,8 +109,8 @@ export function verdictNotes(report: DrillReport, language: Language): string[] 
 }
 
 /**
- * Returns the number of lost answers as text. A count of 0 reads "not checked" if the final check of the counters did
- * not run, because that count proves nothing.
+ * Formats how many numbers, locks and licenses the cluster lost during the drill. Returns "not checked" instead of 0 if
+ * the final comparison with the cluster's sequence counters did not run, because 0 then proves nothing.
  */
 export function lostText({ lost, reasons }: DrillReport, language: Language): string {
   const isUnchecked = reasons.some(({ code }) => code === 'noRecovery' || code === 'notChecked')

@@ -51,7 +51,8 @@ export class Trials {
     while (remaining.size > 0) {
       const member = [...remaining].find(follows) ?? [...remaining][0]!
       remaining.delete(member)
-      // Promoting the current leader would test nothing, so make another member the leader first.
+      // `#promote` makes a member the leader, which tests nothing if `member` already leads. In that case, first move
+      // the leadership to another member.
       if (!follows(member) && !(await this.#promote(members.find(follows)!))) return
       if (!(await this.#promote(member)) || !(await this.#drain(member))) return
     }

@@ -73,8 +73,8 @@ export function isInRange(entry: TimelineEntry, range: TimelineRange): boolean {
   const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY } = range
   const { atMs, kind, severity } = entry
   const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
-  // Show a warning only if it began or ended within the time range. A warning that merely lasted through the whole
-  // range is not an event.
+  // Include a health warning only if it began or ended within `range`. A warning that was active during the whole range
+  // is left out, because nothing about it changed in that time.
   if (kind.startsWith('finding.') && severity === 'warn') return isWithin(atMs) || isWithin(endOf(entry))
   return atMs < toMs && endOf(entry) >= fromMs
 }
@@ -94,14 +94,14 @@ export function findingTitle({ name, detail }: Line, style: Style): string | und
 }
 
 /**
- * Merges the entries of a problem that several members have reported at the same time. Each member has its own
- * finding, but all these findings name the same members and have the same text.
+ * Merges history entries in which several members have reported the same problem at the same time. Two reports count as
+ * the same if they name the same members and have the same text.
  */
 function withoutEqualReports(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const kept: TimelineEntry[] = []
   const placeByText = new Map<string, number>()
-  // The findings `complaint` and `warning` are problems that a member reports about itself. The loop below visits them
-  // by descending end time, so merging one into an entry in `kept` can only make that entry start earlier.
+  // `isReport` selects the problems that a member reports about itself. The loop below visits the reports that end last
+  // first, so merging a report into an entry of `kept` can change only that entry's start time, not its end.
   const isReport = ({ kind, name }: Line) =>
     kind.startsWith('finding.') && ['complaint', 'warning'].includes(name)
   for (const entry of entries.filter(isReport).sort((a, b) => endOf(b) - endOf(a) || 0)) {

@@ -1,7 +1,7 @@
 import type { Language } from '@tranca/tool/internal'
 import { catalog, type Saying } from '@tranca/tool/sentences'
 
-/** The texts that appear only on the HTML report. Those that the terminal also prints are in ../texts.ts. */
+/** The texts that appear only in the drill's HTML report. Texts shared with the terminal output are in ../texts.ts. */
 const labels = catalog(
   {
     title: 'Tranca: failover drill',

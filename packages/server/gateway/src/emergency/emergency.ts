@@ -169,7 +169,8 @@ export class Emergency {
       this.#memory.installationId = (await this.#cluster.ask(lookMs))?.installationId
       this.#mode.answered()
     } catch (error) {
-      // A refusal shows that the cluster is reachable. A 401 is the nodes' refusal of the gateway's own credentials.
+      // Even a refused request shows that the cluster is reachable. That includes HTTP status 401, with which the
+      // cluster's nodes reject this gateway's credentials.
       const isRefused = error instanceof RefusedError || (error instanceof HttpError && error.status === 401)
       if (isRefused) this.#mode.answered()
       else this.#mode.silent(askedMs)

@@ -5,8 +5,8 @@ import { stopOf } from './stops.ts'
 type History = Parameters<typeof timelineOf>[0]
 
 /**
- * History entries that are at most this far apart are attributed to one fault. The time covers two rounds of health
- * checks.
+ * Entries of the cluster's history that are at most this far apart are attributed to the same fault. In 30 seconds, the
+ * periodic health check runs twice.
  */
 const NEAR_MS = 30_000
 
@@ -74,8 +74,8 @@ interface Period {
 }
 
 /**
- * Returns the periods near which other timeline entries are attributed to this outage. For a stop of a service, that is
- * its whole duration. For a member's absence, it is only the first and the last moment.
+ * Returns the periods that link other history entries to this outage: an entry close to one of them belongs to the same
+ * incident. A stopped service yields its whole duration. A member's absence yields only its start and its end.
  */
 function periodsOf(outage: TimelineEntry): Period[] {
   if (stopOf(outage)) return [{ fromMs: outage.atMs, toMs: endOf(outage) }]
@@ -88,8 +88,8 @@ function incidentOf(group: readonly TimelineEntry[], { lines, open = [] }: Histo
   // an outage by weeks.
   const serious = entries.filter((entry) => isOutage(entry) || entry.severity === 'bad')
   const untilMs = Math.max(...(serious.length > 0 ? serious : entries).map(endOf))
-  // While users are still being refused licenses, the `untilMs` of their `users.refused` entry is only the time of the
-  // latest refusal, so the incident has not ended. But if the incident includes a stop of a service, the refusals are
+  // An incident is not over while users are still being refused licenses, although its `users.refused` entry has an end
+  // time (that of the latest refusal). The exception is an incident in which a service stopped: the refusals are then
   // assumed to end when the service is back.
   const isStillRefusing =
     !entries.some(stopOf) &&

@@ -19,8 +19,8 @@ export function isPlanned(entries: readonly TimelineEntry[], lines: readonly Tim
 }
 
 /**
- * Returns true if the entry records that a service stopped, or a serious fault that affects more than the cluster's
- * members.
+ * Returns true if the history entry records that a service stopped, or a serious fault whose topic is not `cluster`
+ * (the state of the members themselves).
  */
 function isHarm(entry: TimelineEntry): boolean {
   const { topic } = JSON.parse(entry.detail ?? '{}') as { topic?: string }
@@ -40,8 +40,9 @@ function isOfDrainedMember(event: TimelineEntry, lines: readonly TimelineEntry[]
 }
 
 function beganInDrill(event: TimelineEntry, lines: readonly TimelineEntry[]): boolean {
-  // `isDuringDrill` orders events by their ids in the history. A member's absence has the id of the member's return,
-  // which is too late. So make up an id just after that of the last history line before the event began.
+  // `isDuringDrill` uses history ids to tell whether an event came after the start of a drill. The entry for a member's
+  // absence has the id of the member's return, not of its departure. So give the event an id just after that of the
+  // last history line before the event began.
   const id = (lines.find(({ atMs }) => atMs < event.atMs)?.id ?? 0) + 0.5
   return isDuringDrill({ ...event, id }, lines)
 }

@@ -6,14 +6,20 @@ import { type Stopped, stopOf } from './stops.ts'
 
 /** The summary of an incident lists at most this many causes, and at most this many groups of affected users. */
 const NAMED_MAX = 4
-/** History entries about affected users are merged only if the result has at most this many user names. */
+/**
+ * An incident's summary merges history entries that list users with the same problem, such as a refused license. Two
+ * entries stay separate if their merged list would have more user names than this.
+ */
 const JOINED_NAMES_MAX = 50
 
 /** The summary of an incident, in the words of one language. */
 export interface Story {
-  /** The entry that describes the incident best. */
+  /** The history entry that best describes the incident (one fault of the cluster, with its consequences). */
   readonly main: TimelineEntry
-  /** The sentence that says what has stopped and why. If nothing has stopped, it describes the main entry. */
+  /**
+   * The incident's headline, which says which service has stopped and why. If no service has stopped, the headline
+   * describes the history entry `main`.
+   */
   readonly title: string
   /** The sentences that say who was affected. */
   readonly notes: readonly string[]
@@ -22,8 +28,8 @@ export interface Story {
 export function storyOf({ entries }: Incident, texts: Wording, style: Style): Story {
   const textOf = (entry: TimelineEntry): string => {
     const whole = historyText(texts, { ...entry, title: findingTitle(entry, style) })
-    // The text of an interruption begins with "no service: ". Remove that prefix, because the incident's summary
-    // already says it.
+    // The text of a `service.interrupted` entry begins with "no service: ". Remove that prefix, because the summary of
+    // the incident already says that the service stopped.
     const text = entry.kind === 'service.interrupted' ? whole.replace(/^[^:(]+: /, '') : whole
     const { incident, namespace } = entry
     return incident && namespace ? `${text}; ${texts.get('incident.namespace', { namespace })}` : text
@@ -78,7 +84,7 @@ function isAboutUsers({ kind }: TimelineEntry): boolean {
   return kind.startsWith('users.') || kind.startsWith('sessions.')
 }
 
-/** Says for how long a service was stopped, from the entries that stopped it. */
+/** Returns a sentence that says how long a service was down. `entries` are the history entries of that outage. */
 function stopText(stopped: Stopped, entries: readonly TimelineEntry[], texts: Wording, style: Style): string {
   const fromMs = Math.min(...entries.map(({ atMs }) => atMs))
   const untilMs = Math.max(...entries.map(endOf))
@@ -94,8 +100,8 @@ function stopText(stopped: Stopped, entries: readonly TimelineEntry[], texts: Wo
 }
 
 /**
- * Joins the entries about users who were affected in the same way, so that each user counts once. An entry that does
- * not name all its users stays separate, because its users cannot be compared.
+ * Merges history entries that list users with the same problem, such as a refused license, so that each user counts
+ * once. An entry with an incomplete list of names stays separate, because its overlap with other entries is unknown.
  */
 function withUsersJoined(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const joined = new Map<unknown, TimelineEntry>()

@@ -49,8 +49,8 @@ export interface AlarmOutline {
    */
   readonly senders: readonly string[]
   /**
-   * The names of the alarm targets, such as mail addresses. The alarm jobs of release 0.5.0 and older do not report
-   * them.
+   * The names of the recipients of alarms, such as e-mail addresses. Recipients are missing here if their alarms are
+   * sent by release 0.5.0 or older, which does not report the names.
    */
   readonly receivers: readonly string[]
 }

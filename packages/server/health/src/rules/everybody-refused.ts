@@ -6,18 +6,19 @@ type Refusals = NonNullable<NonNullable<NodeHealth['service']>['refusedUsers']>[
 
 interface EverybodyRefused {
   readonly users: number
-  /** The most common cause for which the users were refused a license. */
+  /** The most common reason why the cluster refused these users a license. */
   readonly cause: string
   readonly sinceMs: number
 }
 
 /**
- * The minimum number of refused users for the finding that everybody is refused. One or two may be refused for personal
- * reasons.
+ * The health check reports that everybody is refused a license only if at least this many users were refused. With one
+ * or two users, the cause may concern only those users.
  */
 const USERS_MIN = 3
 /**
- * A client program counts as working for this long after it was granted a license, even if it has returned the license.
+ * For this long after a client program got a license, the health check assumes that the program can still get licenses,
+ * even if the program has returned that license.
  */
 const WORKING_MS = 60_000
 /**
@@ -69,7 +70,10 @@ function isFromTestProgram({ otherGrantAgeMs = WORKING_MS, otherHolders, program
   return programs === 1 && (otherHolders > 0 || otherGrantAgeMs < WORKING_MS)
 }
 
-/** Returns the names of the programs whose users the leader refuses a license, as far as the caller may see them. */
+/**
+ * Returns the names of the client programs whose users are being refused licenses, as the leader reports them. The list
+ * has only the names that the user who runs the health check is allowed to see.
+ */
 export function refusedProgramsIn(facts: Facts): readonly string[] {
   return examinationsOf(facts).find(({ name }) => name === facts.best.name)?.refusedPrograms ?? []
 }

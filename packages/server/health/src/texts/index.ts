@@ -99,8 +99,8 @@ export function adviceOf(finding: Shown, style: Style): AdvicePart[] {
 
 function write(text: string, { values, problem, platform = 'linux' }: Shown, style: Style): string {
   const known = words[style.language]
-  // A product that is not in the license key has its number as its name. Avoid showing the number twice, as in "4000
-  // (4000)".
+  // If the license key does not list a product, the product's number serves as its name. In that case, shorten "{name}
+  // ({product})" to "{name}", so that the message does not read "4000 (4000)".
   const template =
     values.name === String(values.product) ? text.replace('{name} ({product})', '{name}') : text
   return fill(forSystem(template, platform), values, {

@@ -223,8 +223,8 @@ function reasonText(reason: Reason, words: typeof en, since: string): string {
   })
   const some = (names: readonly string[], all = names.length) => listOf(names.slice(0, SHOWN_MAX), all)
   const names = [...counterNames(counters), ...products]
-  // The texts of `everybodyRefused` and `programRefused` speak of refused users, but `clients` has names of programs.
-  // Label that list as programs, so that nobody takes the names for those of users.
+  // For the codes `everybodyRefused` and `programRefused`, the message speaks of refused users, but `clients` lists
+  // client programs. Label the list as programs, so that nobody mistakes its names for user names.
   const label = code === 'everybodyRefused' || code === 'programRefused' ? words.programs : words.refused
   const whom = [
     ...(names.length > 0 ? [some(names, count)] : []),

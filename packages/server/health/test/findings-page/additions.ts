@@ -1,5 +1,5 @@
-// Texts that the manual's list of findings adds to the product's messages. The keys are the English headings of the
-// list's entries.
+// The manual's list of health findings is generated from Tranca's own messages. This file has the extra texts for that
+// list, such as explanations and remedies, keyed by the English heading of each finding.
 import type { Both } from './examples.ts'
 
 export const labels = {

@@ -75,8 +75,8 @@ export const PARTS =
   /^([A-Z_]+|\w+Count|mistakeHidden|counter|unheard\w*|stranger|answersElsewhere|other(Version|Authority)|noAnswer\w+|closed\w*|troubles?)$/
 
 /**
- * Maps each reason that the verdict of `tranca doctor` can give to the findings whose entries in the manual have the
- * remedy.
+ * Maps each reason that `tranca doctor` can give for its overall verdict to the related health findings. The manual
+ * describes the remedy under those findings.
  */
 export const reasons: Readonly<Record<keyof typeof texts.en.reasons, readonly FindingCode[]>> = {
   nobodyAnswers: ['nobodyAnswers'],
