@@ -35,7 +35,8 @@ namespace Tranca
         /// <summary>
         /// The whole definition of the sequence, as docs/protocol.md describes it, for use in place of <see cref="Width"/>:
         /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. If neither property is set, the sequence must exist.
-        /// The exception is a draw without an owner, which creates a gapless sequence of nine digits.
+        /// Only the overloads of <c>Numbers.DrawAsync</c> that take no <see cref="Owner"/> argument then create it, as a gapless
+        /// sequence of nine digits.
         /// </summary>
         public object Spec { get; set; }
 

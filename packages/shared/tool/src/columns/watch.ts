@@ -98,8 +98,10 @@ export class ColumnWatch {
   }
 
   /**
-   * Returns the unused columns that may have a role, such as the series. Only roles for which `isOpen` returns true are
-   * considered.
+   * Returns the columns of a table that are not read, but look as if they held a field of the invoices, such as their
+   * number, series or status.
+   *
+   * @param isOpen returns true for a field whose column is not decided yet. Other fields are not considered.
    */
   suspicions(isOpen: (role: Role) => boolean): Suspicion[] {
     // If the document numbers are read from a column with a vague title such as `numero`, and another column's title

@@ -39,7 +39,10 @@ public final class Seat {
       return (Long) result.get("product");
     }
 
-    /** Returns how the seat counts against the license units. The values are those of {@link License#status}. */
+    /**
+     * Returns `inUse` if the seat takes a license unit, `waived` if it shares a unit that the same user already has, and `emergency`
+     * if it was granted without the cluster.
+     */
     public String status() {
       return (String) result.get("status");
     }
