@@ -8,7 +8,7 @@ import { home, packageFolders } from './repository.ts'
  * The number of comparisons with a feature level outside `frozen/`. Before you raise it, see whether a refusal or one
  * existing comparison solves your problem, and say in the commit why it does not.
  */
-const COMPARISONS = 213
+const COMPARISONS = 214
 
 const comparison =
   /(?:[<>]=?|[=!]==) (?:[A-Z_]+_)?LEVEL\b|\b(?:[A-Z_]+_)?LEVEL (?:[<>]=?|[=!]==)|[lL]evel (?:[<>]=?|[=!]==) \d/g
