@@ -53,9 +53,11 @@ export async function testTypeOrm(
   await t.test('TypeORM on PostgreSQL: the statements of a document', async (t) =>
     countStatements(t, await openLoggingPostgres(), cluster, 5),
   )
-  // The limit is the count of `numbers.draw` in release 0.4.0.
+  // The limit is the count of `numbers.draw` in release 0.4.0. MySQL needs two more statements than MariaDB, because its
+  // INSERT has no RETURNING clause, and because no variable tells whether a transaction is open.
+  const limit = process.env.TRANCA_MYSQLD ? 8 : 6
   await t.test('TypeORM on MariaDB: the statements of a document', async (t) =>
-    countStatements(t, await openLoggingMariaDb(), cluster, 6),
+    countStatements(t, await openLoggingMariaDb(), cluster, limit),
   )
 }
 
