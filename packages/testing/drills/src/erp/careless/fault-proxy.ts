@@ -9,6 +9,12 @@ interface Plan {
   readonly forget: () => Promise<void>
 }
 
+/**
+ * Matches the last three digits of the database server's start time, in the answer to the query `Dialect.epoch` of
+ * PostgreSQL, or of MySQL and MariaDB.
+ */
+const END_OF_START_TIME = /\d{3}(?= \d{16} - [01]| 0 \d+\/[01]\/)/g
+
 /** A proxy between the drivers and their database. It finds the connection of an act by a comment, and causes its fault. */
 export class FaultProxy {
   readonly #server: Server
@@ -68,8 +74,9 @@ export class FaultProxy {
         this.#failovers += 1
         passed = passed.then(plan.forget).catch(cut)
       }
-      const epoch = bytes.indexOf('epoch/')
-      if (epoch >= 0) bytes.write(String(this.#failovers).padStart('epoch'.length, '0'), epoch)
+      // Each simulated failover shifts the start time that the server reports, so that clients see another server.
+      for (const { 0: digits, index } of bytes.toString('latin1').matchAll(END_OF_START_TIME))
+        bytes.write(String((Number(digits) + this.#failovers) % 1_000).padStart(3, '0'), index)
       const count = plan?.fault === 'noCounts' ? bytes.indexOf('INSERT 0 1\0') : -1
       if (count >= 0) bytes.write('INSERT 0 0', count)
       passed = passed.then(() => driver.write(bytes))
