@@ -46,6 +46,13 @@ export const releases: readonly Release[] = [
     format: 2,
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
+  {
+    commit: 'd87ac9f1',
+    version: '0.6.0',
+    level: 9,
+    format: 2,
+    tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
+  },
 ]
 
 /** The parts of a release's record, each with the level of the first release that has it. */
