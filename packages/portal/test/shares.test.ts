@@ -14,6 +14,7 @@ import { type Signer, Signing } from '@tranca/vendor/signing'
 import t from 'tap'
 import type { ImportedContract, InstallationType, NewInstallation } from '../src/api/index.ts'
 import { casesOf } from '../src/desk/cases.ts'
+import { findUnknownKeys } from '../src/installations/unknown-keys.ts'
 import { compose, type Template } from '../src/mail/texts.ts'
 import { warnOfEnds } from '../src/rounds/warnings.ts'
 import { json } from '../src/store/store.ts'
@@ -372,6 +373,33 @@ await t.test('people who may not have installed a carried answer are reminded on
   t.match(
     (await letters('unconfirmed', acme))[0],
     /valid until December 31, 2026\.\n.*valid until March 1, 2027/,
+  )
+})
+
+await t.test('if a restore has lost the reported key, the reminder comes every 15 days', async (t) => {
+  const acme = await Customer.open('lost', desk)
+  const cluster = await acme.activate('Mina', 20)
+  const id = cluster.installation
+  const backup = db.selectFrom('installations').select(['serial', 'installed', 'inUse', 'validUntil'])
+  const saved = await backup.where('id', '=', id).executeTakeFirstOrThrow()
+  await cluster.refresh()
+  await db.updateTable('installations').set(saved).where('id', '=', id).execute()
+  await db
+    .deleteFrom('authorizations')
+    .where('installation', '=', id)
+    .where('serial', '>', saved.serial)
+    .execute()
+  t.equal(await findUnknownKeys(service), 1)
+  await acme.admin.do('offlineRequest', { request: cluster.file(cluster.refreshRequest()) })
+  const counts: number[] = []
+  for (const days of [0, 0, 14, 15, 29, 30, 80]) {
+    await warnOfEnds({ ...service, now: () => hands.nowMs + days * DAY_MS })
+    counts.push((await letters('unconfirmedUnknownEnd', acme)).length)
+  }
+  t.strictSame(counts, [1, 1, 1, 2, 2, 3, 3], 'until the newer key has its own warnings')
+  t.match(
+    (await letters('unconfirmedUnknownEnd', acme))[0],
+    /does not know the end.*\n.*valid until March 1, 2027/,
   )
 })
 

@@ -24,6 +24,10 @@ await t.test('production is first if a second reduction finds an older key', asy
   await t.resolves(new World(new RulesVendor(), 242_610_077).play(DAYS))
 })
 
+await t.test('a key that a restore has lost does not expire without a letter', async (t) => {
+  await t.resolves(new World(new RulesVendor(), 1_679_664_092).play(DAYS))
+})
+
 await t.test('a hurried administrator shuts nobody out by surprise, and gets no unit too many', async (t) => {
   const seen = new Map<string, number>()
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {

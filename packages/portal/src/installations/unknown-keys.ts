@@ -1,6 +1,6 @@
 import { loggerOf } from '@tranca/http/log'
-import { dayOf } from '@tranca/license-key'
-import { likelyKey } from '@tranca/vendor'
+import { addDays, CONTINGENCY_DAYS, dayOf } from '@tranca/license-key'
+import { likelyKey, warningDue } from '@tranca/vendor'
 import { sharedContract } from '../contracts/shares.ts'
 import type { Service } from '../service.ts'
 import { type Db, json, type Tx } from '../store/store.ts'
@@ -16,6 +16,8 @@ import { lockInstallation } from './authorize.ts'
 export const UNKNOWN = 'unknown'
 /** Questions to the signing process at a time. */
 const CHUNK = 100
+/** Within this time, a cluster that is online has reported its newest key. */
+const REPORT_MS = 2 * 86_400_000
 
 /** Compares all installations with the signing process. @returns how many have unknown keys */
 export async function findUnknownKeys(service: Service): Promise<number> {
@@ -133,4 +135,21 @@ export async function hasUnknownKey(db: Db, installation: string, today: string)
     .where('validUntil', '>=', today)
     .executeTakeFirst()
   return row !== undefined
+}
+
+/**
+ * Decides whether to ask a customer to check that the newest key is installed, while the cluster's last reported key is an unknown
+ * one. An unknown key may end on any day, so the reminder repeats every 15 days until the newest key gets its own warnings.
+ *
+ * @param reminded the last day that the previous reminder covers; empty if there was none
+ * @returns the last day that the new reminder covers, or undefined if no reminder is due
+ */
+export function unknownKeyReminder(
+  newest: { readonly daysLeft: number; readonly ageMs: number; readonly isCarried: boolean },
+  reminded: string,
+  today: string,
+): string | undefined {
+  const mayStillReport = !newest.isCarried && newest.ageMs < REPORT_MS
+  if (mayStillReport || reminded >= today || warningDue(newest.daysLeft) !== undefined) return undefined
+  return addDays(today, CONTINGENCY_DAYS - 1)
 }

@@ -18,6 +18,7 @@ export type Template =
   | 'sharesChanged'
   | 'undistributed'
   | 'unconfirmed'
+  | 'unconfirmedUnknownEnd'
   | 'keyUpgrade'
   | 'keyDeclare'
   | 'keyConfigure'
@@ -106,6 +107,18 @@ O portal diz o que fazer, em Instalações: {link}`,
       subject: '{alias}: a nova autorização foi instalada?',
       text: `A última autorização que o cluster da instalação {alias} ({installation}) confirmou vale até {until}.
 Existe uma mais nova, válida até {newest}, mas o cluster não informou que a instalou.
+
+Confira em um servidor do cluster:
+
+  tranca key show
+
+Se a validade for {newest}, está tudo certo. Senão, instale a nova autorização ou peça outra no portal: {link}`,
+    },
+    unconfirmedUnknownEnd: {
+      subject: '{alias}: a nova autorização foi instalada?',
+      text: `O portal não sabe até quando vale a última autorização que o cluster da instalação {alias} ({installation}) confirmou.
+Existe uma mais nova, válida até {newest}, mas o cluster não informou que a instalou.
+Este lembrete se repete a cada 15 dias, até que o cluster informe a nova autorização.
 
 Confira em um servidor do cluster:
 
@@ -275,6 +288,18 @@ The portal says what to do, under Installations: {link}`,
       subject: '{alias}: is the new authorization installed?',
       text: `The last authorization that the cluster of the installation {alias} ({installation}) confirmed is valid until {until}.
 There is a newer one, valid until {newest}, but the cluster has not reported it as installed.
+
+Check on a server of the cluster:
+
+  tranca key show
+
+If it shows {newest}, all is well. If not, install the new authorization, or get another one in the portal: {link}`,
+    },
+    unconfirmedUnknownEnd: {
+      subject: '{alias}: is the new authorization installed?',
+      text: `The portal does not know the end of the last authorization that the cluster of the installation {alias} ({installation}) confirmed.
+There is a newer one, valid until {newest}, but the cluster has not reported it as installed.
+This reminder repeats every 15 days, until the cluster reports the new authorization.
 
 Check on a server of the cluster:
 

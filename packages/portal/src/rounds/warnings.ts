@@ -1,8 +1,10 @@
+import { dayOf } from '@tranca/license-key'
 import { isReminderDue, warningDue } from '@tranca/vendor'
 import { contractWarningDue, remedyFor } from '@tranca/vendor/internal'
 import { endingContracts } from '../contracts/ends.ts'
 import { currentEula } from '../contracts/eula.ts'
 import { daysUntil } from '../installations/state.ts'
+import { UNKNOWN, unknownKeyReminder } from '../installations/unknown-keys.ts'
 import { tell } from '../mail/tell.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
@@ -84,36 +86,67 @@ function tellOfContract(
   return tell(service, tx, customer, template, { contract, until })
 }
 
-/** The key that a cluster has reported ends soon, and nobody knows whether the newer one was installed. */
+/** The key that a cluster has reported ends soon, or may end soon, and nobody knows whether the newer one was installed. */
 async function remindOfNewerKeys(service: Service): Promise<void> {
   const { store, now } = service
   const rows = await store.db
     .selectFrom('installations')
     .innerJoin('contracts', 'contracts.id', 'installations.contract')
-    .innerJoin('authorizations', (join) =>
+    .leftJoin('authorizations as reported', (join) =>
       join
-        .onRef('authorizations.installation', '=', 'installations.id')
-        .onRef('authorizations.serial', '=', 'installations.installed'),
+        .onRef('reported.installation', '=', 'installations.id')
+        .onRef('reported.serial', '=', 'installations.installed')
+        .on('reported.reason', '!=', UNKNOWN),
     )
-    .select(['installations.id', 'installations.customer', 'alias', 'utcOffsetMinutes'])
-    .select(['authorizations.validUntil as until', 'installations.validUntil as newest'])
+    .leftJoin('authorizations as assumed', (join) =>
+      join
+        .onRef('assumed.installation', '=', 'installations.id')
+        .onRef('assumed.serial', '=', 'installations.inUse'),
+    )
+    .select([
+      'installations.id',
+      'installations.customer',
+      'alias',
+      'utcOffsetMinutes',
+      'reminded',
+      'binding',
+    ])
+    .select(['reported.validUntil as until', 'installations.validUntil as newest', 'assumed.issuedMs'])
     .where('state', 'in', ['bound', 'duplicate'])
     .where('revoked', 'is', null)
-    .whereRef('authorizations.validUntil', '!=', 'reminded')
-    .whereRef('authorizations.validUntil', '<', 'installations.validUntil')
+    .where(({ and, eb, or, ref }) =>
+      or([
+        and([
+          eb('reported.validUntil', '!=', ref('reminded')),
+          eb('reported.validUntil', '<', ref('installations.validUntil')),
+        ]),
+        // The store does not have the reported key, as after a restore, and a newer key counts as installed.
+        and([eb('reported.serial', 'is', null), eb('installed', '>', 0), eb('inUse', '>', ref('installed'))]),
+      ]),
+    )
     .execute()
-  for (const { id, customer, alias, utcOffsetMinutes, until, newest } of rows) {
+  for (const { id, customer, alias, utcOffsetMinutes, reminded, binding, until, newest, issuedMs } of rows) {
+    if (newest === null) continue
     const left = (day: string) => daysUntil(day, utcOffsetMinutes, now())
-    if (newest === null || !isReminderDue({ reported: left(until), assumed: left(newest) })) continue
+    if (until !== null && !isReminderDue({ reported: left(until), assumed: left(newest) })) continue
+    const key = {
+      daysLeft: left(newest),
+      ageMs: now() - (issuedMs ?? 0),
+      isCarried: binding?.isCarried === true,
+    }
+    const mark = until ?? unknownKeyReminder(key, reminded, dayOf(now(), utcOffsetMinutes))
+    if (mark === undefined) continue
     await store.change(async (tx) => {
       const { numUpdatedRows } = await tx
         .updateTable('installations')
-        .set({ reminded: until })
+        .set({ reminded: mark })
         .where('id', '=', id)
-        .where('reminded', '!=', until)
+        .where('reminded', '!=', mark)
         .executeTakeFirst()
       if (numUpdatedRows === 0n) return
-      await tell(service, tx, customer, 'unconfirmed', { installation: id, alias, until, newest })
+      const about = { installation: id, alias, newest }
+      if (until === null) await tell(service, tx, customer, 'unconfirmedUnknownEnd', about)
+      else await tell(service, tx, customer, 'unconfirmed', { ...about, until })
     })
   }
 }

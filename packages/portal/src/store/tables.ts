@@ -238,7 +238,10 @@ export interface InstallationTable {
   heardMs: ColumnType<number | null, number | null | undefined, number | null>
   /** The last warning that was mailed about its end, such as `2026-12-24 7`. */
   warned: Defaulted<string>
-  /** The end of the installed authorization for which its people were reminded to install a newer one. */
+  /**
+   * The end of the installed authorization for which its people were reminded to install a newer one. If the store lacks that
+   * authorization, this is the last day that the reminder covers.
+   */
   reminded: Defaulted<string>
   /** Whether its cluster can follow a succession of the vendor's key; null: nobody has said it. */
   follows: ColumnType<boolean | null, boolean | null | undefined, boolean | null>

@@ -450,6 +450,7 @@ export const deskEn: typeof deskPtBr = {
       undistributed: 'units not distributed',
       sharesChanged: 'units changed',
       unconfirmed: 'authorization not installed',
+      unconfirmedUnknownEnd: 'authorization not confirmed',
       keyUpgrade: 'new key: upgrade',
       keyDeclare: 'new key: confirm the version',
       keyConfigure: 'new key: configure it',

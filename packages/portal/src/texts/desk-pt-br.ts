@@ -462,6 +462,7 @@ export const deskPtBr = {
       undistributed: 'unidades não distribuídas',
       sharesChanged: 'unidades mudaram',
       unconfirmed: 'autorização não instalada',
+      unconfirmedUnknownEnd: 'autorização não confirmada',
       keyUpgrade: 'nova chave: atualizar',
       keyDeclare: 'nova chave: confirmar a versão',
       keyConfigure: 'nova chave: configurar',

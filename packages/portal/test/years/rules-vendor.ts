@@ -15,6 +15,7 @@ import type { Sharer } from '@tranca/vendor/shares'
 import type { Demand } from '../../src/api/index.ts'
 import { readCatalog } from '../../src/contracts/catalog.ts'
 import { daysUntil } from '../../src/installations/state.ts'
+import { unknownKeyReminder } from '../../src/installations/unknown-keys.ts'
 import { demandsOf, type StoredUse } from '../../src/usage/demands.ts'
 import {
   FIRST_DAY,
@@ -40,6 +41,7 @@ interface Installation extends Sharer {
   trust?: Trust
   warned?: string
   reminded?: string
+  isCarried?: boolean
 }
 
 /** The service's rules around a store in memory. `store-years.test.ts` shows that the real service does the same. */
@@ -90,6 +92,7 @@ export class RulesVendor implements Vendor {
       contact,
     )
     one.trust = trust
+    one.isCarried = isCarried
     keepInstalled(one, reported)
     const { products, issued, lowered } = nextKey(this.#contract, one.id)
     for (const { installation, serial, assured } of lowered) {
@@ -119,11 +122,16 @@ export class RulesVendor implements Vendor {
     if (left(end) <= CONTRACT_WARN_DAYS) this.#store.warned = `${end} ${contractWarningDue(left(end))}`
     let contract = this.#store.warned !== before
     const refresh = this.#store.installations.flatMap((one, at) => {
-      const { inUse, installed, warned, reminded } = one
+      const { inUse, installed, warned, reminded, isCarried = false } = one
       if (inUse === undefined) return []
-      const until = one.keys.find(({ serial }) => serial === installed)?.validUntil
+      const until = one.keys.find(({ serial, isAnswer }) => isAnswer && serial === installed)?.validUntil
       if (until && isReminderDue({ reported: left(until), assumed: left(inUse.validUntil) }))
         one.reminded = until
+      if (until === undefined && installed > 0 && inUse.serial > installed) {
+        const newest = { daysLeft: left(inUse.validUntil), ageMs: this.#nowMs - inUse.issuedMs, isCarried }
+        const mark = unknownKeyReminder(newest, reminded ?? '', this.#today)
+        if (mark !== undefined) one.reminded = mark
+      }
       const due = warningDue(left(inUse.validUntil))
       if (due !== undefined) one.warned = `${inUse.validUntil} ${due}`
       const named = [installed, inUse.serial, one.serial]
