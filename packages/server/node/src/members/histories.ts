@@ -52,6 +52,12 @@ interface HistoriesOptions {
 export class Histories {
   readonly #options: HistoriesOptions
   readonly #peers = new Map<NodeId, PeerHistory>()
+  /**
+   * For each member whose suspicion of lost data was cleared by `proved`, this node's commit index at that time. The
+   * proof covers only this node's log, and the member may have lost later entries. So an election still counts it as
+   * having lost data, until a leader has committed more.
+   */
+  readonly #commitAtProof = new Map<NodeId, number>()
   #askMs = 0
 
   constructor(options: HistoriesOptions) {
@@ -77,7 +83,7 @@ export class Histories {
    * reported a loss of data.
    */
   isDoubted(id: NodeId): boolean {
-    return this.#peer(id).doubt !== undefined
+    return this.#peer(id).doubt !== undefined || this.#commitAtProof.get(id) === this.#options.commit()
   }
 
   isForked(id: NodeId): boolean {
@@ -159,8 +165,11 @@ export class Histories {
   /** Clears all suspicions of lost data, because the log of member `by` was shown to contain all of this node's log. */
   proved(by: NodeId): void {
     if (!this.isInDoubt) return
-    const { logger, greetAgain } = this.#options
-    for (const [id, peer] of this.#peers) this.#peers.set(id, cleared(peer))
+    const { commit, logger, greetAgain } = this.#options
+    for (const [id, peer] of this.#peers) {
+      if (peer.doubt !== undefined) this.#commitAtProof.set(id, commit())
+      this.#peers.set(id, cleared(peer))
+    }
     logger.info({ member: by }, 'the log of the member holds everything in this log: nothing was lost')
     greetAgain()
   }

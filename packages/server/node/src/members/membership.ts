@@ -302,15 +302,24 @@ export class Membership implements Part {
    * count at which the loss was detected.
    */
   withLess(): { id: number; start: number }[] {
-    return [this.hello(), ...this.#greetings.values()].flatMap((hello) => {
+    const less = new Map<number, { id: number; start: number }>()
+    // Read both a member's greeting and its latest handshake data, which may be a response. Either can be missing or
+    // older than the other.
+    for (const hello of [this.hello(), ...this.#latest.values(), ...this.#greetings.values()]) {
       const { id, joined, standing, starts } = hello
-      if (this.histories.isDoubted(id)) return [{ id, start: starts }]
       // A member that reports that it is still rejoining may not have learned yet of its promotion to voter. So also
       // check this node's record of promotions.
       const hasLess =
         standing === 'joining' && joined.as !== 'new' && !isPromoted(hello, this.#memory.of(id).promoted)
-      return hasLess ? [{ id, start: joined.at }] : []
-    })
+      if (this.histories.isDoubted(id)) less.set(id, { id, start: starts })
+      else if (hasLess) less.set(id, { id, start: joined.at })
+    }
+    return [...less.values()]
+  }
+
+  /** Returns true if this process has had a handshake with the member, or is that member. */
+  hasMet(id: number): boolean {
+    return id === this.#context.config.id || this.#latest.has(id)
   }
 
   /**

@@ -13,7 +13,7 @@ type Duty = RequestOf<'cluster.setBack'>
  * The evidence of lost data that this member has from the other members: which members have less data than before, and
  * which are ahead of this member.
  */
-type Witnesses = Pick<Membership, 'withLess' | 'ahead'>
+type Witnesses = Pick<Membership, 'withLess' | 'hasMet' | 'ahead'>
 
 /**
  * Detects that the cluster was started from old copies of its data, and makes the ledger treat that as a restore. The
@@ -179,7 +179,11 @@ export class SetBack implements Part {
     const { members, replica } = this.#context
     const { voters } = replica()!.confState
     const less = this.#witnesses.withLess().filter(({ id }) => voters.includes(id))
-    if (less.length <= voters.length / 2) return undefined
+    // Count the voters that this leader has not met yet as having lost data too. That never makes a majority after an
+    // ordinary election, in which most voters were met and intact. A member that has lost data votes only after it has
+    // seen that too few voters are intact, and it may have met them before this leader did.
+    const unmet = voters.filter((id) => !this.#witnesses.hasMet(id))
+    if (less.length === 0 || less.length + unmet.length <= voters.length / 2) return undefined
     const names = less.map(({ id }) => members.find(id)?.name ?? String(id)).sort()
     return { op: 'cluster.setBack', witness: shortened(names.join(', ')), members: less }
   }

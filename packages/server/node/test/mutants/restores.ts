@@ -64,8 +64,8 @@ export const mutants: readonly Mutant[] = [
     id: 'set-back-majority-ignored',
     bug: 'a new leader serves on although a majority has less than before',
     file: `${src}/recovery/set-back.ts`,
-    find: 'if (less.length <= voters.length / 2) return undefined',
-    replace: 'if (less.length <= voters.length) return undefined',
+    find: 'less.length + unmet.length <= voters.length / 2',
+    replace: 'less.length + unmet.length <= voters.length',
     catchers: ['table:node/set-back'],
   },
   {

@@ -41,18 +41,23 @@ const RECORDED_HEARTBEATS = 450
 /** Members have greeted each other after this time, and the leader has acted on it. */
 const metMs = 10_000
 
-/** Plays the fault with copies of a cluster of three or more members that is at rest. Answers what is wrong. */
+/**
+ * Plays the fault with copies of a cluster of three or more members that is at rest. Answers what is wrong.
+ *
+ * @param cutMs how long the members that were not set back cannot reach one of the copies, after all have started
+ */
 export async function setBackAndGoOn(
   from: { world: World; cluster: Cluster },
   fault: SetBackFault,
   random: Random,
+  cutMs = 0,
 ): Promise<string | undefined> {
   from.world.trace.say('--', `set back: ${fault}`)
   const files = new Map(from.cluster.present.map((member) => [member.id, filesOf(member)]))
   const { world, cluster } = rebuild(from, files, random)
   try {
     await pass(world, from.world.schedule.nowMs)
-    await new SetBacks(world, cluster, random).play(fault)
+    await new SetBacks(world, cluster, random).play(fault, cutMs)
   } catch (error) {
     world.complain('set back', (error as Error).message)
   }
@@ -104,7 +109,7 @@ class SetBacks {
     this.#checker = new AcrossRestores((reason) => world.complain('across set-backs', reason))
   }
 
-  async play(fault: SetBackFault): Promise<void> {
+  async play(fault: SetBackFault, cutMs: number): Promise<void> {
     const { members } = this.#cluster
     this.#cluster.keepUp()
     await this.#whenWhole()
@@ -134,6 +139,7 @@ class SetBacks {
     if (fault === 'lateMember') await this.#runPast(this.#random.pick([0, lostIndex]))
     if (fault === 'allRanPast') await this.#runPast(lostIndex)
     this.#start(off)
+    if (cutMs > 0) await this.#cut(victims[0]!, others, cutMs)
     if (!hasWitnesses) await this.#whenMet()
     const servers = hasWitnesses ? [first, second] : [this.#server()]
     for (const server of servers) await this.#work(server)
@@ -266,6 +272,16 @@ class SetBacks {
 
   #start(members: readonly Member[]): void {
     for (const member of members) member.restartMs = this.#world.schedule.nowMs + this.#random.between(0, 200)
+  }
+
+  async #cut({ host }: Member, others: readonly Member[], ms: number): Promise<void> {
+    const { network } = this.#world
+    for (const other of others) {
+      network.shut(host, other.host)
+      network.shut(other.host, host)
+    }
+    await pass(this.#world, ms)
+    network.heal()
   }
 
   async #whenMet(): Promise<void> {
