@@ -28,6 +28,10 @@ await t.test('a key that a restore has lost does not expire without a letter', a
   await t.resolves(new World(new RulesVendor(), 1_679_664_092).play(DAYS))
 })
 
+await t.test('a restore undoes a renewal on the last day of the earlier contract', async (t) => {
+  await t.resolves(new World(new RulesVendor(), 1_680_159_302).play(DAYS))
+})
+
 await t.test('a hurried administrator shuts nobody out by surprise, and gets no unit too many', async (t) => {
   const seen = new Map<string, number>()
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {

@@ -71,6 +71,7 @@ export class World {
   /** Keys from before the last reduction or restore are the grace: they are valid until they end. */
   #graceTime = 0
   #restoreTime = 0
+  #restoreDay = ''
 
   constructor(vendor: Vendor, seed: number, pace = 1) {
     this.#vendor = vendor
@@ -202,6 +203,7 @@ export class World {
     this.seen.restores++
     this.#wish = this.#backup
     this.#graceTime = this.#restoreTime = this.#time
+    this.#restoreDay = this.#today
     for (const cluster of this.#clusters) cluster.isKnown = false
     await this.#vendor.restore()
     await this.#look()
@@ -359,9 +361,17 @@ export class World {
   }
 
   async #nextDay(): Promise<void> {
-    for (const [at, { key, letterDay }] of this.#clusters.entries()) {
+    // A restore can undo a renewal, so that the contract ends today. The service writes letters every hour, but this world
+    // lets it write only once a day, so the letter about a key that was signed after that restore is due in the next round.
+    const endsByRestore = this.#restoreDay === this.#today && this.#wish.until === this.#today
+    let isLetterOwed = false
+    for (const [at, { key, keyTime, letterDay }] of this.#clusters.entries()) {
       if (key?.validUntil !== this.#today) continue
       this.seen.expiries++
+      if (endsByRestore && keyTime > this.#restoreTime) {
+        isLetterOwed = true
+        continue
+      }
       // A portal that missed the last key has warned of the end of the one before.
       const { validUntil = this.#today } = this.#shown[at]!
       const end = validUntil < this.#today ? validUntil : this.#today
@@ -369,6 +379,7 @@ export class World {
     }
     this.#today = addDays(this.#today, 1)
     const letters = await this.#vendor.nextDay()
+    this.#check(!isLetterOwed || letters.contract, 'a contract that a restore has ended gets a letter')
     const { until } = this.#wish
     for (const [at, cluster] of this.#clusters.entries()) {
       const asksToRefresh = letters.refresh.includes(at)
