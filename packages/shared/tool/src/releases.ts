@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: 'd87ac9f1',
+    commit: '8dd5ed4b',
     version: '0.6.0',
     level: 9,
     format: 2,
