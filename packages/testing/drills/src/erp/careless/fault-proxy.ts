@@ -13,7 +13,7 @@ interface Plan {
  * Matches the last three digits of the database server's start time, in the answer to the query `Dialect.epoch` of
  * PostgreSQL, or of MySQL and MariaDB.
  */
-const END_OF_START_TIME = /\d{3}(?= \d{16} - [01]| 0 \d+\/[01]\/)/g
+const END_OF_START_TIME = /\d{3}(?= \d{16} - [01]| 0 \d+\/\w+\/)/g
 
 /** A proxy between the drivers and their database. It finds the connection of an act by a comment, and causes its fault. */
 export class FaultProxy {
