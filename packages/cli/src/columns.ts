@@ -85,7 +85,6 @@ const minor: readonly ColumnName[] = [
   'permits',
   'peak',
   'available',
-  'declared',
   'causes',
   'kind',
   'token',

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { connect, RefusedError, type Session } from '@tranca/client'
 import { generateKeyPair } from '@tranca/license-key'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
+import { featureLevel } from '@tranca/protocol'
 import { displayWidth } from '@tranca/tool/internal/fold'
 import t from 'tap'
 import { leavesOf, pathOf } from '../src/misuse.ts'
@@ -212,6 +213,19 @@ await t.test('a table names the columns that it leaves out, and a pipe gets them
   const all = titlesOf((await tranca('session list', ['stderr'])).out)
   t.equal(all.length, 14)
   t.strictSame([...titlesOf(out), ...leftOut].sort(), all.sort())
+})
+
+await t.test('status shows the feature level, which decides whether a member can go back', async (t) => {
+  t.match((await tranca('status')).out, `feature level ${featureLevel}.`)
+  t.match((await tranca('status --lang pt-BR')).out, `nível de recursos ${featureLevel}.`)
+})
+
+await t.test('a list of gaps keeps their state, and leaves out a long reason instead', async (t) => {
+  const [gap] = JSON.parse((await tranca(`sequence gaps ${COUNTER} -o json`)).out)
+  await prepare(`sequence file ${SEQUENCE} ${gap.id} -n producao --state filed`)
+  const { out } = await tranca(`sequence gaps ${COUNTER}`)
+  t.match(out, /KIND +DECLARED/)
+  t.match(out, /jump +filed/)
 })
 
 await t.test('an error is folded only if standard error is a terminal, and JSON never', async (t) => {

@@ -166,6 +166,8 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
           gap.owner,
           gapReasonText(gap.reason, context.texts.language),
         ]),
+        // The columns `declared` and `kind` tell whether a gap may be declared, so they get room before the reason.
+        { minor: ['declared', 'kind', 'reason'] },
       )
     })
   }

@@ -296,7 +296,7 @@ export const en = {
   'help.address.helper': 'Set the address for the node; started by tranca-address.socket',
   'help.token.new': 'Create a token; the configuration stores only its hash',
   'help.dev': 'Run a whole cluster on this machine, one process per member, until Ctrl-C',
-  'help.status': 'Show the members, their roles, the leader, the term, the commit index and the lag',
+  'help.status': 'Show the members, their roles, the leader, the feature level and the lag',
   'help.health': 'Check whether the cluster is working; the exit code gives the result',
   'option.historyFormat':
     'one line for each event, oldest first; also the format for --send-to, where the default is syslog',
@@ -931,7 +931,7 @@ export const en = {
   'say.votesBridge': '{there} of {all} voters are up, but if {name} fails, the cluster stops',
   'say.votesOne': '{there} of {all} voters are up: one machine may fail',
   'say.votesMany': '{there} of {all} voters are up: {spare} machines may fail',
-  'say.clusterLeader': 'Cluster {cluster}, leader {leader}.',
+  'say.clusterLeader': 'Cluster {cluster}, leader {leader}, feature level {level}.',
   'say.clusterLine':
     'cluster {cluster}  leader {leader}  term {term}  commit {commit}  revision {revision}  level {level}',
   'say.older':

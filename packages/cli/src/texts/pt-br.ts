@@ -303,7 +303,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.address.helper': 'Configura o endereço para o nó; iniciado por tranca-address.socket',
   'help.token.new': 'Cria um token; a configuração guarda só o hash dele',
   'help.dev': 'Executa um cluster inteiro nesta máquina, um processo por membro, até Ctrl-C',
-  'help.status': 'Mostra os membros, seus papéis, o líder, o mandato, o índice confirmado e o atraso',
+  'help.status': 'Mostra os membros, seus papéis, o líder, o nível de recursos e o atraso',
   'help.health': 'Verifica se o cluster está funcionando; o código de saída dá o resultado',
   'option.historyFormat':
     'uma linha por evento, do mais antigo ao mais novo; também o formato de --send-to, cujo padrão é syslog',
@@ -947,7 +947,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.votesBridge': '{there} de {all} membros com voto no ar, mas, se {name} falhar, o cluster para',
   'say.votesOne': '{there} de {all} membros com voto no ar: uma máquina pode falhar',
   'say.votesMany': '{there} de {all} membros com voto no ar: {spare} máquinas podem falhar',
-  'say.clusterLeader': 'Cluster {cluster}, líder {leader}.',
+  'say.clusterLeader': 'Cluster {cluster}, líder {leader}, nível de recursos {level}.',
   'say.clusterLine':
     'cluster {cluster}  líder {leader}  mandato {term}  confirmado {commit}  revisão {revision}  nível {level}',
   'say.older':
