@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: '8dd5ed4b',
+    commit: '0f9b348e',
     version: '0.6.0',
     level: 9,
     format: 2,
