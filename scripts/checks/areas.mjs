@@ -20,9 +20,7 @@ const drills = (names) => names.split(' ').map((name) => `packages/testing/drill
 
 const consensus = packages('raft-ts/src storage/src node/src/replica node/src/peers node/src/duties')
 const core = [...consensus, ...packages('ledger/src protocol/src node/src client/src')]
-/** A pathspec of git that leaves out the tests of the Tryton module, which only the check `erp` runs. */
-const butTrytonTests = ':(exclude)packages/client-python/tryton/test'
-const otherClients = [...packages('client-python client-java client-dotnet client-advpl'), butTrytonTests]
+const otherClients = packages('client-python client-java client-dotnet client-advpl')
 const numbers = [...packages('ledger/src/sequence ledger/src/database client/src/database'), ...otherClients]
 const recovery = packages('ledger/src/recovery node/src/recovery client/src/reconcile')
 const installation = packages('distribution/src cli/src/machine')
@@ -36,7 +34,7 @@ export const areas = {
   'kit-programs': [...otherClients, ...packages('gateway/src client-kit')],
   hardware: packages('hardlock'),
   slow: [...core, ...packages('hardlock playground portal/src simulator')],
-  erp: numbers.filter((path) => path !== butTrytonTests),
+  erp: numbers,
   vendor: packages('portal vendor license-key'),
   cluster: packages('node cli gateway'),
   clients: packages('client-dotnet'),

@@ -13,7 +13,6 @@ from unittest import mock
 
 import tranca
 from support import DATABASE, PATIENCE_S, admin, pool, until
-from tranca import _settler
 from trytond import security
 from trytond.exceptions import UserError
 from trytond.ir import cron, sequence, session
@@ -61,8 +60,6 @@ class Hooks(unittest.TestCase):
             self.assertRaisesRegex(tranca.TrancaError, "has the method get_many", Sequences.model.__post_setup__)
 
 
-# `settle` normally stops waiting for a slow database, and leaves the number to a thread. These tests read its result.
-@mock.patch.multiple(_settler, LEASE_S=PATIENCE_S, STEP_S=PATIENCE_S)
 class Sequences(unittest.TestCase):
     model = pool.get("ir.sequence.strict")
 

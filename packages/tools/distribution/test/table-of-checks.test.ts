@@ -60,7 +60,7 @@ t.test('a check that CI does not run in full has an area, and its paths exist', 
   for (const { name, area, releaseOnly, short, full } of checks) {
     t.equal(area.length > 0, Boolean(releaseOnly || (short && full)), name)
     t.strictSame(
-      area.filter((path) => !existsSync(new URL(path.replace(':(exclude)', ''), checkout))),
+      area.filter((path) => !existsSync(new URL(path, checkout))),
       [],
       name,
     )
