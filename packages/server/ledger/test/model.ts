@@ -1140,7 +1140,9 @@ export class Model {
             return ok({ value })
           }
           const fate = counter?.fates.get(value)
-          const isLost = fate !== undefined && fate !== 'confirmed'
+          // A value of another counter, such as 1E, can sort inside a gap although this counter skips it.
+          const isInGap = counter?.gaps.some((g) => g.kind !== 'jump' && g.from <= value && value <= g.to)
+          const isLost = fate === undefined ? isInGap : fate !== 'confirmed'
           return refuse(isLost ? 'reservationLost' : 'notReserved', { name: plain, value })
         }
         if (op === 'sequence.confirm' && this.chained.has(key)) return refuse('needsHash', { name: plain })
@@ -1177,6 +1179,12 @@ export class Model {
       case 'sequence.set': {
         const { value } = operation
         const isSet = operation.op === 'sequence.set'
+        // Setting a running counter to a client's claim that it has already passed only clears that claim.
+        const largestClaim = counter && this.claims.get(tableKey(counter))?.at(-1)
+        if (isSet && counter?.heldFrom === 0 && value < counter.last && value === largestClaim) {
+          this.#goOn(counter)
+          return ok({ value })
+        }
         const committed = counter && this.#claimed(counter)
         if (isSet && committed !== undefined && value < committed)
           return refuse('backwards', { name: plain, last: committed, value, committed })
