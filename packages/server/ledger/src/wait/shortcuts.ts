@@ -1,6 +1,9 @@
 import type { Claim, Waiter } from '../graph.ts'
 
-/** A function that takes a place in a queue (a claim), and yields the earlier places that a deadlock search must visit. */
+/**
+ * A function that takes a waiting request's place in a lock queue (a claim), and yields the earlier places that block it.
+ * A deadlock search follows those places to find out whom the request waits for.
+ */
 export type AheadRule = (claim: Claim) => Iterable<Claim>
 
 /**
