@@ -957,6 +957,17 @@ class Server(Cases):
         self.db.commit()
         self.assertEqual(self.post_rows("billed", [f"('#', '{order:06}')" for order in (2, 3, 3, 4, 5)]), "1 2 x 3 4")
 
+    def test_settle_after_settle_later_waits_until_the_cluster_has_the_number(self) -> None:
+        # A session's own reads wait for its confirmations, so `self.state` looks at the numbers of another session.
+        holder, numbers = self.open()
+        sequence = holder.owner("ana").sequence("nf", company="01", spec=SPEC)
+        for _ in range(10):
+            number = numbers.draw(self.db, sequence)
+            number.verify()
+            self.db.commit()
+            number.settle_later(committed=True)
+            self.assertEqual((number.settle(), self.state(number.value)), (True, "confirmed"))
+
     def test_a_script_that_does_not_close_its_client_leaves_no_number_open(self) -> None:
         number = self.numbers.draw(self.db, self.nf)
         self.db.commit()

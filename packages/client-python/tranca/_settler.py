@@ -304,7 +304,7 @@ class Settler:
             return
         job.is_started = True
         if job.number._is_proven and not cannot_wait():
-            self._finish(job.number, job, "used", may_ride=True)
+            self._finish(job.number, job, "used")
         elif len(self._unfinished) >= QUEUE_MAX:
             self._report_unproven(job)
         else:
@@ -734,10 +734,10 @@ class Settler:
         if job is job.number._commit and job.first_report.acquire(blocking=False):
             self._finish(job.number, job, "used" if job.number._is_kept is not False or job.number._is_credible else None)
 
-    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome | None, may_ride: bool = False) -> None:
+    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome | None) -> None:
         if job is not None:
             job.first_report.acquire(blocking=False)
-        answer = self.report(number, outcome, may_ride and not number._companions)
+        answer = self.report(number, outcome)
         if job is not None:
             answer.listen(job.tried.settle)
             answer.listen(job.ended.settle)

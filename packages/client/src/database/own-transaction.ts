@@ -79,6 +79,8 @@ export class OwnTransaction {
    * if the row was verified before the COMMIT, and no savepoint could undo it.
    */
   readonly #confirmed = new Map<Reservation, Promise<Settlement>>()
+  /** The reservations whose confirmation `settleLater` has queued in the session, without a wait for the cluster. */
+  readonly #queued: Reservation[] = []
   #isLost = false
 
   /** @param handle the object that the application passed to the draw as its connection or transaction */
@@ -110,6 +112,8 @@ export class OwnTransaction {
   async settle(seen: SettleOptions): Promise<Settlement> {
     const { queue, hasOneConnection } = this.#parts
     if (this.#isLost) return 'pending'
+    // The caller of `settle` expects that the cluster has the confirmation. Sending it a second time does no harm.
+    for (const number of this.#queued.splice(0)) this.#confirmed.set(number, queue.report(number, 'used'))
     const result = this.#startSettling(seen, (number) => queue.report(number, 'used'))
     const hasRead = await this.#confirmPresent()
     const open = this.#blocks.filter(
@@ -125,7 +129,12 @@ export class OwnTransaction {
   }
 
   settleLater(seen: SettleOptions): void {
-    if (!this.#isLost) void this.#startSettling(seen, async (number) => this.#parts.queue.confirmSoon(number))
+    if (this.#isLost) return
+    void this.#startSettling(seen, async (number) => {
+      const result = this.#parts.queue.confirmSoon(number)
+      if (result === 'confirmed') this.#queued.push(number)
+      return result
+    })
   }
 
   /**

@@ -119,6 +119,21 @@ for (const [engine, server] of [
     connection.release()
   })
 
+  await t.test(`${engine}: settle after settleLater waits until the cluster has the number`, async (t) => {
+    const database = await createDatabase(server)
+    const erp = await startProgram(t, server, database, 2)
+    // A session's own reads wait for its confirmations, so another session looks.
+    const observer = await startProgram(t, server, database, 1)
+    const connection = await erp.take()
+    for (let count = 0; count < 10; count++) {
+      const number = await erp.play(connection, VERIFIED)
+      number.settleLater({ committed: true })
+      t.equal(await number.settle(), 'confirmed')
+      t.strictSame(await observer.unsettled(), [])
+    }
+    connection.release()
+  })
+
   await t.test(`${engine}: no read enters the transaction of the connection's next user`, async (t) => {
     const erp = await startProgram(t, server, await createDatabase(server, 'CREATE TABLE note (id int)'), 2)
     erp.numbers.close()

@@ -92,6 +92,20 @@ public final class OwnTransactionsTest {
   }
 
   @Test
+  public void settleAfterSettleLaterWaitsUntilTheClusterHasTheNumber() throws Exception {
+    // A session's own reads wait for its confirmations, so another session looks.
+    Program observer = start();
+    try (Connection connection = erp.pool.getConnection()) {
+      for (int count = 0; count < 10; count++) {
+        DrawnNumber number = erp.play(connection, VERIFIED);
+        number.settleLater(true);
+        assertEquals(Settlement.CONFIRMED, number.settle());
+        assertEquals("confirmed", observer.stateOf(number.value()));
+      }
+    }
+  }
+
+  @Test
   public void settleLeavesTheNextTransactionOfItsConnectionAlone() throws Exception {
     erp.sql.execute("CREATE TABLE note (id int)");
     try (Connection connection = erp.pool.getConnection()) {

@@ -33,6 +33,8 @@ public final class DrawnNumber {
   private final Map<String, Object> result;
   /** A document may have the number without its row, so the table cannot decide. */
   private volatile boolean isLeftInDoubt;
+  /** True if `settleLater` has sent or queued the confirmation, and nobody has waited for the cluster's answer yet. */
+  private volatile boolean isConfirmationUnanswered;
 
   /** `result`: of sequence.reserve. */
   DrawnNumber(Numbers numbers, Connection connection, BoundReservation reservation, Map<String, Object> result) {
@@ -101,6 +103,11 @@ public final class DrawnNumber {
    * Without this call the number is settled about ten seconds after the draw.
    */
   public Settlement settle() {
+    if (isConfirmationUnanswered) {
+      isConfirmationUnanswered = false;
+      // The caller expects that the cluster has the confirmation. Sending it a second time does no harm.
+      numbers.settler.awaitReport(reservation);
+    }
     ReportedCommit commit = reservation.commit;
     if (isOpen() && decideOnOwnConnection()) numbers.settler.awaitReport(reservation);
     else if (isOpen() || commit != null) numbers.settler.await(reservation, handOver());
@@ -122,7 +129,10 @@ public final class DrawnNumber {
 
   /** As {@link #settle(boolean)}, without a wait for the pool or the cluster. */
   public void settleLater(boolean committed) {
-    if (note(committed)) numbers.settler.send(reservation);
+    if (note(committed)) {
+      isConfirmationUnanswered = true;
+      numbers.settler.send(reservation);
+    }
     settleLater();
   }
 
