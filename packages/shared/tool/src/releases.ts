@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: '0f9b348e',
+    commit: 'd3ff157c',
     version: '0.6.0',
     level: 9,
     format: 2,
