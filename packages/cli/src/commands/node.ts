@@ -74,10 +74,14 @@ export function addNode(kit: Kit, program: Command): void {
         const probeEndpoint = { client: probeClientPort, http: probeHttpPort }
         let gateway: GatewayThread | undefined
         const directoryServers = () => gateway?.directoryServers
+        let onGatewayStarted = () => {}
         const environment = {
           probeEndpoint,
           evaluator: new EvaluatorThread(config),
           directoryServers,
+          gatewayStarted: new Promise<void>((resolve) => {
+            onGatewayStarted = resolve
+          }),
           ...(options.untilStdinEnds && process.send && { dateShiftMs: followDateShift() }),
           ...(machine && { openAddressMachine: () => machine }),
         }
@@ -87,7 +91,7 @@ export function addNode(kit: Kit, program: Command): void {
         })
         tellReady(context.io.env)
         gateway = config.listen.http === undefined ? undefined : new GatewayThread(config)
-        void Promise.allSettled([gateway?.started]).then(tuneGarbageCollector)
+        void Promise.allSettled([gateway?.started]).then(onGatewayStarted).then(tuneGarbageCollector)
         if (gateway)
           gateway.onRefused = ({ arrival, reason }) => running.refusedClients.refused(arrival, reason)
         const reload = () => running.reload(() => loadConfig(options.config))

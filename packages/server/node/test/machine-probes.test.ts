@@ -2,7 +2,9 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { basename } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { memberFiles } from '@tranca/certificates'
+import { freePorts } from '@tranca/tool/free-ports'
 import t from 'tap'
 import { probeHttp } from '../src/environment/http-probe.ts'
 import { alarmSetup, containerJobs, disabledUnits, idleTimers } from '../src/environment/systemd-units.ts'
@@ -19,6 +21,25 @@ t.test('a member finds out whether its gateway answers', async (t) => {
   await once(server.close(), 'close')
   t.strictSame(await probe(address), { address, trouble: 'ECONNREFUSED' })
   t.strictSame([await probe(undefined), await probe('127.0.0.1:0')], [undefined, undefined])
+})
+
+t.test('a gateway that is still starting does not count as silent', async (t) => {
+  const server = createServer((_, response) =>
+    response.writeHead(404, { 'content-type': 'application/json' }).end('{}'),
+  )
+  t.teardown(() => void server.close())
+  const [port] = await freePorts(1)
+  const address = `127.0.0.1:${port}`
+  const probe = (gatewayStarted: Promise<void>) => probeHttp(address, { isSecure: false, gatewayStarted })
+
+  t.strictSame(await probe(Promise.resolve()), { address, trouble: 'ECONNREFUSED' }, 'its start has failed')
+
+  async function startLater(): Promise<void> {
+    await nextTurn()
+    await once(server.listen(port, '127.0.0.1'), 'listening')
+  }
+  t.strictSame(await probe(startLater()), { address }, 'it listens after the check has begun')
+  t.strictSame(await probe(new Promise(() => {})), { address, trouble: 'timeout' }, 'its start never ends')
 })
 
 t.test('a member finds its units that do not start with the machine', async (t) => {

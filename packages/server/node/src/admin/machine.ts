@@ -58,7 +58,10 @@ export class Machine implements Part {
     const times = { nowMs: environment.clock.wallMs(), uptimeMs: environment.clock.nowMs() - this.#startedMs }
     const [http, units, timers, container, descriptors, foreign, isBackupWithData, ...disks] =
       await Promise.all([
-        probeHttp(config.listen.http, { isSecure: config.tls !== undefined }),
+        probeHttp(config.listen.http, {
+          isSecure: config.tls !== undefined,
+          gatewayStarted: environment.gatewayStarted,
+        }),
         inTime(disabledUnits(), []),
         inTime(idleTimers(times), []),
         inTime(containerJobs(times), undefined),

@@ -40,6 +40,8 @@ export interface Environment {
   readonly evaluator?: Evaluator
   /** Sends lines of the audit trail to a syslog server. If absent, as in a simulator, the lines stay unsent. */
   readonly deliver?: typeof deliver
+  /** Resolves when the HTTP gateway in this process first listens, or when its first start has failed. */
+  readonly gatewayStarted?: Promise<void>
   /** Returns the last known state of the company's LDAP servers, as observed by the HTTP gateway in this process. */
   readonly directoryServers?: () => readonly object[] | undefined
   /**

@@ -13,17 +13,21 @@ export interface HttpPort {
 /**
  * Checks whether this member's HTTP gateway responds at its configured listen address. The check requests a path that
  * does not exist, because the gateway rejects that with a JSON response and needs neither a login nor the cluster to do
- * so.
+ * so. If the gateway is still starting, the check waits for it, within the same time limit.
  *
  * @returns undefined if no address is configured, or if the operating system chooses the port
  */
 export async function probeHttp(
   address: string | undefined,
-  { isSecure }: { readonly isSecure: boolean },
+  {
+    isSecure,
+    gatewayStarted,
+  }: { readonly isSecure: boolean; readonly gatewayStarted?: Promise<void> | undefined },
 ): Promise<HttpPort | undefined> {
   const [, host = '', port = '0'] = /^\[?(.*?)\]?:(\d+)$/.exec(address ?? '') ?? []
   if (address === undefined || Number(port) === 0) return undefined
   const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS)
+  await Promise.race([gatewayStarted, once(signal, 'abort')])
   const request = (isSecure ? secureGet : plainGet)({
     host: LOOPBACK_OF[host] ?? host,
     port,
