@@ -1,8 +1,8 @@
 import type { Claim, Waiter } from '../graph.ts'
 
 /**
- * A function that takes a waiting request's place in a lock queue (a claim), and yields the earlier places that block it.
- * A deadlock search follows those places to find out whom the request waits for.
+ * A function that takes a waiting request's place in a queue (a claim), and yields the earlier places that a deadlock
+ * search must visit to find out whom the request waits for. It may skip places that lead to no further holder.
  */
 export type AheadRule = (claim: Claim) => Iterable<Claim>
 
