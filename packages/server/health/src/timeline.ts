@@ -215,7 +215,7 @@ function mergeRepeats(entries: readonly TimelineEntry[]): TimelineEntry[] {
   for (const entry of entries.filter(isMemberChurn)) {
     const key = [entry.kind, entry.reason, entry.name].join(' ')
     const later = runs.get(key)
-    const run = later && later.at(-1)!.atMs - entry.atMs < REPEATED.withinMs ? later : []
+    const run = later && isRepeatOf(later.at(-1)!, entry) ? later : []
     run.push(entry)
     runs.set(key, run)
     runOf.set(entry, run)
@@ -225,4 +225,10 @@ function mergeRepeats(entries: readonly TimelineEntry[]): TimelineEntry[] {
     if (run.length <= REPEATED.count) return [entry]
     return entry === run.at(-1) ? [{ ...entry, untilMs: run[0]!.atMs, count: run.length }] : []
   })
+}
+
+function isRepeatOf(later: TimelineEntry, earlier: TimelineEntry): boolean {
+  // The `value` of a start is the member's version. An upgrade or a downgrade must stay visible.
+  const hasOtherVersion = later.kind === 'member.started' && later.value !== earlier.value
+  return !hasOtherVersion && later.atMs - earlier.atMs < REPEATED.withinMs
 }

@@ -84,3 +84,28 @@ t.test('only the outage that a restore ended says that its beginning is unknown'
     ['stopped', 'restored', '', 'stopped'],
   )
 })
+
+t.test('repeated starts are merged only if they have the same version', async (t) => {
+  const startsOf = (...versions: string[]) => {
+    const lines = versions.map((value, at) => ({
+      id: 100 + at,
+      atMs: 1_000 * at,
+      kind: 'member.started',
+      name: 'n1',
+      by: '',
+      value,
+      reason: '',
+    }))
+    return timelineOf({ lines: lines.reverse() })
+      .map(({ value, count = 1 }) => `${count} of ${value}`)
+      .reverse()
+  }
+  const old = (count: number) => Array<string>(count).fill('0.5.0')
+  t.strictSame(startsOf(...old(6)), ['6 of 0.5.0'])
+  t.strictSame(startsOf(...old(6), '0.6.0'), ['6 of 0.5.0', '1 of 0.6.0'])
+  t.strictSame(
+    startsOf(...old(5), '0.6.0', '0.5.0').slice(-2),
+    ['1 of 0.6.0', '1 of 0.5.0'],
+    'a return to the old version stays visible',
+  )
+})
