@@ -471,3 +471,63 @@ await t.test('a folder of invoices is compared, and a person picks the series', 
   t.equal(await runCommand(args, { ...io, ask: async () => '1' }), 0)
   t.match(io.err(), 'Read: CNPJ 11222333000181, model 55, series 1: 2 numbers, from 1 to 2.')
 })
+
+const exportOptions = ['--export', 'inutnfe', '--uf', 'SP', '--cnpj', '12.345.678/0001-95', '--series', '1']
+
+await t.test('an export of gaps warns while the documents of its branch do not agree', async (t) => {
+  for (const [name, branch] of [
+    ['inut', '01'],
+    ['inut', '02'],
+    ['inut2', '02'],
+  ] as const) {
+    const nf = counter(name, {}, { branch })
+    await nf.use(1)
+    await nf.set('000005')
+    await tranca(['sequence', 'configure', name, '--declare-gaps', 'yes'], here)
+  }
+  const gaps = (branch: string) => ['sequence', 'gaps', 'inut', '--branch', branch]
+  const exported = (branch: string) => [...gaps(branch), ...exportOptions]
+  const documents = file('inut.csv', 'number', 1, 3)
+  const compared = (name: string, branch: string, ...more: string[]) =>
+    tranca(['sequence', 'reconcile', name, documents, '--branch', branch, '--grace', '0', ...more], here)
+  t.match((await compared('inut', '01')).stdout, 'on a document, but a gap')
+  t.match((await compared('inut2', '02')).stdout, 'on a document, but a gap')
+
+  const other = await tranca(exported('02'), here)
+  t.match(other.stderr, /^Declarations written: 1 .* Sign and send/, 'only its own counter counts')
+
+  const before = await trancaJson(gaps('01'), here)
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  t.equal(await runCommand(exported('01'), { ...io, ask: async () => '' }), exitCodes.usage)
+  t.strictSame([io.out(), await trancaJson(gaps('01'), here)], ['', before], 'a person is asked first')
+
+  const script = await tranca(exported('01'), here)
+  t.match(script, { code: 0, stdout: /<nNFIni>2<\/nNFIni><nNFFin>5</, stderr: /found differences/ })
+  t.notMatch(script.stderr, 'Sign and send')
+
+  const [, reopen] = /^ +tranca (sequence file .*)$/m.exec(script.stderr)!
+  t.match(await tranca(reopen!.split(' '), here), { code: 0 })
+  t.match(await compared('inut', '01', '--settle', '--yes'), { code: 0 })
+  const again = await tranca([...exported('01'), '-o', 'json'], here)
+  t.strictSame(again.stderr, '', 'the advice ends the warning')
+  t.match(JSON.parse(again.stdout), [
+    { from: 2, to: 2 },
+    { from: 4, to: 5 },
+  ])
+})
+
+await t.test('gaps that only an omitted company or branch hides are mentioned', async (t) => {
+  const nf = counter('omitted', {}, { company: '01', branch: '0101' })
+  await nf.use(1)
+  await nf.set('000005')
+  const warns = async (...options: string[]) => {
+    const { code, stderr } = await tranca(['sequence', 'gaps', 'omitted', ...options], here)
+    t.equal(code, 0)
+    return stderr.includes('Give both --company and --branch')
+  }
+  t.ok(await warns('--company', '01'))
+  t.ok(await warns('--branch', '0101', ...exportOptions))
+  t.notOk(await warns('--company', '02'))
+  t.notOk(await warns('--company', '01', '--branch', '0102'))
+  t.notOk(await warns('--company', '01', '--branch', '0101'))
+})

@@ -22,6 +22,7 @@ import { complaint, usage } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
+import { checkDifferences, warnOfOmittedScope } from './sequence-gaps-checks.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 
 /** Records that one request of `sequence.file` may have. */
@@ -172,6 +173,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
     })
   }
   if (free.length > 0 && wanted !== 'inutnfe') out.say('stranded.advice')
+  if (given && total === 0) await warnOfOmittedScope(context, name, options)
   warnOfMore(out, limit, total)
 }
 
@@ -279,8 +281,9 @@ async function exportDeclarations(
   name: string,
   { records, free }: Holes,
   readAgain: () => Promise<Holes>,
+  knownToDiffer?: boolean,
 ): Promise<void> {
-  const { out, owner, timeoutMs: deadlineMs } = context
+  const { out, owner, namespace, timeoutMs: deadlineMs } = context
   const issuer = {
     uf: stateCode(options.uf ?? missing('--uf')),
     cnpj: plainCnpj(options.cnpj ?? missing('--cnpj')),
@@ -295,6 +298,7 @@ async function exportDeclarations(
     return kind !== 'unauthorized' && !done.includes(filing?.state ?? '')
   })
   const due = options.lost === true ? open : open.filter(({ kind }) => kind !== 'lost')
+  const hasDifferences = knownToDiffer ?? (await checkDifferences(context, name, [...due, ...free]))
   if (free.length > 0) {
     // What cannot be exported is refused before anything changes.
     const planned = [...due, ...free.map((run) => ({ ...run, id: 0, kind: 'declared' as const }))]
@@ -306,7 +310,7 @@ async function exportDeclarations(
         await session.request({ op: 'sequence.gap', owner, name, scope, from, to, reason }, { deadlineMs })
       }
     })
-    return exportDeclarations(context, options, name, await readAgain(), readAgain)
+    return exportDeclarations(context, options, name, await readAgain(), readAgain, hasDifferences)
   }
   const lost = open.length - due.length
   if (lost > 0) out.warn('say.lostNotExported', { count: lost })
@@ -325,8 +329,10 @@ async function exportDeclarations(
     if (written.length > 1) throw complaint('needsFolder', { count: written.length })
     out.raw(`${written[0]!.xml}\n`)
   }
-  await report(context, name, [...new Set(written.flatMap((one) => one.gaps))], { state: 'exported' })
-  out.data(written, () => out.say('say.exported', { count: written.length, folder: folder ?? '-' }))
+  const ids = [...new Set(written.flatMap((one) => one.gaps))]
+  await report(context, name, ids, { state: 'exported' })
+  const values = { count: written.length, folder: folder ?? '-', name, namespace, ids: ids.join(' ') }
+  out.data(written, () => out.say(hasDifferences ? 'gaps.exportedInDoubt' : 'say.exported', values))
 }
 
 function missing(flag: string): never {

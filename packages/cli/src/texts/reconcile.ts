@@ -54,6 +54,13 @@ export const reconcileEn = {
     "Say once whether a sequence needs declarations, with 'tranca sequence configure NAME --declare-gaps yes' or no. Only with yes is their deadline watched.",
   'gaps.wereStored':
     '{from} to {to}: The ERP had stored documents with these numbers. Before you declare the numbers, check at the tax authority that none of the documents was authorized.',
+  'gaps.documentsDiffer':
+    'The last comparison with the documents found differences, so an invoice may have a number of these gaps. To correct the differences, repeat that comparison with the same files and with --settle.',
+  'gaps.exportAnyway': 'Export anyway?',
+  'gaps.exportedInDoubt':
+    'Declarations written: {count} ({folder}). Do not send them yet. If an invoice has one of their numbers, delete the files, and run this before you correct the differences:\n  tranca sequence file {name:arg} {ids} --state reopened -n {namespace:arg}',
+  'gaps.omittedScope':
+    'Other counters of this sequence have gaps. Give both --company and --branch. This command lists all gaps:\n  tranca sequence gaps {name:arg} -n {namespace:arg}',
   'settle.changed': 'These steps are left. Repeat the command for them:',
   'settle.notApplied': 'Nothing was changed. To apply this plan without a question:',
   'settle.refused': 'Nothing is changed, because:',
@@ -231,6 +238,13 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     "Informe uma vez se a sequência exige inutilização, com 'tranca sequence configure NOME --declare-gaps yes' ou no. Só com yes o prazo é acompanhado.",
   'gaps.wereStored':
     '{from} a {to}: O ERP tinha gravado documentos com estes números. Antes de inutilizar, confirme na Sefaz que nenhum deles foi autorizado.',
+  'gaps.documentsDiffer':
+    'A última comparação com os documentos encontrou diferenças, então uma nota pode ter um número destas lacunas. Para corrigir as diferenças, repita essa comparação com os mesmos arquivos e com --settle.',
+  'gaps.exportAnyway': 'Exportar mesmo assim?',
+  'gaps.exportedInDoubt':
+    'Pedidos de inutilização gravados: {count} ({folder}). Não os transmita ainda. Se uma nota tiver um dos seus números, apague os arquivos e execute isto antes de corrigir as diferenças:\n  tranca sequence file {name:arg} {ids} --state reopened -n {namespace:arg}',
+  'gaps.omittedScope':
+    'Outros contadores desta sequência têm lacunas. Informe --company e também --branch. Este comando lista todas as lacunas:\n  tranca sequence gaps {name:arg} -n {namespace:arg}',
   'settle.changed': 'Restam estes passos. Repita o comando para aplicá-los:',
   'settle.notApplied': 'Nada foi alterado. Para aplicar este plano sem pergunta:',
   'settle.refused': 'Nada é alterado, porque:',
