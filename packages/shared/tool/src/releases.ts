@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: '3a5c08d5',
+    commit: 'f3e99f4e',
     version: '0.6.0',
     level: 9,
     format: 2,
