@@ -331,7 +331,7 @@ async function exportDeclarations(
   }
   const ids = [...new Set(written.flatMap((one) => one.gaps))]
   await report(context, name, ids, { state: 'exported' })
-  const values = { count: written.length, folder: folder ?? '-', name, namespace, ids: ids.join(' ') }
+  const values = { count: written.length, folder: folder ?? '-', name, namespace, ids: ids.map(String) }
   out.data(written, () => out.say(hasDifferences ? 'gaps.exportedInDoubt' : 'say.exported', values))
 }
 

@@ -58,7 +58,7 @@ export const reconcileEn = {
     'The last comparison with the documents found differences, so an invoice may have a number of these gaps. To correct the differences, repeat that comparison with the same files and with --settle.',
   'gaps.exportAnyway': 'Export anyway?',
   'gaps.exportedInDoubt':
-    'Declarations written: {count} ({folder}). Do not send them yet. If an invoice has one of their numbers, delete the files, and run this before you correct the differences:\n  tranca sequence file {name:arg} {ids} --state reopened -n {namespace:arg}',
+    'Declarations written: {count} ({folder}). Do not send them yet. If an invoice has one of their numbers, delete the files, and run this before you correct the differences:\n  tranca sequence file {name:arg} {ids:arg} --state reopened -n {namespace:arg}',
   'gaps.omittedScope':
     'Other counters of this sequence have gaps. Give both --company and --branch. This command lists all gaps:\n  tranca sequence gaps {name:arg} -n {namespace:arg}',
   'settle.changed': 'These steps are left. Repeat the command for them:',
@@ -242,7 +242,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'A última comparação com os documentos encontrou diferenças, então uma nota pode ter um número destas lacunas. Para corrigir as diferenças, repita essa comparação com os mesmos arquivos e com --settle.',
   'gaps.exportAnyway': 'Exportar mesmo assim?',
   'gaps.exportedInDoubt':
-    'Pedidos de inutilização gravados: {count} ({folder}). Não os transmita ainda. Se uma nota tiver um dos seus números, apague os arquivos e execute isto antes de corrigir as diferenças:\n  tranca sequence file {name:arg} {ids} --state reopened -n {namespace:arg}',
+    'Pedidos de inutilização gravados: {count} ({folder}). Não os transmita ainda. Se uma nota tiver um dos seus números, apague os arquivos e execute isto antes de corrigir as diferenças:\n  tranca sequence file {name:arg} {ids:arg} --state reopened -n {namespace:arg}',
   'gaps.omittedScope':
     'Outros contadores desta sequência têm lacunas. Informe --company e também --branch. Este comando lista todas as lacunas:\n  tranca sequence gaps {name:arg} -n {namespace:arg}',
   'settle.changed': 'Restam estes passos. Repita o comando para aplicá-los:',
