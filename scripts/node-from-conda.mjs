@@ -35,10 +35,10 @@ export function unpackFromConda(version, folder) {
 }
 
 /** Its newest program of the line, and what conda-forge says about it; undefined without micromamba. */
-export function installNode(version, whole, options = []) {
+function installNode(version, whole) {
   const channel = ['--override-channels', '-c', 'conda-forge']
   const wanted = `nodejs=${version.split('.')[0]}`
-  const made = spawnSync('micromamba', ['create', '-y', '-q', '-p', whole, ...options, ...channel, wanted], {
+  const made = spawnSync('micromamba', ['create', '-y', '-q', '-p', whole, ...channel, wanted], {
     stdio: ['ignore', 'ignore', 'pipe'],
     encoding: 'utf8',
   })

@@ -1,5 +1,5 @@
-// A version of Node as a program, in .tranca/node: from its makers, nodejs.org, or, where that cannot be reached, from
-// conda-forge by micromamba. Run by itself, this prints the folder: node scripts/node-program.mjs [VERSION]
+// The Node of the packages as a program, in .tranca/node: from its makers, nodejs.org, or, where that cannot be reached, from
+// conda-forge by micromamba. Run by itself, this prints the folder: node scripts/node-program.mjs
 //
 //   bin/node, lib/         the program, and the shared libraries that it brings (none in the makers' own)
 //   LICENSE, licenses/     texts: the program's, and one for each library
@@ -12,28 +12,20 @@ import { unpackFromConda } from './node-from-conda.mjs'
 import { home, isMain, say } from './prepare.mjs'
 
 /** The version that the packages ship. */
-export const shippedVersion = '24.22.3'
+export const shippedVersion = '26.10.0'
 
 /** SHA-256 of `node-vVERSION-linux-ARCH.tar.gz`, as in https://nodejs.org/dist/vVERSION/SHASUMS256.txt. */
-const archives = {
-  '22.23.5': {
-    x64: 'c54118104acc524633b5abe106bbf44a53126ec8b4e5fa105cb92b5d7de8a1a1',
-    arm64: '8bd3dc69eee8f3f226315a80d7d1d4faccf217a4c8fae500168ac2e38f3bdba3',
-  },
-  '24.22.3': {
-    x64: '061ec3e3062115705b56b51fa9cc330ab50d34b6969387d4e4b1a50c6809acc2',
-    arm64: '261af2af250dfd7e9f25cf151d1b2713a0adf8f10a9ad116c4947f68627affe8',
-  },
-  // A version without sums comes only from conda-forge.
-  '26.10.0': {},
+const sums = {
+  x64: 'cb5c9ce9c80d7b8821e3a258543c71b939138cf17c74d5cc44bbe85d6dbc5ad8',
+  arm64: '423a41bff8e2a2fa15e702fefe2919ef95823b2378744daccb8439302534b44f',
 }
 /** A copy of https://nodejs.org/dist; nvm and others know this name, too. */
 export const site = process.env.NODEJS_ORG_MIRROR?.replace(/\/$/, '') ?? 'https://nodejs.org/dist'
 const TIMEOUT_MS = 300_000
 
 /** Returns the path of the program. Ends the process with code 69 where there is none to be had. */
-export async function fetchNode(version) {
-  return (await findNode(version)) ?? process.exit(69)
+export async function fetchNode() {
+  return (await findNode()) ?? process.exit(69)
 }
 
 /**
@@ -41,14 +33,11 @@ export async function fetchNode(version) {
  *
  * From conda-forge comes the newest of the same line, which may be another than the one asked for.
  */
-export async function findNode(version) {
-  const sum = archives[version]?.[process.arch]
-  if (
-    !Object.hasOwn(archives, version) ||
-    process.platform !== 'linux' ||
-    !['x64', 'arm64'].includes(process.arch)
-  ) {
-    say(`Node ${version} for ${process.platform} on ${process.arch}: expected ${known()}`)
+export async function findNode() {
+  const version = shippedVersion
+  const sum = sums[process.arch]
+  if (process.platform !== 'linux' || sum === undefined) {
+    say(`Node ${version} for ${process.platform} on ${process.arch}: expected Linux on x64 or arm64`)
     return undefined
   }
   const folder = join(home, '.tranca', 'node', version)
@@ -57,12 +46,10 @@ export async function findNode(version) {
   mkdirSync(join(folder, '..'), { recursive: true })
   // Under a name of its own until it is whole.
   const fresh = mkdtempSync(`${folder}.`)
-  const runtime = (sum && (await unpackFromMakers(version, sum, fresh))) ?? unpackFromConda(version, fresh)
+  const runtime = (await unpackFromMakers(version, sum, fresh)) ?? unpackFromConda(version, fresh)
   if (runtime === undefined) {
     rmSync(fresh, { recursive: true, force: true })
-    say(
-      `Node ${version}: needs ${sum ? `${site}, or ` : ''}micromamba on the PATH, which brings it from conda-forge`,
-    )
+    say(`Node ${version}: needs ${site}, or micromamba on the PATH, which brings it from conda-forge`)
     return undefined
   }
   writeFileSync(join(fresh, 'runtime.json'), `${JSON.stringify(runtime, null, 2)}\n`)
@@ -98,14 +85,15 @@ export async function download(address, sum) {
     say(`${address}: ${error.cause?.message ?? error.message}`)
     return undefined
   }
+  return checked(bytes, sum, address)
+}
+
+/** Returns the bytes if they have this SHA-256, and otherwise ends the process. */
+export function checked(bytes, sum, source) {
   const found = createHash('sha256').update(bytes).digest('hex')
   if (found === sum) return bytes
-  say(`${address}: its SHA-256 is ${found}, expected ${sum}: not used`)
+  say(`${source}: its SHA-256 is ${found}, expected ${sum}: not used`)
   process.exit(1)
 }
 
-function known() {
-  return `${Object.keys(archives).join(' or ')} for Linux on x64 or arm64`
-}
-
-if (isMain(import.meta)) console.log(join(await fetchNode(process.argv[2] ?? shippedVersion), '../..'))
+if (isMain(import.meta)) console.log(join(await fetchNode(), '../..'))

@@ -123,18 +123,18 @@ for group in $(expand "$@"); do
         "$(ls /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf 2>/dev/null || echo /none)":fonts-dejavu-core) ;;
     keepalived) needed+=(keepalived:keepalived curl:curl) ;;
     production)
-      needed+=(openssl:openssl mmdebstrap:mmdebstrap systemd-nspawn:systemd-container strip:binutils ip:iproute2)
+      needed+=(openssl:openssl mmdebstrap:mmdebstrap systemd-nspawn:systemd-container strip:binutils ip:iproute2
+        patchelf:patchelf /usr/share/doc/libatomic1/copyright:libatomic1)
       ;;
     container)
-      needed+=(busybox:busybox-static tini:tini strip:binutils
+      needed+=(busybox:busybox-static tini:tini strip:binutils patchelf:patchelf
         "$(ls /usr/lib/*/libusb-1.0.so.0 2>/dev/null || echo /none)":libusb-1.0-0)
       ;;
     ansible) needed+=(ansible-playbook:ansible-core) ;;
     cloud) needed+=(skopeo:skopeo) ;;
     package) needed+=(lintian:lintian promtool:prometheus) ;;
     windows)
-      needed+=(/usr/lib/wine/wine64:wine64 /usr/share/doc/wine/copyright:wine
-        x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32 swtpm:swtpm unzip:unzip)
+      needed+=(mmdebstrap:mmdebstrap x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32 swtpm:swtpm unzip:unzip)
       ;;
     etcd)
       needed+=(etcd:etcd-server go:golang-go

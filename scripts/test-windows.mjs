@@ -17,7 +17,7 @@ import { foreground, home, prepare, say } from './prepare.mjs'
 import { testFiles } from './test-files.mjs'
 import { startWindowsTpm } from './windows-tpm.mjs'
 
-const wine = '/usr/lib/wine/wine64'
+const wine = join(home, 'scripts', 'wine.sh')
 const folder = join(home, '.tranca', 'windows')
 /** Drive C: and the registry. A link in there is the whole disk, so it is nowhere that another program searches. */
 const system = mkdtempSync(join(tmpdir(), 'tranca-windows-'))
@@ -86,11 +86,11 @@ function tryArchive() {
 function prepareWine() {
   const script = join(home, 'scripts/system-packages.sh')
   if (process.platform === 'linux' && process.arch === 'x64') {
-    if (spawnSync(script, ['windows'], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0) return
+    const succeeds = (program, argument) =>
+      spawnSync(program, [argument], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0
+    if (succeeds(script, 'windows') && succeeds(wine, '--install')) return
   }
-  say(
-    'test:windows: needs Wine on Linux and x64, which could not be installed: scripts/system-packages.sh windows',
-  )
+  say('test:windows: needs root on Linux and x64, and Wine, which could not be installed')
   process.exit(1)
 }
 
@@ -101,7 +101,7 @@ async function prepareFolder() {
   linkSync(await fetchNodeForWindows(), node)
   const { buildServiceHost } = await import('../packages/tools/distribution/dist/src/windows-host.js')
   buildServiceHost(join(folder, 'tranca-service.exe'))
-  const made = spawnSync(wine, ['winecfg.exe', '-v', 'win10'], { env, stdio: 'ignore' })
+  const made = spawnSync(wine, ['wine64', 'winecfg.exe', '-v', 'win10'], { env, stdio: 'ignore' })
   if (made.status === 0) return
   say(`test:windows: Wine does not start: ${made.error?.message ?? `exit code ${made.status}`}`)
   process.exit(1)
@@ -133,7 +133,7 @@ async function runFile(file) {
   const log = join(folder, `${file.replaceAll('/', '-')}.log`)
   const output = openSync(log, 'w')
   const program = relative(home, inPackage(home, `${file}.test.js`))
-  const child = spawn(wine, [node, program], {
+  const child = spawn(wine, ['wine64', node, program], {
     cwd: home,
     env: {
       TAP_TIMEOUT: '600',

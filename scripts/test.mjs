@@ -152,7 +152,7 @@ async function install({ usesShippedNode }, group) {
   if (declared.includes('stacks')) process.env.TRANCA_STACKS ??= provideStacks() ?? ''
   if (!usesShippedNode || options['this-node']) return undefined
   say(`It runs on Node ${shippedVersion}, as the packages do; --this-node uses ${process.versions.node}`)
-  return fetchNode(shippedVersion)
+  return fetchNode()
 }
 
 async function runGroup(group, { jobs = availableParallelism(), node = process.execPath }) {
@@ -160,12 +160,12 @@ async function runGroup(group, { jobs = availableParallelism(), node = process.e
   const results = await runFiles(group, {
     node,
     env: {
-      // Node 22 and newer keep compiled code here, so that each file does not compile tap and the product again.
+      // Node keeps compiled code here, so that each file does not compile tap and the product again.
       ...(!options.coverage && { NODE_COMPILE_CACHE: join(home, '.tranca', 'compile-cache') }),
       ...process.env,
       // Each run gives the same result, also in drills and in other languages. `npm run hunt` tries new seeds.
       TRANCA_SEED: process.env.TRANCA_SEED || '1',
-      // Node 20 reads this file at each start. Only the other lanes fetch packages, perhaps through a company's proxy.
+      // Node reads this file at each start. Only the other lanes fetch packages, perhaps through a company's proxy.
       ...(group.every((file) => file.lane === 'quick') && { NODE_EXTRA_CA_CERTS: undefined }),
       // Scripts that begin with `#!/usr/bin/env node` get the same Node.
       ...(node !== process.execPath && { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),

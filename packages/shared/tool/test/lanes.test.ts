@@ -59,14 +59,6 @@ await t.test('npm test covers every package that is written in TypeScript', asyn
   )
 })
 
-await t.test('the lanes run on the version of Node that the packages ship', async (t) => {
-  const { shippedVersion } = await import(
-    new URL('../../../../../scripts/node-program.mjs', import.meta.url).href
-  )
-  const release = readFileSync(join(home, 'packages/tools/distribution/src/release.ts'), 'utf8')
-  t.equal(/const NODE = '(.*)'/.exec(release)?.[1], shippedVersion)
-})
-
 await t.test(
   'the lane follows from the needs; long files start first; words pick from any lane',
   async (t) => {

@@ -1,12 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { output } from './command.ts'
+import { withLibatomic } from './libatomic.ts'
 import { moduleFolders } from './modules.ts'
 import { billOfMaterials, type Runtime } from './sbom.ts'
 import { versionOf } from './version.ts'
-
-/** The runtime of the packages. The short form of the tests runs on it, too: npm run node-matrix. */
-const NODE = '24.22.3'
 
 /** The programs of one package with its own Node. */
 export interface Product {
@@ -33,7 +31,7 @@ export interface Release extends Product {
 
 export function findRelease(home: string, product: Product): Release {
   const version = versionOf(home)
-  const node = output(process.execPath, [join(home, 'scripts/node-program.mjs'), NODE], home).trim()
+  const node = withLibatomic(output(process.execPath, [join(home, 'scripts/node-program.mjs')], home).trim())
   const runtime = JSON.parse(readFileSync(join(node, 'runtime.json'), 'utf8')) as Runtime
   const epoch = epochOf(home)
   const modules = moduleFolders(home, `linux-${process.arch}`, product.workspace)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** Debian's Wine, which runs programs for Windows. */
-const WINE = '/usr/lib/wine/wine64'
+const WINE = fileURLToPath(new URL('../../../../../../scripts/wine.sh', import.meta.url))
 
 /**
  * Becomes the program for Windows, with the arguments of this machine's command line. Wine cannot read a pipe of Linux, so the member gets no standard
@@ -23,7 +23,7 @@ done
 exec 3<&0 </dev/null
 { cat <&3; kill -9 $$; } >/dev/null 2>&1 &
 exec 3<&-
-exec "$wine" "$node" "$@"
+exec "$wine" wine64 "$node" "$@"
 `
 
 /** What scripts/test-windows.mjs has made: `node.exe`. It has also set up Wine. */

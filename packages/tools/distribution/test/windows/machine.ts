@@ -4,8 +4,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, symli
 import { join } from 'node:path'
 import { output } from '../../src/command.ts'
 
-const WINE = '/usr/lib/wine/wine64'
-const WINE_SERVER = '/usr/lib/wine/wineserver'
+const WINE = join(import.meta.dirname, '../../../../../../scripts/wine.sh')
 const COMMAND_MS = 300_000
 const KEEP_ALIVE = join(import.meta.dirname, '../../../../../../scripts/wine-keep-alive.mjs')
 const STAND_INS = join(import.meta.dirname, '../../../test/windows')
@@ -56,7 +55,7 @@ export class WindowsMachine {
 
   /** Returns the standard output. @throws Error with all output if the program fails */
   async run(...command: string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.#spawn(WINE, command)
+    const { code, stdout, stderr } = await this.#spawn('wine64', command)
     if (code === 0) return stdout
     throw new Error(`${this.name}: ${command.join(' ')}: exit code ${code}\n${stdout}${stderr}`)
   }
@@ -64,8 +63,8 @@ export class WindowsMachine {
   /** Kills all processes of this machine. The next command boots it, and that starts its services. */
   async powerOff(): Promise<void> {
     if (!existsSync(this.path())) return
-    await this.#spawn(WINE_SERVER, ['-k'])
-    await this.#spawn(WINE_SERVER, ['-w'])
+    await this.#spawn('wineserver', ['-k'])
+    await this.#spawn('wineserver', ['-w'])
   }
 
   /** Replaces the machine by a new one that has only the program and C:\Install. */
@@ -80,7 +79,7 @@ export class WindowsMachine {
     const number = ++this.#commands
     const files = ['out', 'err'].map((kind) => join(this.#folder, `${number}.${kind}`))
     const outputs = files.map((file) => openSync(file, 'w'))
-    const child = spawn(program, args, {
+    const child = spawn(WINE, [program, ...args], {
       cwd: this.path('Install'),
       env: {
         PATH: process.env.PATH,
