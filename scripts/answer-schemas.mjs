@@ -2,7 +2,8 @@
 // the same types, so the document follows them. `npm run build` runs it through pages.mjs.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { API, SymbolFlags, TypeFlags } from 'typescript/unstable/sync'
+import { createFileSystemLayer } from 'typescript/fs'
+import { API, SymbolFlags, TypeFlags } from 'typescript/sync'
 import { packageFolders } from './package-folders.mjs'
 import { home } from './prepare.mjs'
 
@@ -28,14 +29,12 @@ function sourcePaths() {
 }
 
 function buildAnswerSchemas() {
-  const isConfig = (file) => file.endsWith('tsconfig.answers.json')
-  const fs = {
-    fileExists: (file) => isConfig(file) || undefined,
-    readFile: (file) => (isConfig(file) ? JSON.stringify(config) : undefined),
-  }
-  const api = new API({ cwd: portal, fs })
+  const fileSystem = createFileSystemLayer([[configFile, JSON.stringify(config)]])
+  const api = new API({ cwd: portal })
   try {
-    const [{ checker, program }] = api.updateSnapshot({ openProjects: [configFile] }).getProjects()
+    const [{ checker, program }] = api
+      .createSnapshot({ openProjects: [configFile], fileSystem })
+      .getProjects()
     const module = checker.getSymbolAtLocation(program.getSourceFile(source))
     const type = checker.getDeclaredTypeOfSymbol(checker.getMemberInModuleExports(module, 'Answers'))
     const translator = new Translator(checker)

@@ -92,7 +92,7 @@ async function scriptOf(module) {
   const { code } = await transform(module, {
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     supported: { 'dynamic-import': false },
     define: { 'import.meta': 'importMeta' },
   })
@@ -121,7 +121,7 @@ export async function bundleCli() {
     legalComments: 'none',
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     metafile: true,
     logLevel: 'warning',
   })

@@ -24,7 +24,7 @@ buildSync({
   bundle: true,
   format: 'cjs',
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   // An error takes its `name` from its class.
   keepNames: true,
   logLevel: 'warning',

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 
 export const home = dirname(dirname(fileURLToPath(import.meta.url)))
 
-const nodeMin = [20, 19]
+const NODE_MIN = 26
 const lockFile = join(home, 'package-lock.json')
 const hiddenLockFile = join(home, 'node_modules', '.package-lock.json')
 /** Hash of the lock that `node_modules` was installed from. */
@@ -22,9 +22,8 @@ export function isMain({ url }) {
 
 /** Ends the process with a clear word when Node is too old. */
 export function checkNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number)
-  if (major > nodeMin[0] || (major === nodeMin[0] && minor >= nodeMin[1])) return
-  say(`Tranca needs Node ${nodeMin.join('.')} or newer; this is Node ${process.versions.node}.`)
+  if (Number.parseInt(process.versions.node, 10) >= NODE_MIN) return
+  say(`Tranca needs Node ${NODE_MIN} or newer; this is Node ${process.versions.node}.`)
   say('Get it from https://nodejs.org, or with your version manager.')
   process.exit(1)
 }

@@ -56,7 +56,7 @@ export async function translate(folder, part) {
     outbase: from,
     outdir: to,
     write: false,
-    target: 'es2022',
+    target: 'es2025',
     charset: 'utf8',
     sourcemap: true,
     logLevel: 'warning',

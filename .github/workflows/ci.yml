@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - id: list
         shell: bash
         run: echo "steps=$(.ci/run --checks | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
@@ -37,7 +37,7 @@ jobs:
     timeout-minutes: 45
     # The steps install packages of Debian 12, and make namespaces and mounts.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     strategy:
       fail-fast: false

@@ -1,4 +1,4 @@
-# Each night, on each line of Node: the README's tests, and then a hunt with new seeds. See docs/testing.md.
+# Each night: the README's tests, and then a hunt with new seeds. See docs/testing.md.
 name: Hunt
 
 on:
@@ -11,20 +11,16 @@ permissions:
 
 jobs:
   hunt:
-    name: Node ${{ matrix.node }}
+    name: Tests and a hunt
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: npm test
       - run: npm run hunt -- --minutes 45
 
@@ -34,7 +30,7 @@ jobs:
     timeout-minutes: 90
     # The drill installs packages of Debian 12.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     steps:
       # The releases are built from the history.

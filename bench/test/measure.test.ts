@@ -10,7 +10,7 @@ import { parseKeyFile, verifyKey } from '@tranca/license-key'
 import { quantile } from '@tranca/observe'
 import { UsageError } from '@tranca/tool'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { parseArguments } from '../src/measure/arguments.ts'
 import type { LoadReport } from '../src/measure/job.ts'
@@ -229,7 +229,7 @@ await t.test('rows are chosen by family or by name', async (t) => {
 
 await t.test('a histogram tells quantiles as a sorted list does, within one part in a hundred', async (t) => {
   const times = fc.array(fc.double({ min: 0, max: 60_000, noNaN: true }), { minLength: 1, maxLength: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(times, times, (here, there) => {
       const parts = [here, there].map((list) => {
         const histogram = new Histogram()

@@ -91,7 +91,7 @@ function start(chosen, candidate) {
     NO_COLOR: '1',
     // In CI, the same commit gets the same verdict. Each release has a new seed.
     TRANCA_SEED: String(candidate?.seed ?? (process.env.TRANCA_SEED || 1)),
-    // Node 22 and newer keep compiled code here. Tests and drills start some thousand processes.
+    // Node keeps compiled code here. Tests and drills start some thousand processes.
     NODE_COMPILE_CACHE: join(home, '.tranca', 'compile-cache'),
     // Checks run side by side, so none may build.
     TRANCA_PREPARED: '1',

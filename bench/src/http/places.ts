@@ -72,7 +72,7 @@ async function startGate(
   })
   closeSync(log)
   ends.push(() => gate.kill('SIGKILL'))
-  for (const endMs = performance.now() + START_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + START_MS; performance.now() < endMs;) {
     if (await isOpen(port)) return `http://127.0.0.1:${port}`
     await delay(POLL_MS, undefined, { signal })
   }

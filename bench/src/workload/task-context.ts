@@ -6,8 +6,7 @@ import type { Life } from './application-server.ts'
 import type { Range, ServerPlan, Workload } from './workload.ts'
 
 export type Reply<N extends OperationName> =
-  | { readonly ok: true; readonly value: ResultOf<N> }
-  | { readonly ok: false; readonly cause: string }
+  { readonly ok: true; readonly value: ResultOf<N> } | { readonly ok: false; readonly cause: string }
 
 /** Unexpected refusals. Each of them is an error of the service or of the workload. */
 export type Surprise = (text: string) => void

@@ -128,14 +128,7 @@ export interface FailoverPlan {
 }
 
 export type TaskPlan =
-  | CodeTask
-  | NumberTask
-  | VoidTask
-  | JumpTask
-  | LockTask
-  | NestedTask
-  | FastTask
-  | RequestTask
+  CodeTask | NumberTask | VoidTask | JumpTask | LockTask | NestedTask | FastTask | RequestTask
 
 /** Reserves a code as `MayIUseCode` does, works with it, and leaves it. */
 export interface CodeTask {

@@ -16,7 +16,7 @@ export async function throughOutages<T>(
 ): Promise<T> {
   const untilMs = waitMs < 0 ? Number.POSITIVE_INFINITY : performance.now() + waitMs
   let hasWaited = false
-  for (let leftMs = waitMs; ; ) {
+  for (let leftMs = waitMs; ;) {
     try {
       return await acquire(leftMs)
     } catch (error) {

@@ -103,7 +103,7 @@ await t.test('the database has lost three invoices', async (t) => {
     await session.request({ op: 'sequence.confirm', owner: 'u', name: 'nf', scope: counter.scope, id, value })
   }
   const check = { op: 'sequence.checkTable', ...table } as const
-  for (let { task } = await session.request(check); task !== undefined; )
+  for (let { task } = await session.request(check); task !== undefined;)
     ({ task } = await session.request({ ...check, task, counts: task.spans.map(() => 0) }))
   await expectEverywhere(t, {
     code: 'numbersLost',

@@ -154,7 +154,7 @@ await t.test(
     const idle = await connect({ addresses: cluster.addresses, namespace: 'erp' })
     // Its table has only old marks.
     const onOldServer = { op: 'sequence.checkTable', database, timeline: '1' } as const
-    for (let { task } = await idle.request(onOldServer); task !== undefined; )
+    for (let { task } = await idle.request(onOldServer); task !== undefined;)
       ({ task } = await idle.request({
         ...onOldServer,
         task,

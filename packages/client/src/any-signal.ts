@@ -9,10 +9,8 @@ interface AnySignal {
 }
 
 /**
- * Combines abort signals, like `AbortSignal.any`, but avoids two problems of that function. First, Node 20 never frees
- * a signal that was derived from a long-lived signal, such as that of the whole program. Second, Node references source
- * signals and `AbortSignal.timeout()` only weakly, so a timeout signal can be garbage-collected and never fire. The
- * listeners that this function adds keep such a signal alive.
+ * Combines abort signals. Unlike `AbortSignal.any`, the result can be detached from its sources at once, without
+ * waiting for the garbage collector.
  */
 export function anySignal(sources: readonly AbortSignal[]): AnySignal {
   const any = new AbortController()

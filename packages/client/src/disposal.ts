@@ -2,7 +2,7 @@ import type { Ending } from './ending.ts'
 import { ClosedError } from './errors.ts'
 
 // Declare `Symbol.asyncDispose`, so that this package's type declarations also compile in a project whose `lib` lacks
-// esnext.disposable. Node 20 has the symbol at run time.
+// esnext.disposable. Node has the symbol at run time.
 declare global {
   interface SymbolConstructor {
     readonly asyncDispose: unique symbol

@@ -121,7 +121,7 @@ async function lockInTurn(
     if (!isUpgrade || waitMs === 0 || form === 'reentrant' || !(place.hadRival || isBlocked())) throw error
   }
   try {
-    for (let unknownHolders = 0; ; ) {
+    for (let unknownHolders = 0; ;) {
       if (isBlocked()) {
         await waitForTurn(caller, holdings, place, { holdsLock, waitMs: waitLeft(), ...optionsLeft() })
       }

@@ -1,6 +1,6 @@
 // Needs: time
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { connect, type Session, TrancaError } from '../src/index.ts'
 import { type Fate, fakeCluster } from './fake-cluster.ts'
@@ -39,9 +39,9 @@ await t.test('whatever breaks, each request is done once and nothing is left beh
   // Told before the first run: a run that hangs is known by it, too.
   const seed = testSeed()
   const numRuns = Number(process.env.TRANCA_RUNS ?? 150)
-  t.comment(`seed ${seed}, ${numRuns} runs`)
-  const details = await fc.check(
-    fc.asyncProperty(plan, async ({ seed, owners, steps, troubles, refusals }) => {
+  t.comment(`seed ${seed}, ${numRuns} runs; TRANCA_SHRINK=1 shortens a failing run`)
+  await fc.assert(
+    fc.property(plan, async ({ seed, owners, steps, troubles, refusals }) => {
       const kit = fakeCluster({ seed })
       const { world, cluster } = kit
       const fates = [...refusals]
@@ -127,10 +127,5 @@ await t.test('whatever breaks, each request is done once and nothing is left beh
     }),
     { seed, numRuns, endOnFailure: process.env.TRANCA_SHRINK === undefined },
   )
-  if (details.failed) {
-    t.comment(`again: TRANCA_SEED=${seed}, with TRANCA_SHRINK=1 for a short run`)
-    t.comment(JSON.stringify(details.counterexample))
-    throw details.errorInstance
-  }
   t.pass('no counterexample')
 })

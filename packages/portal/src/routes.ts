@@ -24,12 +24,7 @@ export type ReadRoutes = RoutesOf<Omit<Reads, 'me'>>
 /** Those that change the sign-in itself are answered by `server/account.ts`. */
 export type ActionRoutes = RoutesOf<Omit<Actions, AccountAction>>
 export type AccountAction =
-  | 'signIn'
-  | 'signOut'
-  | 'switchCompany'
-  | 'confirmSecondFactor'
-  | 'forgotPassword'
-  | 'setPassword'
+  'signIn' | 'signOut' | 'switchCompany' | 'confirmSecondFactor' | 'forgotPassword' | 'setPassword'
 
 export type ListRoutes = {
   readonly [Name in keyof Lists]: ListRoute<Lists[Name]>

@@ -6,7 +6,7 @@
 
 import { Random } from '@tranca/tool'
 import { testSeed, testSeeds } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   type ConfChange,
@@ -216,7 +216,7 @@ function run(
       raw.tick()
       if (raw.role === 'leader') raw.propose(bytes('calm'))
     }
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       for (const at of members.keys()) {
         while (members[at]!.raw.hasReady()) handle(at)
         while (queues[at]!.appends.length + queues[at]!.applies.length > 0) work(at)
@@ -234,7 +234,7 @@ function run(
 await t.test('random histories are safe', async (t) => {
   let committed = 0
   let terms = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (each) => {
       const outcome = run(each)
       committed += outcome.committed

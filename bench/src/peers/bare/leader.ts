@@ -35,7 +35,7 @@ export class Leader {
     this.#clients.add(client)
     client.on('close', () => this.#clients.delete(client))
     client.on('error', () => undefined)
-    client.on('data', (request) => {
+    client.on('data', (request: Buffer) => {
       this.#waiting.push({ client, request })
       if (this.#isScheduled) return
       this.#isScheduled = true

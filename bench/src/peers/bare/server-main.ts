@@ -17,7 +17,7 @@ if (others.length > 0) {
   listen(Number(port), (leader) => {
     const frames = new Frames()
     leader.on('error', () => undefined)
-    leader.on('data', (data) => {
+    leader.on('data', (data: Buffer) => {
       for (const frame of frames.take(data)) {
         segment.writeSync(frame)
         leader.write(ACKNOWLEDGMENT)

@@ -11,7 +11,7 @@ const secureContext = contents && tls.createSecureContext(contents)
 /** With mutual TLS if this process was given its files. */
 export async function dial(
   port: number,
-  options: Pick<net.TcpSocketConnectOpts, 'onread'> = {},
+  options: Pick<net.SocketConstructorOpts, 'onread'> = {},
 ): Promise<net.Socket> {
   const address = { host: HOST, port, ...options }
   const socket = secureContext ? tls.connect({ ...address, secureContext }) : net.connect(address)

@@ -58,7 +58,7 @@ async function open(operate: Operate, index: number): Promise<LoadClient> {
   await connection.connect()
   return {
     async work(onDone) {
-      for (let isWanted = true; isWanted; ) {
+      for (let isWanted = true; isWanted;) {
         const sinceMs = performance.now()
         await operate(connection, index)
         isWanted = onDone(performance.now() - sinceMs)

@@ -85,7 +85,7 @@ async function pidsOf(server: Postgres): Promise<number[]> {
 }
 
 async function untilSynchronous(primary: Postgres, signal: AbortSignal): Promise<void> {
-  for (const endMs = performance.now() + limits.startTimeoutMs; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + limits.startTimeoutMs; performance.now() < endMs;) {
     const rows = await primary.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'")
     if (rows.length > 0) return
     await delay(limits.pollMs, undefined, { signal })

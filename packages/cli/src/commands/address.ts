@@ -70,12 +70,8 @@ export function addAddress(kit: Kit, program: Command): void {
       if (!fstatSync(0).isSocket()) throw complaint('helperNeedsSocket')
       // Of the files that are open, Node hands on the first three only: the socket comes as standard input.
       const args = ['-c', 'exec "$0" "$@" 3<&0 0</dev/null', ...helperCommand(addressPlace(virtualAddress))]
-      // Becomes the helper: the packages bring a Node that can do this.
-      const { execve } = process as unknown as {
-        execve?: (file: string, args: string[], env: object) => never
-      }
-      if (execve === undefined) throw complaint('nodeTooOld', { version: process.version })
-      execve.call(process, '/bin/sh', ['/bin/sh', ...args], process.env)
+      // This process becomes the helper.
+      process.execve!('/bin/sh', ['/bin/sh', ...args], process.env)
     },
   )
   helper.options.find((option) => option.long === '--config')!.makeOptionMandatory()

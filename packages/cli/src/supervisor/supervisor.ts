@@ -115,7 +115,7 @@ export class Supervisor {
 
   /** The first failures are often a name that does not resolve yet, so the pause begins short. */
   async #keep(service: Service): Promise<void> {
-    for (let pauseMs = RESTART_MS; await this.#pause(LOOK_MS); ) {
+    for (let pauseMs = RESTART_MS; await this.#pause(LOOK_MS);) {
       if (!service.isWanted()) continue
       await this.#runOnce(service)
       await this.#pause(pauseMs)

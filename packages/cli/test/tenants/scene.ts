@@ -227,7 +227,7 @@ async function plantDatabases({ send, issue, ids: { database } }: Tenant): Promi
   for (const one of [database, database + 1]) await issue({ name, database: one })
   // The table has none of the rows that the cluster asks for.
   const server = { database, address: `${B}-server`, catalog: `${B}-catalog` }
-  for (let { task } = await send('sequence.checkTable', { database }); task !== undefined; )
+  for (let { task } = await send('sequence.checkTable', { database }); task !== undefined;)
     ({ task } = await send('sequence.checkTable', { ...server, task, counts: task.spans.map(() => 0) }))
   for (let times = 0; times < 5; times++)
     await send('sequence.checkTable', { database: database + 1, failure: `${B}-failure` })

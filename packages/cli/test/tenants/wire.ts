@@ -42,7 +42,7 @@ export class Wire {
   constructor(options: ConnectionOptions & { readonly localAddress?: string }) {
     const frames = new FrameReader()
     this.#socket = connect(options).setNoDelay()
-    this.#socket.on('data', (chunk) => {
+    this.#socket.on('data', (chunk: Buffer) => {
       frames.feed(chunk)
       for (let body = frames.next(); body !== undefined; body = frames.next()) this.#receive(body)
     })

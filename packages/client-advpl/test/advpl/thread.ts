@@ -16,9 +16,7 @@ export interface Surroundings {
 type Scope = Map<string, Box>
 /** How a body ended before its end. */
 type Leap =
-  | { readonly kind: 'loop' | 'exit' }
-  | { readonly kind: 'return'; readonly value: Value }
-  | undefined
+  { readonly kind: 'loop' | 'exit' } | { readonly kind: 'return'; readonly value: Value } | undefined
 
 /** JsonObject */
 export class Json {

@@ -73,7 +73,7 @@ export async function drawMany(
   const blocks: Block[] = []
   let unwritten: readonly Reservation[] = []
   try {
-    for (let left = count, skips = 0; left > 0; ) {
+    for (let left = count, skips = 0; left > 0;) {
       if (skips >= SKIPS_MAX) throw mistake('counterBehind', sequence.name)
       const reserved = await sequence.reserveUpTo(Math.min(left, sizeMax), terms, blocks[0]?.number.period)
       if (reserved[0]!.row === undefined) {

@@ -94,7 +94,7 @@ class OrderedTransaction {
    * the transaction open.
    */
   async #whenIdle(): Promise<void> {
-    for (const endMs = performance.now() + BUSY_MS; this.#isBusy && performance.now() < endMs; ) {
+    for (const endMs = performance.now() + BUSY_MS; this.#isBusy && performance.now() < endMs;) {
       this.#isBusy = false
       await this.#engine.request(PROBE, { interactiveTransaction: this.scope }).catch(this.#recordError)
     }

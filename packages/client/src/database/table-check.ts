@@ -163,7 +163,7 @@ export class TableCheck {
     const ifDue = cause === 'turn' && this.#clusterHasLevel7
     let answer = await ask(ifDue ? { ifDue } : {})
     if (ifDue && answer.task === undefined && answer.verdict === undefined) return 'notOffered'
-    for (let inserted = ''; answer.task !== undefined; ) {
+    for (let inserted = ''; answer.task !== undefined;) {
       const { task } = answer
       if (task.waitMs > 0) await new Promise<void>((resolve) => this.#clock.setTimer(resolve, task.waitMs))
       const row = { counter: task.counter, value: task.mark, reservation: 0, reservedMs: 0 }

@@ -502,7 +502,7 @@ export class NumberTable {
    * before `below.reservedMs`.
    */
   async pruneCounter(connection: Connection, below: Omit<NumberRow, 'reservation'>): Promise<void> {
-    for (let before = '#'; ; ) {
+    for (let before = '#'; ;) {
       const value = (await select(connection, this.dialect.pruneBound, below))[0]![0]!
       // Stop if no old rows are left, or if the batch is the same as the previous one. A lagging replica may still
       // return rows that were already deleted.

@@ -10,8 +10,7 @@ import { type TypeOrmTransaction, transactionOf } from './typeorm-transaction.ts
 
 /** An `EntityManager` or a `QueryRunner` of TypeORM. */
 export type TypeOrmHandle =
-  | { readonly queryRunner?: object | undefined }
-  | { readonly isTransactionActive: boolean }
+  { readonly queryRunner?: object | undefined } | { readonly isTransactionActive: boolean }
 
 /** The supported TypeORM drivers. They end a transaction with an SQL statement, which the library can intercept. */
 const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']

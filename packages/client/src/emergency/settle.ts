@@ -59,7 +59,7 @@ async function settleByJumps(
   const sequence = session.owner(SETTLER).sequence(name, { ...scope, ...(spec && { spec }) })
   if (spec !== undefined) await sequence.define(spec)
   const before = await sequence.get()
-  for (let value = last; ; ) {
+  for (let value = last; ;) {
     try {
       await sequence.ensureAtLeast(value, REASON)
       if (value === last) break

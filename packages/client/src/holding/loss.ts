@@ -8,14 +8,7 @@ export type HeldKind = 'lock' | 'code' | 'semaphore' | 'license' | 'reservation'
  * reasons.
  */
 export type HeldLossReason =
-  | 'forced'
-  | 'idle'
-  | 'excluded'
-  | 'expired'
-  | 'ownerReleased'
-  | 'sessionLost'
-  | 'closed'
-  | 'unknown'
+  'forced' | 'idle' | 'excluded' | 'expired' | 'ownerReleased' | 'sessionLost' | 'closed' | 'unknown'
 
 /**
  * For each kind of resource, the error code with which the cluster refuses a request if the caller does not hold the

@@ -18,7 +18,7 @@ export async function readDatabases(reader: Reader, namespace: string): Promise<
     })
     for (const found of page.databases) {
       const missing = [...found.missing]
-      for (let rest: Database | undefined = found; rest !== undefined && rest.moreRanges > 0; ) {
+      for (let rest: Database | undefined = found; rest !== undefined && rest.moreRanges > 0;) {
         rest = (await reader.request({ ...request, database: found.database, skip: missing.length }))
           .databases[0]
         missing.push(...(rest?.missing ?? []))

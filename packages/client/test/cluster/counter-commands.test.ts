@@ -247,7 +247,7 @@ await t.test(
       const { databases } = await session.request({ op: 'sequence.databases', namespace: 'behind' })
       return databases.flatMap(({ missing }) => missing).reduce((sum, { count }) => sum + count, 0)
     }
-    for (const endMs = Date.now() + 30_000; (await countMissing()) < 3 && Date.now() < endMs; )
+    for (const endMs = Date.now() + 30_000; (await countMissing()) < 3 && Date.now() < endMs;)
       await numbers.settleDoubts()
     const declare =
       "tranca sequence declare nf --lost --yes -n behind --reason 'lost in a restore of the database'"

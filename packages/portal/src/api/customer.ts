@@ -12,14 +12,7 @@ export type InstallationType = 'production' | 'homologation' | 'development' | '
  * - `released`: it was moved, and the id is blocked permanently.
  */
 export type InstallationState =
-  | 'created'
-  | 'active'
-  | 'late'
-  | 'contingency'
-  | 'expired'
-  | 'duplicate'
-  | 'released'
-  | 'revoked'
+  'created' | 'active' | 'late' | 'contingency' | 'expired' | 'duplicate' | 'released' | 'revoked'
 
 export interface Installation {
   readonly id: string

@@ -45,6 +45,7 @@ export function openPool(
       return closedOnTimeout(client, queryMs)
     },
     end: () => pool.end(),
+    options: pool.options,
   }
 }
 

@@ -63,7 +63,7 @@ export class HashTable<V> {
   #resize(length: number): void {
     const buckets: (Entry<V> | undefined)[] = new Array(length)
     for (const first of this.#buckets) {
-      for (let entry = first; entry !== undefined; ) {
+      for (let entry = first; entry !== undefined;) {
         const { next } = entry
         const at = entry.hash & (length - 1)
         entry.next = buckets[at]

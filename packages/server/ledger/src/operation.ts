@@ -19,8 +19,7 @@ import type { State } from './state.ts'
 
 /** The answer of the operation `N`: its result, or a refusal with the cause. */
 export type OperationResult<N extends CommandName | ReadName | DutyName> =
-  | { readonly ok: true; readonly value: ResultOf<N> }
-  | Refusal
+  { readonly ok: true; readonly value: ResultOf<N> } | Refusal
 
 /** The operations that open or resume a session, and so are sent without one. */
 type SessionMaker = 'session.open' | 'session.resume' | 'session.begin'

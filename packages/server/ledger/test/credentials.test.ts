@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type Limits, type RowEntry, restored } from '../src/index.ts'
 import { laterRevocations } from '../src/internal.ts'
@@ -180,7 +180,7 @@ t.test(
         (earlier) => isAsModel(restore(earlier, [last])) && isAsModel(restore(last, [earlier])),
       )
     })
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 60, ...seeded() }))
+    await t.resolves(fc.assert(property, { numRuns: 60, ...seeded() }))
   },
 )
 

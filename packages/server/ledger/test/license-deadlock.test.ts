@@ -1,6 +1,6 @@
 // Needs: time
 // Circles of waits that go through units of licenses.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type Client, outcome, refused, seeded } from './kit.ts'
 import { checkin, checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
@@ -255,7 +255,7 @@ await t.test(
       fc.array(step, { maxLength: 60, size: 'max' }),
       play,
     )
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 600, ...seeded() }))
+    await t.resolves(fc.assert(property, { numRuns: 600, ...seeded() }))
     t.ok(deadlocks > 100, `${deadlocks} deadlocks`)
   },
 )

@@ -1,7 +1,7 @@
 // Needs: time
 // The ledger against a plain model of one pool: lists and loops, no counters. Seeds are printed; TRANCA_SEED
 // fixes one.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { LicenseRule } from '../src/contract.ts'
 import { type Client, outcome, seeded } from './kit.ts'
@@ -168,7 +168,7 @@ class Model {
   }
 
   settle(): void {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = true
       let isBlocked = false
       for (const wish of this.ordered()) {
@@ -356,7 +356,7 @@ await t.test('check-outs, queues, rules and reuse are as a plain model says', as
     const run = new Run(chosen)
     for (const each of steps) run.take(each)
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 400, verbose: 1, ...seeded() }))
+  await t.resolves(fc.assert(property, { numRuns: 400, verbose: 1, ...seeded() }))
 })
 
 await t.test('versions of the rules: the last ones, as a plain list has them', async (t) => {
@@ -385,5 +385,5 @@ await t.test('versions of the rules: the last ones, as a plain list has them', a
     const found = (versions as typeof kept).map(({ version, count }) => ({ version, count }))
     if (JSON.stringify(found) !== JSON.stringify(kept)) throw new Error(JSON.stringify({ found, kept }))
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 5, endOnFailure: true, ...seeded() }))
+  await t.resolves(fc.assert(property, { numRuns: 5, endOnFailure: true, ...seeded() }))
 })

@@ -3,7 +3,7 @@
 // answers, events and rows must be equal, and the invariants true, at every step.
 
 import { type CommandRequest, featureLevel } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { LicenseRule } from '../src/contract.ts'
 import type { Result } from '../src/index.ts'
@@ -262,5 +262,5 @@ await t.test('a failover anywhere changes no answer, event or row', async (t) =>
     const at = left.findIndex((line, index) => line !== right[index])
     throw new Error(`without a failover:\n${left[at]}\nwith:\n${right[at]}`)
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 60, verbose: 0, ...seeded() }))
+  await t.resolves(fc.assert(property, { numRuns: 60, verbose: 0, ...seeded() }))
 })

@@ -1,7 +1,7 @@
 // A loan and a sign-in of its user share one unit.
 
 import { featureLevel } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { LicenseRule } from '../src/contract.ts'
 import type { Result } from '../src/index.ts'
@@ -187,6 +187,6 @@ await t.test(
         return true
       },
     )
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 80, ...seeded() }))
+    await t.resolves(fc.assert(property, { numRuns: 80, ...seeded() }))
   },
 )

@@ -4,7 +4,7 @@ import { deepStrictEqual } from 'node:assert'
 import { isDeepStrictEqual } from 'node:util'
 import { type CommandRequest, featureLevel, type ReadRequest } from '@tranca/protocol'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t, { type Test } from 'tap'
 import type { LockMode, SequenceSpec } from '../src/contract.ts'
 import {
@@ -971,7 +971,7 @@ function observe(ledger: Ledger) {
 
 t.setTimeout(3_600_000) // long runs on request; the runner has its own limit
 
-function compareRuns(t: Test, action: fc.Arbitrary<Action>, runs: number): void {
+async function compareRuns(t: Test, action: fc.Arbitrary<Action>, runs: number): Promise<void> {
   const seed = testSeed()
   const numRuns = Number(process.env.TRANCA_RUNS ?? runs)
   t.comment(`seed ${seed}, ${numRuns} runs`)
@@ -981,8 +981,9 @@ function compareRuns(t: Test, action: fc.Arbitrary<Action>, runs: number): void 
     delay: namespace === 2,
   }))
   const outcomes = new Outcomes()
-  const details = fc.check(
-    fc.property(fc.array(action, { minLength: 50, maxLength: 400, size: 'max' }), (actions) => {
+  const property = fc.property(
+    fc.array(action, { minLength: 50, maxLength: 400, size: 'max' }),
+    (actions) => {
       const run = new Run(outcomes)
       for (const each of [...opens, ...actions]) {
         try {
@@ -991,16 +992,23 @@ function compareRuns(t: Test, action: fc.Arbitrary<Action>, runs: number): void 
           throw new Error(`step ${run.index}: ${JSON.stringify(each)}`, { cause })
         }
       }
-    }),
-    { seed, numRuns, endOnFailure: process.env.TRANCA_SHRINK === undefined },
+    },
   )
-  if (details.failed) {
+  const onAllRunsComplete = (details: fc.RunDetails<[Action[]]>) => {
+    if (!details.failed) return
     t.comment(
       `again: TRANCA_SEED=${seed}, with TRANCA_SHRINK=1 for a short run; path ${details.counterexamplePath}`,
     )
     if (process.env.TRANCA_SHRINK !== undefined) t.comment(JSON.stringify(details.counterexample))
     throw details.errorInstance
   }
+  await fc.assert(property, {
+    seed,
+    numRuns,
+    endOnFailure: process.env.TRANCA_SHRINK === undefined,
+    noDefaultPlugins: true,
+    plugins: [() => ({ onAllRunsComplete })],
+  })
   for (const line of outcomes.report()) t.comment(line)
   t.pass('all runs agree')
 }

@@ -1,5 +1,5 @@
 // The preview of keys, rules and shares of sites, compared with what the ledger then does.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { LicenseRule } from '../src/contract.ts'
 import type { LicenseChange, Preview } from '../src/preview/types.ts'
@@ -360,5 +360,5 @@ t.test('whoever is refused after the change was named, in any order of sign-ins'
       })
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { ...seeded(), numRuns: 60 }))
+  await t.resolves(fc.assert(property, { ...seeded(), numRuns: 60 }))
 })

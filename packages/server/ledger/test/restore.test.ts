@@ -1,7 +1,7 @@
 // Needs: time
 import { PRODUCTS_MAX, REUSE_WINDOW_MS_MAX } from '@tranca/license-key'
 import { counterKey } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Ledger, LedgerError, type RowEntry } from '../src/index.ts'
 import { tables } from '../src/tables.ts'
@@ -273,7 +273,7 @@ await t.test('whatever is changed in a row: a complaint that names one, or a led
     else if (result.detail.key === '') throw new Error(`no row is named: ${result.message}`)
     else complaints++
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 3_000, ...seeded() }))
+  await t.resolves(fc.assert(property, { numRuns: 3_000, ...seeded() }))
   t.ok(complaints > 1_000 && ledgers > 50, `${complaints} complaints, ${ledgers} ledgers`)
 })
 
@@ -287,7 +287,7 @@ await t.test('whatever becomes of a key: a complaint, or a ledger', async (t) =>
       restored(rows.with(at, { key: key.slice(0, place) + letter + key.slice(place + 1), value }))
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 2_000, ...seeded() }))
+  await t.resolves(fc.assert(property, { numRuns: 2_000, ...seeded() }))
 })
 
 await t.test('whatever body a key has: it is refused, or it is installed and comes back', async (t) => {

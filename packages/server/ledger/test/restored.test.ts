@@ -1,6 +1,6 @@
 // Needs: time
 import type { CommandRequest } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { GapRecord } from '../src/contract.ts'
 import {
@@ -338,7 +338,7 @@ await t.test('whatever was lost, nothing of it is given out again', async () => 
     fc.record({ act: fc.constant('rollback' as const), name: fc.constantFrom('nf', 'nova') }),
     fc.record({ act: fc.constant('lock' as const), name: fc.constantFrom('a', 'b') }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), fc.array(step, { maxLength: 25 }), (kept, lost) => {
       const world = new World()
       const client = world.open('a')

@@ -35,7 +35,7 @@ t.test("a seed from the program's table counts unless it is the last period's en
     ['000003', '000004', ['000001..000003']],
   ] as const) {
     const books = new Books()
-    for (let last = '000000'; last < '000009'; ) last = books.draw(last)
+    for (let last = '000000'; last < '000009';) last = books.draw(last)
     books.do('sequence.reserve')
     t.equal(books.on(NEW_YEAR).draw(seed), first)
     t.strictSame(lateStarts(books), warned)

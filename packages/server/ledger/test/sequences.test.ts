@@ -1,5 +1,5 @@
 import type { CommandRequest, RequestOf } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { SequenceSpec } from '../src/contract.ts'
 import { advance, countAfter, countBetween, reaches, successor } from '../src/sequence/digits.ts'
@@ -47,7 +47,7 @@ await t.test('Soma1: strictly increasing in ASCII, and arithmetic agrees with si
     }
     t.same([...values].sort(), values, `from ${start} in order, to ${values.at(-1)}`)
     const all = new Set(values)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(values.length - 1), fc.nat(values.length + 10), (from, steps) => {
         const value = values[from]!
         return (
@@ -74,7 +74,7 @@ await t.test('wide values are counted exactly', async (t) => {
 })
 
 await t.test('periods follow the calendar at the offset', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 4e12 }), fc.integer({ min: -840, max: 840 }), (wall, offset) => {
       const day = new Date(wall + offset * 60_000).toISOString().slice(0, 10)
       return (

@@ -1,5 +1,5 @@
 // Leases of sites, together with loans, named units, waiting keys and rules.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { SITE_CHECK_LEVEL } from '../src/levels.ts'
 import { outcome, refused, seeded } from './kit.ts'
@@ -253,6 +253,6 @@ t.test('no unit counts at the center and at a site', async (t) => {
       }
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 80, ...seeded() }))
+  await t.resolves(fc.assert(property, { numRuns: 80, ...seeded() }))
   t.ok(shortened > 0, `${shortened} loans were shortened`)
 })

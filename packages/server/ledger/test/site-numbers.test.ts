@@ -1,5 +1,5 @@
 // Once a series is divided, no order of steps gives a number twice in silence.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { GAPLESS, granted, outcome, seeded } from './kit.ts'
 import { centerWith, HOUR_MS, SitePlace, type SiteWorld } from './site-kit.ts'
@@ -252,7 +252,7 @@ t.test(
       const reported = center.check().conflicts.filter(({ kind }) => kind === 'twice')
       return JSON.stringify(reported.map(({ branch }) => branch).sort()) === JSON.stringify([...twice].sort())
     })
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 100, ...seeded() }))
+    await t.resolves(fc.assert(property, { numRuns: 100, ...seeded() }))
   },
 )
 

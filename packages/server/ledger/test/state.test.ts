@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { IdMap } from '../src/id-map.ts'
 import { Ledger } from '../src/index.ts'
@@ -142,7 +142,7 @@ await t.test('an IdMap does what a Map does', async (t) => {
     id: fc.oneof(fc.nat(40), fc.constantFrom(2 ** 40, 2 ** 40 + 8, 2 ** 32)),
     add: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const map = new Map<number, { id: number }>()
       const mine = new IdMap<{ id: number }>()

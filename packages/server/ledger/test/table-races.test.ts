@@ -43,7 +43,7 @@ function play(seed: number): string[] {
       ) as Answer
     const { server: connected } = program
     let answer = ask({})
-    for (let inserted = ''; answer.task !== undefined; ) {
+    for (let inserted = ''; answer.task !== undefined;) {
       const { task } = answer
       const mark = `${task.counter} ${task.mark}`
       yield* wait(task.waitMs)

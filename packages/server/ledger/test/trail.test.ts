@@ -9,7 +9,7 @@ import {
   type RequestOf,
   type ResultOf,
 } from '@tranca/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type Limits, restored } from '../src/index.ts'
 import { TRAIL_LEVEL } from '../src/levels.ts'
@@ -466,7 +466,7 @@ await t.test('no flood of refusals pushes a change out unsent, and all of them a
       got.reduce((sum, line) => sum + countOf(line), 0) === refused
     )
   })
-  t.doesNotThrow(() => fc.assert(property, { ...seeded(), numRuns: 40 }))
+  await t.resolves(fc.assert(property, { ...seeded(), numRuns: 40 }))
 })
 
 await t.test('without a target, refusals leave the changes in the history, too', async (t) => {

@@ -243,7 +243,7 @@ async function pass(ms: number, ...clusters: Cluster[]): Promise<void> {
   const clock = clusters[0]!.clock
   // A long time with fewer looks, which are what it costs.
   const stepMs = ms > 10 * DAY_MS ? 6 * HOUR_MS : 5 * MINUTE_MS
-  for (const end = clock.nowMs() + ms; clock.nowMs() < end; ) {
+  for (const end = clock.nowMs() + ms; clock.nowMs() < end;) {
     clock.advance(stepMs)
     for (const cluster of clusters) await cluster.tick()
   }

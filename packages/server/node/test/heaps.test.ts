@@ -8,14 +8,12 @@ import type { NodeContext } from '../src/parts/context.ts'
 const MIB = 2 ** 20
 
 t.test('the heap is the old generation', async (t) => {
-  const mibOf = (limit: number, flags: string[] = [], nodeMajor = 20) =>
-    heapBytesOf({ flags, limitBytes: limit * MIB, nodeMajor }) / MIB
+  const mibOf = (limit: number, flags: string[] = []) => heapBytesOf({ flags, limitBytes: limit * MIB }) / MIB
   t.equal(mibOf(176, ['--max-old-space-size=128']), 128)
-  t.equal(mibOf(320, ['--max-old-space-size=256', '--max_old_space_size=128'], 24), 128, 'the last counts')
-  t.equal(mibOf(4_144), 4_096)
-  t.equal(mibOf(4_288, [], 24), 4_096)
+  t.equal(mibOf(320, ['--max-old-space-size=256', '--max_old_space_size=128']), 128, 'the last counts')
+  t.equal(mibOf(4_192), 4_096)
   t.equal(mibOf(4_480, ['--max-semi-space-size=128']), 4_096)
-  t.equal(mibOf(2_096, ['--max-old-space-size=8192']), 2_048, 'a flag that V8 has not read')
+  t.equal(mibOf(2_144, ['--max-old-space-size=8192']), 2_048, 'a flag that V8 has not read')
   t.ok(heapBytesOf() > 0)
 })
 

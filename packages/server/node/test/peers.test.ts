@@ -1,6 +1,6 @@
 import type { Message } from '@tranca/raft-ts'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { limits } from '../src/limits.ts'
 import { FrameKind, PeerFrameReader, peerFrame, peerFrames } from '../src/peers/frames.ts'
@@ -88,7 +88,7 @@ function plainOfBuffer(one: PeerMessage): unknown {
 }
 
 t.test('a Raft message arrives as it was sent', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(message, (one) => {
       const decoded = decodePeerMessage(Buffer.concat(encodePeerMessage(one)))
       t.same(plainOfBuffer(decoded), plain(one))
@@ -99,7 +99,7 @@ t.test('a Raft message arrives as it was sent', async (t) => {
 
 t.test('damaged messages are refused or understood, never anything else', async (t) => {
   let understood = 0
-  fc.assert(
+  await fc.assert(
     fc.property(message, fc.nat(), fc.integer({ min: 0, max: 255 }), fc.nat(), (one, at, byte, cut) => {
       const bytes = Buffer.concat(encodePeerMessage(one))
       bytes[at % bytes.length] = byte
@@ -122,7 +122,7 @@ t.test('only messages between members travel as such', async (t) => {
 })
 
 t.test('frames come out whole, however the stream is cut', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 50 }), { minLength: 1, maxLength: 8 }),
       fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }),

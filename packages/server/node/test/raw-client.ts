@@ -25,7 +25,7 @@ export class RawClient {
     this.#socket = socket
     this.closed = new Promise((resolve) => socket.once('close', () => resolve()))
     socket.on('error', () => {})
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.#frames.feed(chunk)
       for (let body = this.#frames.next(); body !== undefined; body = this.#frames.next()) this.#frame(body)
     })

@@ -5,7 +5,7 @@ import { canonicalize, generateKeyPair, type LicenseKey, publicKeyOfPem } from '
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import type { CommandRequest, DutyRequest, ResultOf } from '@tranca/protocol'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { borrowToken } from '../src/licenses/borrow-token.ts'
 import { lentUnit } from '../src/licenses/lent-unit.ts'
@@ -245,7 +245,7 @@ const step = fc.oneof(
 t.test('no unit counts at the center and at the site', async (t) => {
   const skew = fc.integer({ min: -HOUR_MS, max: HOUR_MS })
   let most = 0
-  fc.assert(
+  await fc.assert(
     fc.property(skew, fc.array(step, { maxLength: 60 }), (skewMs, steps) => {
       const main = new Cluster({ products: [fullProduct(UNITS)], validUntil: '2027-12-31' }, 0)
       const branch = new Cluster({ ...site, products: [noUnits], validUntil: '2027-12-31' }, skewMs)

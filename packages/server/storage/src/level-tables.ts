@@ -63,7 +63,7 @@ function blocksIn(bytes: Buffer, { offset, length }: Block): Block[] {
   const entries = bytes[offset + length] === snappy ? unpack(stored) : stored
   const end = entries.length - 4 - 4 * entries.readUInt32LE(entries.length - 4)
   const blocks: Block[] = []
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const [, afterShared] = varint(entries, at)
     const [keySize, afterKeySize] = varint(entries, afterShared)
     const [valueSize, start] = varint(entries, afterKeySize)
@@ -81,7 +81,7 @@ function unpack(packed: Buffer): Buffer {
   const [size, start] = varint(packed, 0)
   const out = Buffer.alloc(size)
   let to = 0
-  for (let at = start; at < packed.length; ) {
+  for (let at = start; at < packed.length;) {
     const tag = packed[at++]!
     const kind = tag & 3
     let count = (tag >> 2) + 1

@@ -372,7 +372,7 @@ export class MemoryDisk implements Disk {
     const fate = random()
     if (fate < 0.25) return
     const end = write.position + write.data.length
-    for (let at = write.position; at < end; ) {
+    for (let at = write.position; at < end;) {
       const next = Math.min(end, (Math.floor(at / sectorSize) + 1) * sectorSize)
       if (fate > 0.75 || random() < 0.5) {
         const piece = write.data.subarray(at - write.position, next - write.position)

@@ -110,7 +110,7 @@ class NodeFile implements DiskFile {
   #writeSync(data: Uint8Array, position: number): Promise<void> {
     const startedMs = performance.now()
     try {
-      for (let from = 0; from < data.length; ) {
+      for (let from = 0; from < data.length;) {
         const written = fs.writeSync(this.#descriptor, data, from, data.length - from, position + from)
         if (written === 0) throw new StorageError('IO', `${this.#path}: the disk took no byte`)
         from += written
@@ -161,7 +161,7 @@ async function readPart(path: string, part?: { position: number; length: number 
 async function fillWithZeros(path: string, size: number): Promise<void> {
   const file = await fs.promises.open(path, 'w', 0o640)
   try {
-    for (let position = 0; position < size; ) {
+    for (let position = 0; position < size;) {
       const { bytesWritten } = await file.write(zeros, 0, Math.min(zeros.length, size - position), position)
       position += bytesWritten
     }

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { FrameKind, frame, frameHeadSize, prelude, preludeSize } from '../src/backup/format.ts'
 import { BackupParser } from '../src/backup/parse.ts'
@@ -27,7 +27,7 @@ async function goodParts(): Promise<Part[]> {
   const pieces: Buffer[] = []
   for await (const piece of backupBytes(head, snapshot, entries)) pieces.push(piece)
   const parts: Part[] = []
-  for (let rest = Buffer.concat(pieces).subarray(preludeSize); rest[4] !== FrameKind.end; ) {
+  for (let rest = Buffer.concat(pieces).subarray(preludeSize); rest[4] !== FrameKind.end;) {
     const end = frameHeadSize + rest.readUInt32BE(5)
     parts.push({ kind: rest[4] as FrameKind, body: rest.subarray(frameHeadSize, end) })
     rest = rest.subarray(end)
@@ -68,6 +68,6 @@ await t.test('a backup with right checksums and wrong parts has the same rows, o
     }
     outcomes.add(outcomeOf(chosen?.map((at) => parts[at]!) ?? parts))
   })
-  fc.assert(run, { seed: testSeed(), numRuns: 3_000 })
+  await fc.assert(run, { seed: testSeed(), numRuns: 3_000 })
   t.strictSame([...outcomes].sort(), ['BACKUP_DAMAGED', 'same rows'])
 })

@@ -3,7 +3,7 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { diskStores } from '../src/disk-stores.ts'
 import { StorageError } from '../src/errors.ts'
@@ -87,7 +87,7 @@ await t.test('it may come in pieces of any size', async () => {
   const { head, bytes } = await member(new MemoryDisk())
   const all = await whole(bytes())
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: all.length }), async (size) => {
+    fc.property(fc.integer({ min: 1, max: all.length }), async (size) => {
       const disk = new MemoryDisk()
       await writeBackup(disk, 'one', inPieces(all, size))
       return (await readBackup(disk, 'one')).head.index === head.index

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { testSeed } from '@tranca/tool/random'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { sumAfter } from '../src/log-sum.ts'
 import { MemoryDisk } from '../src/memory-disk.ts'
@@ -89,7 +89,7 @@ function lay(raw: RawFrame) {
 }
 
 await t.test('a frame reads back as it was written, wherever it lies', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(frame, (raw) => {
       const { segment, end, chain } = lay(raw)
       const found = readFrame(segment, raw.offset, place)
@@ -112,11 +112,11 @@ await t.test('a frame reads back as it was written, wherever it lies', async (t)
 })
 
 await t.test('a write of which any sectors are missing is torn, never damaged and never whole', async (t) => {
-  fc.assert(
-    fc.property(frame, fc.infiniteStream(fc.boolean()), (raw, keep) => {
+  await fc.assert(
+    fc.property(frame, fc.iterator(fc.boolean()), (raw, keep) => {
       const { segment, position, end } = lay(raw)
       let missing = 0
-      for (let at = position; at < end; ) {
+      for (let at = position; at < end;) {
         const next = Math.min(end, (Math.floor(at / 512) + 1) * 512)
         if (!keep.next().value) {
           segment.fill(0, at, next)
@@ -133,7 +133,7 @@ await t.test('a write of which any sectors are missing is torn, never damaged an
 })
 
 await t.test('a whole write with one byte changed is damaged, never torn and never the end', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(frame, fc.nat(), fc.integer({ min: 1, max: 255 }), (raw, where, change) => {
       const { segment, bytes, position, end } = lay(raw)
       const at = position + (where % bytes.length)

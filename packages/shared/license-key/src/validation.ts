@@ -58,8 +58,7 @@ export interface ValidationFile {
 }
 
 export type ReadValidation =
-  | { readonly ok: true; readonly body: Validation; readonly successions?: readonly Succession[] }
-  | KeyRefusal
+  { readonly ok: true; readonly body: Validation; readonly successions?: readonly Succession[] } | KeyRefusal
 
 /** A random value that is used once. */
 export const checkNonce: Check<string> = (value, field) => {

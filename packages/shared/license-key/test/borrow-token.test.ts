@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   type BorrowBody,
@@ -80,7 +80,7 @@ await t.test('any byte changed, added or taken away is refused with a reason', a
     refused(flipped)
     refused(Buffer.concat([bytes.subarray(0, at), bytes.subarray(at + 1)]))
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length), fc.integer({ min: 0, max: 255 }), (at, byte) => {
       refused(Buffer.concat([bytes.subarray(0, at), Buffer.from([byte]), bytes.subarray(at)]))
     }),

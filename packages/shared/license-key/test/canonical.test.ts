@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { canonicalize, FieldError } from '../src/index.ts'
 import { canonicalValue, emergency, license, property } from './kit.ts'
@@ -61,7 +61,7 @@ await t.test('what has no single form is refused with field, value and what was 
 })
 
 await t.test('any canonical text reads back to the same value, and writes to the same text', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(canonicalValue, (value) => {
       const text = canonicalize(value)
       const back: unknown = JSON.parse(text)
@@ -72,7 +72,7 @@ await t.test('any canonical text reads back to the same value, and writes to the
 })
 
 await t.test('the order in which members were added does not show', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.shuffledSubarray(Object.keys(license), { minLength: Object.keys(license).length }),
       (names) => {

@@ -1,6 +1,6 @@
 // Needs: time
 import { readFileSync, writeFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   canonicalize,
@@ -93,7 +93,7 @@ await t.test(
       }
       const at = fc.nat(bytes.length - 1)
       const byte = fc.nat(255)
-      fc.assert(
+      await fc.assert(
         fc.property(at, byte, (index, value) => {
           fc.pre(bytes[index] !== value)
           const changed = Buffer.from(bytes)
@@ -102,7 +102,7 @@ await t.test(
         }),
         property(3_000),
       )
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(bytes.length), byte, (index, value) =>
           refused(Buffer.concat([bytes.subarray(0, index), Buffer.of(value), bytes.subarray(index)])),
         ),
@@ -348,7 +348,7 @@ await t.test('what no version accepted is damaged, and never an error', async (t
   ] as const) {
     t.match(readAcceptedBody(text), { ok: false, cause: 'damaged', detail: { field } }, text.slice(0, 40))
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), (text) => !readAcceptedBody(text).ok),
     property(1_000),
   )
@@ -360,7 +360,7 @@ await t.test('a public key for which anybody can sign is refused', async (t) => 
     const der = Buffer.from(SPKI + point, 'hex').toString('base64')
     return `-----BEGIN PUBLIC KEY-----\n${der}\n-----END PUBLIC KEY-----\n`
   }
-  // Node 20 accepts a forged signature for such a key. Node 24 refuses it.
+  // Some versions of OpenSSL accept a forged signature for such a key.
   const ends = ['00', '80']
   const points = [
     ...ends.flatMap((end) => [`01${'00'.repeat(30)}${end}`, `00${'00'.repeat(30)}${end}`]),

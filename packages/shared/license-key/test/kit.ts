@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { EmergencyKey, LicenseKey } from '../src/index.ts'
 import { keyPairOfSeed } from '../src/index.ts'
 

@@ -1,5 +1,5 @@
 // Needs: time
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { formatKeyFile, parseKeyFile, signKey, verifyKey } from '../src/index.ts'
 import { license, vendorPrivate, vendorPublic } from './kit.ts'
@@ -38,7 +38,7 @@ await t.test('a key that went through a mail or an editor reads like the clean o
     const lines = ['', ...form.split('\n')].map((line) => before + line)
     return read(bytesOf(lines.join(after))) === text
   })
-  t.equal(fc.check(same, { seed: 1, numRuns: 200 }).counterexample, null)
+  await t.resolves(fc.assert(same, { seed: 1, numRuns: 200 }))
   t.equal(read(text.replace('Irmãos  São', 'Irmãos São')), 'damaged', 'spaces inside a text are signed')
 })
 
@@ -63,7 +63,7 @@ await t.test('lines that are lost, repeated, moved or replaced never give anothe
     const result = read(changed.join('\n'))
     if (result !== text) causes.add(result)
   })
-  fc.assert(safe, { seed: 1, numRuns: 1_000 })
+  await fc.assert(safe, { seed: 1, numRuns: 1_000 })
   const known = ['damaged', 'invalid', 'unknownFormat', 'otherVendor']
   t.strictSame(
     [...causes].filter((cause) => !known.includes(cause)),

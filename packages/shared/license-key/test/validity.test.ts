@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   addDays,
@@ -81,7 +81,7 @@ await t.test('months of different lengths', async (t) => {
 await t.test('days of any offset follow each other without a gap', async () => {
   const offset = fc.integer({ min: -720, max: 840 })
   const instant = fc.integer({ min: at('2001-01-01T00:00:00Z'), max: at('2900-01-01T00:00:00Z') })
-  fc.assert(
+  await fc.assert(
     fc.property(offset, instant, (minutes, wallMs) => {
       const day = dayOf(wallMs, minutes)
       return (
@@ -109,7 +109,7 @@ await t.test('a clock that tells anything has a day too', async (t) => {
 await t.test('the state of a license only goes forward', async () => {
   const order = ['notYet', 'valid', 'contingency', 'expired']
   const instant = fc.integer({ min: at('2025-12-01T00:00:00Z'), max: at('2026-06-01T00:00:00Z') })
-  fc.assert(
+  await fc.assert(
     fc.property(instant, instant, (one, other) => {
       const [early, late] = [Math.min(one, other), Math.max(one, other)]
       const rank = (wallMs: number): number => order.indexOf(validityAt(license, wallMs).state)

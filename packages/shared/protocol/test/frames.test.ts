@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { eventList } from '../src/frames/events.ts'
 import {
@@ -30,7 +30,7 @@ function bodyOf(write: (writer: Writer) => void): Buffer {
 
 t.test('events come back as they were written', async () => {
   for (const one of eventList) {
-    fc.assert(
+    await fc.assert(
       fc.property(fieldsArbitrary(one.row.fields), (fields) => {
         const event = { event: one.name, ...fields } as ServerEventInput
         assert.deepEqual(
@@ -62,7 +62,7 @@ t.test('pings and pongs are read by both ends', async (t) => {
 
 t.test('a refusal carries any plain detail', async () => {
   const plain = fc.jsonValue({ maxDepth: 6 }).filter((value) => !JSON.stringify(value).includes('__proto__'))
-  fc.assert(
+  await fc.assert(
     fc.property(plain, (extra) => {
       const body = bodyOf((writer) => encodeRefused(writer, 5, 'held', { name: 'a', extra }))
       const frame = decodeServerFrame(body, () => undefined)
@@ -146,7 +146,7 @@ t.test('a request that is larger than a frame throws and leaves nothing', async 
 })
 
 t.test('bytes that were taken from a writer never change', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(3_000), fc.boolean()), { maxLength: 60 }), (steps) => {
       const writer = new Writer()
       const taken: { bytes: Buffer; copy: string }[] = []
@@ -185,7 +185,7 @@ t.test('frames come out whole for any cut of the stream', async () => {
   const bodies = fc.array(fc.oneof(body, fc.uint8Array({ minLength: 5_000, maxLength: 9_000 })), {
     maxLength: 12,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       bodies,
       fc.array(fc.integer({ min: 1, max: 700 }), { minLength: 1, maxLength: 20 }),

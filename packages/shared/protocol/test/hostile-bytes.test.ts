@@ -1,5 +1,5 @@
 // Needs: time
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { eventList } from '../src/frames/events.ts'
 import {
@@ -124,7 +124,7 @@ t.test('any mutation of a valid frame gives a value or a typed refusal', async (
       .map((detail) => bodyOf((writer) => encodeRefused(writer, 5, 'held', detail))),
   )
   const mutations = fc.array(mutation, { minLength: 1, maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(frame, mutations, (bytes, steps) => {
       assertTyped(t, steps.reduce(mutate, bytes))
     }),
@@ -152,7 +152,7 @@ t.test('every byte of every example, flipped in every bit, and every cut of it',
 })
 
 t.test('random bytes give a value or a typed refusal', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
       assertTyped(t, bytes)
       const head = Uint8Array.of(0x98, all[bytes.length % all.length]!.code, 1, 0x90)

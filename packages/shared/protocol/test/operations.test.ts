@@ -1,6 +1,6 @@
 // Needs: time
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { DecodedCommand } from '../src/frames/request.ts'
 import {
@@ -37,7 +37,7 @@ for (const operation of all) {
   const name = operation.name as 'status'
 
   t.test(`${operation.name}: a request comes back as it was written`, async () => {
-    fc.assert(
+    await fc.assert(
       fc.property(id, acks, fieldsArbitrary(operation.request.fields), (id, acks, fields) => {
         const body = bodyOf((writer) => encodeRequest(writer, name, id, acks, fields))
         const request = decodeRequest(body)
@@ -51,7 +51,7 @@ for (const operation of all) {
   })
 
   t.test(`${operation.name}: a result comes back as it was written`, async () => {
-    fc.assert(
+    await fc.assert(
       fc.property(id, fieldsArbitrary(operation.result.fields), (id, value) => {
         const body = bodyOf((writer) => encodeOk(writer, name, id, value as never))
         assert.deepEqual(
@@ -79,7 +79,7 @@ for (const operation of all) {
 
 t.test('commands of the leader come back from the log as they were written', async () => {
   for (const operation of dutyList) {
-    fc.assert(
+    await fc.assert(
       fc.property(fieldsArbitrary(operation.request.fields), (fields) => {
         const command = { op: operation.name, ...fields } as DutyRequest
         const writer = new Writer()

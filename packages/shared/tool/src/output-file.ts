@@ -16,7 +16,7 @@ export function checkWritable(option: string, file: string | undefined): void {
   try {
     const place = statSync(file, { throwIfNoEntry: false })
     if (place?.isDirectory()) throw refused('it is a folder')
-    // Node 24 also finds no entry where a file stands in place of the folder. The separator makes that an error.
+    // Node also finds no entry where a file stands in place of the folder. The separator makes that an error.
     accessSync(place === undefined ? join(dirname(resolve(file)), sep) : file, constants.W_OK)
   } catch (error) {
     throw error instanceof UsageError ? error : refused(messageOf(error))

@@ -19,7 +19,7 @@ t.test('V8 knows the flags, and has one thread with the priority of the process'
   const args = [V8_POOL_OPTION, '--input-type=module', '-e', script]
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
   t.equal(stderr, '')
-  const hasNames = process.platform === 'linux' && Number.parseInt(process.versions.node, 10) >= 24
+  const hasNames = process.platform === 'linux'
   if (hasNames) t.strictSame(JSON.parse(stdout), [getPriority()])
 })
 

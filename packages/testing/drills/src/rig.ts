@@ -22,13 +22,7 @@ import { SoftHardlocks } from './soft-hardlocks.ts'
 import { tranca } from './tranca-command.ts'
 
 type SetByRig =
-  | 'directory'
-  | 'ports'
-  | 'tokens'
-  | 'clientListener'
-  | 'hardlockFolder'
-  | 'vendorPublicKey'
-  | 'onExit'
+  'directory' | 'ports' | 'tokens' | 'clientListener' | 'hardlockFolder' | 'vendorPublicKey' | 'onExit'
 
 /** `tls`, `hardlocks` and `proxies` are true unless they are given. */
 export interface RigOptions extends Omit<DevClusterOptions, SetByRig> {

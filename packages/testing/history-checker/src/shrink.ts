@@ -31,7 +31,7 @@ export function shrink(
   let needed: readonly Timed[] = certain.filter(({ callNs }) => callNs <= returnNs)
   if (!isEnough(new Set(needed))) needed = certain
   for (let size = Math.ceil(needed.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < needed.length; ) {
+    for (let at = 0; at < needed.length;) {
       if (moves > limits.shrinkMovesMax) return best
       const fewer = needed.toSpliced(at, size)
       if (isEnough(new Set(fewer))) needed = fewer

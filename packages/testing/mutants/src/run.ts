@@ -57,8 +57,7 @@ function argumentsOf(root: string, catcher: Catcher, { seeds }: RunOptions): str
 }
 
 type End =
-  | { readonly kind: 'ended'; readonly code: number; readonly output: string }
-  | { readonly kind: 'killed' }
+  { readonly kind: 'ended'; readonly code: number; readonly output: string } | { readonly kind: 'killed' }
 
 /** Enough to find the first failure in; a mutant may talk without end. */
 const OUTPUT_MAX = 4_000_000

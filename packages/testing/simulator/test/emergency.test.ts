@@ -56,7 +56,7 @@ class WithDatabase extends Scene {
     void this.#withoutEmergencyMode()
     await this.reach(3_000)
     void this.#withoutTable()
-    for (const endMs = this.world.schedule.nowMs + TROUBLE_MS; this.world.schedule.nowMs < endMs; ) {
+    for (const endMs = this.world.schedule.nowMs + TROUBLE_MS; this.world.schedule.nowMs < endMs;) {
       this.#strike()
       await this.reach(this.random.between(500, 6_000))
       if (this.world.violation !== undefined) return

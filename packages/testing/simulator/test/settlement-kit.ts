@@ -177,7 +177,7 @@ export class Company {
   checkTables(): void {
     for (const [database, rows] of this.tables) {
       const request = { op: 'sequence.checkTable', database, timeline: this.timeline } as const
-      for (let { task } = this.send(request); task !== undefined; ) {
+      for (let { task } = this.send(request); task !== undefined;) {
         rows.add(`${task.counter} ${task.mark}`)
         const counts = task.spans.map(
           ({ counter, from, to }) =>

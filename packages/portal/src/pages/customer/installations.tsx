@@ -166,12 +166,7 @@ function CreateDialog({ onMade, onClose }: { onMade: (made: NewInstallation) => 
 }
 
 type Action =
-  | 'rename'
-  | 'move'
-  | 'release'
-  | 'code'
-  | 'forget'
-  | { readonly keep: string; readonly cluster: string }
+  'rename' | 'move' | 'release' | 'code' | 'forget' | { readonly keep: string; readonly cluster: string }
 
 function One({ id }: { id: string }) {
   const { texts, format, me, refresh } = usePortal()

@@ -11,8 +11,7 @@ import type { People, Person } from './people.ts'
 
 /** The credentials of a sign-in: a token, or the person whose name and password were verified. */
 type SignInCredentials =
-  | Extract<Proof, { kind: 'token' }>
-  | { readonly kind: 'person'; readonly person: Person }
+  Extract<Proof, { kind: 'token' }> | { readonly kind: 'person'; readonly person: Person }
 
 type Method = 'password' | 'directory' | 'token'
 

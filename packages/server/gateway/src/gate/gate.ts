@@ -19,7 +19,7 @@ import { headDigestOf } from './repetition.ts'
 import { RequestSeats, type Seat, type Seats, ThreadSeats } from './seats.ts'
 import { type Forwarded, onlyReads, Target } from './target.ts'
 import { Units } from './units.ts'
-import { GateRequest, handshakeResponse, joinTunnel } from './websocket.ts'
+import { handshakeResponse, isHandshake, joinTunnel } from './websocket.ts'
 
 export interface GateOptions {
   readonly config: GateConfig
@@ -75,7 +75,7 @@ export class Gate {
       tls && certificateFiles(tls, (line) => loggerOf(options.log).warn(line)),
       (request, response) => void this.#answer(request, response),
       // Disable the time limit for a whole request, because an upload may take any time as long as it makes progress.
-      { IncomingMessage: GateRequest, requestTimeout: 0 },
+      { shouldUpgradeCallback: isHandshake, requestTimeout: 0 },
     )
     // Sort the routes by path length, longest first, so that the most specific route matches a request.
     const targets = [...uris]

@@ -1,24 +1,13 @@
-import { IncomingMessage, ServerResponse } from 'node:http'
+import { type IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { limits } from '../limits.ts'
 
-const upgrades = new WeakSet<IncomingMessage>()
-
 /**
- * An incoming request whose `upgrade` property is true only for a WebSocket handshake or a CONNECT. A server may ignore
- * other upgrade offers (RFC 9110, 7.8), such as the `h2c` that Java's client sends with every request. Node.js 20
- * passes every request with a true `upgrade` property to the `upgrade` listener, without its body.
+ * Returns true if a request that offers an upgrade is a WebSocket handshake. A server may ignore other upgrade offers
+ * (RFC 9110, 7.8), such as the `h2c` that Java's client sends with every request.
  */
-export class GateRequest extends IncomingMessage {
-  get upgrade(): boolean {
-    if (!upgrades.has(this)) return false
-    const offers = /(?:^|,)\s*websocket\s*(?:,|$)/i.test(this.headers.upgrade ?? '')
-    return this.method === 'CONNECT' || (this.method === 'GET' && offers)
-  }
-
-  set upgrade(isOffered: boolean) {
-    if (isOffered) upgrades.add(this)
-  }
+export function isHandshake({ method, headers }: IncomingMessage): boolean {
+  return method === 'GET' && /(?:^|,)\s*websocket\s*(?:,|$)/i.test(headers.upgrade ?? '')
 }
 
 /**

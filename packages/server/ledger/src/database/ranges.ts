@@ -80,7 +80,7 @@ export class Ranges {
   #overlap({ from, to }: Range): [begin: number, end: number] {
     const list = this.#list
     let begin = 0
-    for (let high = list.length; begin < high; ) {
+    for (let high = list.length; begin < high;) {
       const middle = (begin + high) >>> 1
       if (list[middle]!.to < from) begin = middle + 1
       else high = middle

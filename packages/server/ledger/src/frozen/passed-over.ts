@@ -98,7 +98,7 @@ export class PassedOver {
   /** Yields the free numbers in `from`..`to` that are not being skipped, in ascending order. */
   *others(from: string, to: string): Generator<string> {
     const { free } = this.#counter
-    for (let value = free.firstIn(from, to); value !== undefined; ) {
+    for (let value = free.firstIn(from, to); value !== undefined;) {
       const run = this.#runOf(value)
       if (run === undefined) yield value
       value = free.firstAfter(run?.to ?? value, to)

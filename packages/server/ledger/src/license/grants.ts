@@ -19,14 +19,7 @@ import type { UsageLog } from './usage.ts'
 import type { PoolVerdict } from './verdict.ts'
 
 export type EndReason =
-  | 'checkin'
-  | 'ownerReleased'
-  | 'sessionClosed'
-  | 'sessionExpired'
-  | 'undone'
-  | 'idle'
-  | 'forced'
-  | 'excluded'
+  'checkin' | 'ownerReleased' | 'sessionClosed' | 'sessionExpired' | 'undone' | 'idle' | 'forced' | 'excluded'
 
 export interface GrantTerms {
   readonly lingerMs: number

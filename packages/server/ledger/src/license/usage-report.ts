@@ -60,7 +60,7 @@ export function usageReport(
   }
   for (const use of running) {
     if (byFeature && use.feature === '') continue
-    for (let from = nowMs - use.ms; from < nowMs; ) {
+    for (let from = nowMs - use.ms; from < nowMs;) {
       const hour = Math.floor(from / HOUR_MS)
       const to = Math.min(nowMs, (hour + 1) * HOUR_MS)
       if (isWanted(hour)) sums.addRunning(use, hour, to - from)

@@ -50,7 +50,7 @@ export class Rivals {
    * of those products may be marked too.
    */
   *name(catalog: Catalog): Steps {
-    for (let hasSpread = this.#reached.size > 0; hasSpread; ) {
+    for (let hasSpread = this.#reached.size > 0; hasSpread;) {
       hasSpread = false
       const moving = new Map<Pool, number>()
       for (const [real, grant] of this.#served) {

@@ -2,9 +2,7 @@ import type { RequestOf, ResultOf } from '@tranca/protocol'
 
 /** The commands whose effect on license holders can be previewed before they are applied. */
 export type LicenseChange =
-  | RequestOf<'key.installed'>
-  | Pick<RequestOf<'license.rules'>, 'op' | 'rules'>
-  | RequestOf<'site.delegate'>
+  RequestOf<'key.installed'> | Pick<RequestOf<'license.rules'>, 'op' | 'rules'> | RequestOf<'site.delegate'>
 
 export type Preview = ResultOf<'license.preview'>
 export type Effect = Omit<Preview['effects'][number], 'fromMs' | 'untilMs'>

@@ -56,7 +56,7 @@ export class KnotSearch {
   }
 
   #reduce(stuck: Set<Waiter>): void {
-    for (let before = -1; before !== stuck.size; ) {
+    for (let before = -1; before !== stuck.size;) {
       before = stuck.size
       for (const waiter of stuck) if (this.#obstacles(waiter, stuck).length === 0) stuck.delete(waiter)
     }

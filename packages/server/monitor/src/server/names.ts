@@ -37,7 +37,7 @@ export const holdersText = ({ holders }: Holding): string =>
 async function readFurtherHolders(admin: Admin, { kind, namespace, name, holders }: Holding): Promise<void> {
   const op = kind === 'lock' ? 'lock.get' : 'semaphore.get'
   const texts: string[] = []
-  for (let from = holders.length, isEnd = false; !isEnd; ) {
+  for (let from = holders.length, isEnd = false; !isEnd;) {
     const page = await admin.request({ op, namespace, name, holdersFrom: from }).catch((error: unknown) => {
       if (!(error instanceof RefusedError && error.code === 'unknownSemaphore')) throw error
     })

@@ -36,8 +36,7 @@ export interface ServiceFailure {
  * returned it, or a failure.
  */
 export type ServiceAnswer =
-  | { readonly ok: true; readonly answer: ActivationAnswer; readonly url: string }
-  | ServiceFailure
+  { readonly ok: true; readonly answer: ActivationAnswer; readonly url: string } | ServiceFailure
 
 export interface AskOptions {
   readonly line: VendorClient

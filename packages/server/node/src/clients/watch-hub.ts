@@ -28,8 +28,7 @@ export interface WatchHandle {
 }
 
 export type WatchStart =
-  | ({ readonly ok: true } & WatchHandle)
-  | { readonly ok: false; readonly oldest: number }
+  ({ readonly ok: true } & WatchHandle) | { readonly ok: false; readonly oldest: number }
 
 interface Watch<E> {
   readonly filter: WatchFilter

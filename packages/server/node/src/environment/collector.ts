@@ -1,4 +1,4 @@
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
+import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics } from 'node:v8'
 import { measureMemory } from 'node:vm'
 
@@ -23,7 +23,7 @@ export function ownCollector(): Collector {
     baseBytes: oldBytes(),
     watch(listener) {
       const observer = new PerformanceObserver((list) => {
-        const entries = list.getEntries() as { detail?: NodeGCPerformanceDetail }[]
+        const entries = list.getEntries() as { detail?: { kind: number } }[]
         if (entries.some(({ detail }) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR))
           listener(oldBytes())
       })

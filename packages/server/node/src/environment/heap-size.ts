@@ -10,19 +10,16 @@ interface HeapFacts {
   readonly flags: readonly string[]
   /** V8's heap limit for the old and the young generation together. */
   readonly limitBytes: number
-  readonly nodeMajor: number
 }
 
 /** Returns the maximum size of the old generation of this process's V8 heap, in bytes. */
-export function heapBytesOf({ flags, limitBytes, nodeMajor }: HeapFacts = ownFacts()): number {
+export function heapBytesOf({ flags, limitBytes }: HeapFacts = ownFacts()): number {
   const oldBytes = bytesOfFlag(flags, 'max-old-space-size')
   // Use `--max-old-space-size` only if it is below V8's real heap limit, because a program can change NODE_OPTIONS
   // after V8 has read it.
   if (oldBytes > 0 && oldBytes < limitBytes) return oldBytes
   // V8's young generation consists of three semi-spaces. V8 makes them smaller if the heap is small.
-  const youngBytes =
-    3 * bytesOfFlag(flags, 'max-semi-space-size') ||
-    Math.min((nodeMajor < 23 ? 48 : 192) * MIB, limitBytes / 4)
+  const youngBytes = 3 * bytesOfFlag(flags, 'max-semi-space-size') || Math.min(96 * MIB, limitBytes / 4)
   return Math.floor(Math.max(limitBytes - youngBytes, limitBytes / 8) / MIB) * MIB
 }
 
@@ -37,6 +34,5 @@ function ownFacts(): HeapFacts {
   return {
     flags: [...(process.env.NODE_OPTIONS ?? '').split(/\s+/), ...process.execArgv],
     limitBytes: getHeapStatistics().heap_size_limit,
-    nodeMajor: Number.parseInt(process.versions.node, 10),
   }
 }

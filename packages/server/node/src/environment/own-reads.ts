@@ -36,7 +36,7 @@ interface Inside {
 
 /**
  * Moves an accepted connection to a new socket that reads into the shared buffer of {@link ownReads}. The public API of
- * Node 20 offers such reads only for outgoing connections. The server must have `pauseOnConnect`, so that nothing has
+ * Node offers such reads only for outgoing connections. The server must have `pauseOnConnect`, so that nothing has
  * been read yet.
  *
  * @returns the new socket, or undefined if this version of Node does not support the move. In that case, the accepted
@@ -47,7 +47,7 @@ export function adopt(accepted: Socket, receive: Receive): Socket | undefined {
   const { _handle: handle, _server: server } = from
   if (typeof handle?.useUserBuffer !== 'function') return undefined
   const options = { handle, readable: true, writable: true, manualStart: true, ...ownReads(receive) }
-  const socket = new Socket(options as SocketConstructorOpts)
+  const socket = new Socket(options as unknown as SocketConstructorOpts)
   const to = socket as unknown as Inside
   if (to._handle !== handle) return undefined
   // Link the new socket to the server, because the server's count of open connections is updated through this link.

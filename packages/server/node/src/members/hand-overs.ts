@@ -28,14 +28,7 @@ export interface FollowsLeader {
 
 /** The reason why a leader transfers leadership, as it is recorded in the audit trail. */
 export type HandOverReason =
-  | 'asked'
-  | 'drained'
-  | 'stopping'
-  | 'hardlock'
-  | 'address'
-  | 'disk'
-  | 'witness'
-  | 'preferred'
+  'asked' | 'drained' | 'stopping' | 'hardlock' | 'address' | 'disk' | 'witness' | 'preferred'
 
 /** Passes the audit trail entry about a transfer of leadership to the next leader, which then writes the entry. */
 export interface SuccessorLines {

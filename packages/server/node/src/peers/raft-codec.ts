@@ -36,8 +36,7 @@ export const messageTypes = [
 type PeerAppend = Append & { readonly sum: number }
 
 export type PeerMessage =
-  | Exclude<Extract<Message, { type: (typeof messageTypes)[number] }>, Append>
-  | PeerAppend
+  Exclude<Extract<Message, { type: (typeof messageTypes)[number] }>, Append> | PeerAppend
 
 const ENTRY_TYPES: readonly EntryType[] = ['normal', 'confChange', 'confChangeV2']
 const HEAD_SIZE = 36

@@ -67,7 +67,7 @@ export function gatewayCredentials(
   if (tls === undefined) return undefined
   const member = new Credentials('tls', tls, logger)
   const shown = tls.client === undefined ? member : new Credentials('tls.client', tls.client, logger)
-  const browsers = browserCredentials(tls, shown, logger)
+  const browsers = browserCredentials(tls, logger)
   return {
     server: {
       get version() {

@@ -85,7 +85,7 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
   const client = tls.client === undefined ? peer : new Credentials('tls.client', tls.client, logger)
   const admin = tls.admin === undefined ? peer : new Credentials('tls.admin', tls.admin, logger)
   access.authorityKeys = () => client.authorityKeys
-  const browsers = browserCredentials(tls, client, logger)
+  const browsers = browserCredentials(tls, logger)
   try {
     access.proveMember(peer.identity, config.id)
   } catch (cause) {

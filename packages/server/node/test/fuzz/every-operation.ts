@@ -55,7 +55,7 @@ class Line {
       this.isClosed = true
       for (const done of this.#awaited.values()) done(undefined)
     })
-    this.socket.on('data', (chunk) => {
+    this.socket.on('data', (chunk: Buffer) => {
       this.#frames.feed(chunk)
       for (let body = this.#frames.next(); body !== undefined; body = this.#frames.next()) this.#frame(body)
     })

@@ -28,7 +28,7 @@ export async function* backupBytes(
   yield counted(prelude())
   yield counted(frame(FrameKind.head, packer.pack(head)))
   for await (const chunk of snapshot.chunks()) yield counted(frame(FrameKind.rows, chunk))
-  for (let from = 0; from < entries.length; ) {
+  for (let from = 0; from < entries.length;) {
     let to = from
     for (let size = 0; to < entries.length && size < entriesSizeMax; to++) size += entries[to]!.data.length
     const part = entries.slice(from, to).map(({ term, type, data }) => [term, type, data])

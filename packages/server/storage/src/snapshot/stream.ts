@@ -30,7 +30,7 @@ export class ChunkWriter {
     header.writeUInt32BE(keyBytes.length, 0)
     header.writeUInt32BE(value.length, 4)
     for (const part of [header, keyBytes, value]) {
-      for (let from = 0; from < part.length; ) {
+      for (let from = 0; from < part.length;) {
         const count = Math.min(part.length - from, this.#size - this.#filled)
         part.copy(this.#chunk, this.#filled, from, from + count)
         this.#filled += count

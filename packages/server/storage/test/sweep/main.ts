@@ -77,5 +77,5 @@ if (part === undefined) {
 } else {
   const { name, effort } = JSON.parse(part) as { name: string; effort: Effort }
   const { recovered, older, refused, failures } = await parts.find((one) => one.name === name)!.run(effort)
-  process.send!({ recovered, older, refused, failures }, () => process.disconnect())
+  process.send!({ recovered, older, refused, failures }, () => process.disconnect!())
 }

@@ -57,7 +57,7 @@ async function openSocket(path: string): Promise<TpmTransport> {
   let held = Buffer.alloc(0)
   let waiting: { resolve(answer: Buffer): void; reject(error: HardlockError): void } | undefined
   let lost: HardlockError | undefined
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     held = Buffer.concat([held, chunk])
     if (held.length < HEAD_SIZE) return
     const size = held.readUInt32BE(2)

@@ -89,7 +89,7 @@ export class SoftwareTpm {
     const path = `${this.socket}.modern`
     const server = createServer((outer) => {
       const inner = connect(this.socket)
-      outer.on('data', (command) => {
+      outer.on('data', (command: Buffer) => {
         const isSha1 = command.readUInt32BE(6) === IMPORT && command.includes(SHA1_SECRET)
         if (isSha1) outer.write(WRONG_HASH)
         else inner.write(command)

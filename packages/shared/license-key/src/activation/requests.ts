@@ -94,11 +94,7 @@ export interface ConfirmRequest extends Common<'confirm'> {
 }
 
 export type ActivationRequest =
-  | ActivateRequest
-  | RefreshRequest
-  | EmergencyRequest
-  | ReleaseRequest
-  | ConfirmRequest
+  ActivateRequest | RefreshRequest | EmergencyRequest | ReleaseRequest | ConfirmRequest
 export type ActivationKind = ActivationRequest['kind']
 
 const line = text({ bytesMax: TEXT_BYTES_MAX })

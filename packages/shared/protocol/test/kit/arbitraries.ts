@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { FieldNode, SchemaNode } from '../../src/schema/schema.ts'
 
 /** Runs of a property, and the seed; fast-check prints the seed of a failure. */

@@ -69,7 +69,7 @@ export async function sniff(
 ): Promise<{ format: Format; chunks: AsyncIterable<Uint8Array>; close(): Promise<unknown> }> {
   const iterator = source[Symbol.asyncIterator]()
   const head: Uint8Array[] = []
-  for (let size = 0; size < HEAD_SIZE; ) {
+  for (let size = 0; size < HEAD_SIZE;) {
     const { done, value } = await iterator.next()
     if (done) break
     head.push(value)

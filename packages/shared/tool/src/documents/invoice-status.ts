@@ -89,7 +89,7 @@ export function dueMsOf(kind: string | undefined, issuedAt = ''): number | undef
   if (kind !== OFFLINE_NFCE) return issuedMs + 168 * HOUR_MS
   const weekday = new Date(date).getUTCDay()
   let days = 0
-  for (let left = NFCE_WEEKDAYS; left > 0; ) {
+  for (let left = NFCE_WEEKDAYS; left > 0;) {
     days += 1
     const isWeekend = [0, 6].includes((weekday + days) % 7)
     if (!isWeekend) left -= 1

@@ -57,7 +57,7 @@ export function readBytes(file: string, { sizeMax = SIZE_MAX, ownerOnly }: FileO
     }
     const chunks: Buffer[] = []
     const chunk = Buffer.alloc(64 * KIB)
-    for (let total = 0; ; ) {
+    for (let total = 0; ;) {
       const count = readSync(descriptor, chunk)
       if (count === 0) return Buffer.concat(chunks)
       total += count

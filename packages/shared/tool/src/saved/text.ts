@@ -123,7 +123,7 @@ function decodeLines(bytes: Uint8Array, file: string, comments: boolean): string
     if (utf8Bytes.test(line)) return { code: 'mixedEncodings' }
     if (foreignBytes.test(line))
       return { code: 'otherEncoding', values: { encoding: 'CP850 (DOS) / Mac Roman' } }
-    return fromWindows1252(line)
+    return new TextDecoder('windows-1252').decode(bytes.subarray(offset, offset + line.length))
   }
   return raw.replace(/[^\r\n]+/g, (line, offset: number) => {
     if (!/[\x80-\xff]/.test(line)) return line
@@ -138,9 +138,3 @@ function decodeLines(bytes: Uint8Array, file: string, comments: boolean): string
 function latin1(bytes: Uint8Array): string {
   return new TextDecoder('utf-16le').decode(new Uint16Array(bytes))
 }
-
-/** The characters 0x80 to 0x9f, where Windows-1252 differs from Latin-1. The TextDecoder of Node.js 20 ignores that. */
-const windows1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ'
-
-const fromWindows1252 = (line: string): string =>
-  line.replace(/[\x80-\x9f]/g, (byte) => windows1252[byte.charCodeAt(0) - 0x80]!)

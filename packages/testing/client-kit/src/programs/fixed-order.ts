@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type OwnerName, owners } from './program.ts'
 
 // This file generates test programs that take all locks with nested `withLock` calls (blocks), in alphabetical order.

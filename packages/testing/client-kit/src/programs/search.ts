@@ -1,5 +1,5 @@
 import { wholeNumber } from '@tranca/tool'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type FixedOrderProgram, fixedOrderPrograms } from './fixed-order.ts'
 import { programs } from './generate.ts'
 import { ProgramFailure } from './play.ts'
@@ -42,7 +42,7 @@ async function search<P>(
   { seed, runs, shrinkMs = 60_000 }: SearchOptions,
 ): Promise<string | undefined> {
   let failedMs: number | undefined
-  const property = fc.asyncProperty(generated, async (program) => {
+  const property = fc.property(generated, async (program) => {
     if (failedMs !== undefined && performance.now() - failedMs > shrinkMs) return
     try {
       await playOne(program, failedMs !== undefined)
@@ -51,11 +51,21 @@ async function search<P>(
       throw error
     }
   })
-  const { failed, numRuns, errorInstance } = await fc.check(property, { seed, numRuns: runs, unbiased: true })
-  if (!failed) return undefined
-  const text =
-    errorInstance instanceof ProgramFailure ? errorInstance.message : (errorInstance as Error).stack
-  return `program ${numRuns} of seed ${seed} fails. Shrunk:\n${text}`
+  let report: string | undefined
+  const onAllRunsComplete = ({ failed, numRuns, errorInstance }: fc.RunDetails<[P]>): void => {
+    if (!failed) return
+    const text =
+      errorInstance instanceof ProgramFailure ? errorInstance.message : (errorInstance as Error).stack
+    report = `program ${numRuns} of seed ${seed} fails. Shrunk:\n${text}`
+  }
+  // The default plugins would throw at a failure.
+  await fc.assert(property, {
+    seed,
+    numRuns: runs,
+    noDefaultPlugins: true,
+    plugins: [fc.unbiased(), () => ({ onAllRunsComplete })],
+  })
+  return report
 }
 
 /** How many programs a test plays: `TRANCA_PROGRAMS`, or its usual number. */

@@ -52,7 +52,7 @@ export async function viewOf(
     ),
   ])
   if (codes === undefined || grants === undefined || units === undefined) return undefined
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const asked: object = { namespace, prefix: '', limit: 1_000, ...(after !== '' && { after }) }
     const page = await ask('lock.list', asked)
     if (page === undefined) return undefined

@@ -12,13 +12,7 @@ export type RivalName = PeerName | NonNullable<Peer['limit']>['name']
 
 /** Works that are compared. */
 export type PeerWork =
-  | 'lock'
-  | 'advisory'
-  | 'sequence'
-  | 'gapless'
-  | 'document'
-  | 'document-20ms'
-  | 'hand-over'
+  'lock' | 'advisory' | 'sequence' | 'gapless' | 'document' | 'document-20ms' | 'hand-over'
 
 /** The prefix of the variables in which a load program finds its files for TLS. */
 export const LOAD_TLS = 'LOAD'

@@ -6,8 +6,7 @@ import type { Parsed } from './parsed.ts'
 const statuses = new Set(['ok', 'unknown', 'fail'])
 
 type Line =
-  | { readonly ok: true; readonly operation: Operation }
-  | { readonly ok: false; readonly expected: string }
+  { readonly ok: true; readonly operation: Operation } | { readonly ok: false; readonly expected: string }
 
 export function readJsonLines(lines: readonly string[]): Parsed {
   const operations: Operation[] = []

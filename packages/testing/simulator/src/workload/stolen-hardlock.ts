@@ -21,7 +21,7 @@ export const strikeHardlock: Chore = {
     if (failure instanceof TrancaError && failure.code === 'noneCouldLead') throw failure
     // If the answer was lost, it may be struck: it is accepted again in any case.
     await pause(Math.min(random.exponential(random.pick([1_000, 10_000])), missedMsMax))
-    for (let isAccepted = false; !isAccepted; ) {
+    for (let isAccepted = false; !isAccepted;) {
       note(`accept ${serial} again`)
       isAccepted = await admin.request({ op: 'hardlock.strike', serial, undo: true }).then(
         () => true,

@@ -30,7 +30,7 @@ export function meddle(
 ): { bytes: Buffer; lateMs: number }[] | undefined {
   if (faults.lose + faults.double + faults.delay === 0) return undefined
   const frames: Buffer[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     if (bytes.length - at < frameHeadSize || bytes[at + 4] !== FrameKind.raft) return undefined
     const end = at + 4 + bytes.readUInt32BE(at)
     frames.push(bytes.subarray(at, end))

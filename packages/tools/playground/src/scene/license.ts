@@ -9,7 +9,7 @@ export async function installLicense(world: World, cluster: Cluster): Promise<vo
   const admin = openAdmin(cluster.clientAddresses, { ...clientOptions(world, host), deadlineMs: 10_000 })
   try {
     const file = keyFile(1, cluster.dongles?.consent)
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = await admin.request({ op: 'key.install', file, force: true }).then(
         () => true,
         (error: unknown) => {

@@ -172,7 +172,7 @@ export function useSettlement(): Settling {
   const reopen = async (): Promise<State> => {
     const { picks, answered: earlier } = said.current
     const { start, ...first } = await open({})
-    for (let next: State = first; ; ) {
+    for (let next: State = first; ;) {
       const picked = picks.get(JSON.stringify(next.asked))
       const valid = next.plan ? stillValid(earlier, next.plan) : {}
       if (picked !== undefined) next = await planWith({}, picked).catch(abandon)

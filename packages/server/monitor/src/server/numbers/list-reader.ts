@@ -83,7 +83,7 @@ export class ListReader {
    * @throws PageProblem
    */
   async read(upload: Upload): Promise<{ documents: SortedDocuments; list: DocumentList }> {
-    for (let { options } = this.#start; ; ) {
+    for (let { options } = this.#start; ;) {
       const list = this.#listOf(upload, options)
       // `#start.ageMs` is the age that the uploaded files had when this process was started, so add the time since
       // then.

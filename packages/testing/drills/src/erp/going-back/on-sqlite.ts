@@ -5,7 +5,7 @@ import { runCommand } from '../../peers/command.ts'
 import { PYTHON } from '../drivers/programs.ts'
 import type { Context, Store } from './databases.ts'
 
-/** Node 20 has no SQLite. The arguments are the file, the method and its SQL. */
+/** A Python program, so that a wait for the file's lock does not block the drill. The arguments are the file, the method and its SQL. */
 const TOOL = `import json, sqlite3, sys
 database = sqlite3.connect(sys.argv[1], timeout=60, isolation_level=None)
 database.row_factory = sqlite3.Row
