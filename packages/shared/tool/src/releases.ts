@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: 'f3e99f4e',
+    commit: '3e24e294',
     version: '0.6.0',
     level: 9,
     format: 2,
