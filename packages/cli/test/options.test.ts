@@ -55,11 +55,9 @@ t.teardown(async () => {
 })
 
 async function trace(lines: readonly string[]): Promise<Trace[]> {
-  const permission = process.allowedNodeEnvironmentFlags.has('--permission')
-    ? '--permission'
-    : '--experimental-permission'
   const script = fileURLToPath(new URL('option-reads.js', import.meta.url))
-  const args = [permission, '--allow-fs-read=*', `--allow-fs-write=${work}/*`, script, JSON.stringify(lines)]
+  const permissions = ['--permission', '--allow-net', '--allow-fs-read=*', `--allow-fs-write=${work}/*`]
+  const args = [...permissions, script, JSON.stringify(lines)]
   const env = { HOME: work, XDG_STATE_HOME: work, TRANCA_ADDRESSES: said.addresses[0]!, TRANCA_TIMEOUT: '2s' }
   const running = promisify(execFile)(process.execPath, args, {
     cwd: work,
