@@ -1,4 +1,4 @@
-import { Command, CommanderError } from 'commander'
+import { Command, CommanderError, type ErrorOptions } from 'commander'
 import { Exit } from './exit.ts'
 import { foldFor, terminalWidth } from './fold.ts'
 
@@ -38,12 +38,24 @@ export function programIo(): ProgramIo {
   return { stdout: process.stdout, stderr: process.stderr, env: process.env, now: () => Date.now() }
 }
 
+/** Commander lists all arguments if there are too many. This class leaves the list out, because one may be a secret. */
+class DiscreetCommand extends Command {
+  override createCommand(name?: string): Command {
+    return new DiscreetCommand(name)
+  }
+
+  override error(message: string, options?: ErrorOptions): never {
+    const hasList = options?.code === 'commander.excessArguments'
+    return super.error(hasList ? message.replace(`: ${this.args.join(', ')}.`, '.') : message, options)
+  }
+}
+
 /** An empty program that shares nothing with another one. It throws where Commander would normally exit. */
 export function newProgram(
   io: ProgramIo,
   { name, about, version, words }: { name: string; about: string; version: string; words: HelpWords },
 ): Command {
-  return new Command(name)
+  return new DiscreetCommand(name)
     .description(about)
     .version(version, '-V, --version', words.version)
     .helpOption('-h, --help', words.help)
