@@ -60,6 +60,11 @@ const witness = async () => {
   const proved = hardlock?.members.filter(({ mayLead }) => mayLead).map(({ id }) => id) ?? []
   return { leader: leader?.node, proved: proved.sort() }
 }
+/** The status shows each member's last periodic report, which can be older than a hand-over. */
+async function untilOnlyProved(id: number) {
+  await until(`only ${id} may lead`, async () => (await witness()).proved.join() === String(id), patience)
+  assert.deepEqual(await witness(), { leader: id, proved: [id] })
+}
 const other = (id: number) => 3 - id
 let first = 0
 
@@ -103,7 +108,7 @@ await runChecks({
     )
     await held.release()
     assert.ok(requests > 0)
-    assert.deepEqual((await witness()).proved, [other(first)])
+    await untilOnlyProved(other(first))
   },
 
   async 'the key is plugged in again: its member may lead, and does not take the office back'() {
@@ -117,6 +122,6 @@ await runChecks({
     await unplugs.get(leader)!()
     await plug(serialOf(leader), { family: randomBytes(20), device: randomBytes(20) })
     await until('the first one leads again', async () => (await witness()).leader === first, patience)
-    assert.deepEqual((await witness()).proved, [first])
+    await untilOnlyProved(first)
   },
 })
