@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: '3e24e294',
+    commit: 'dafcefe7',
     version: '0.6.0',
     level: 9,
     format: 2,
