@@ -81,7 +81,13 @@ namespace Tranca
             {
                 var leftMs = detector?.BeginOpeningWait() ?? options.Patience.TotalMilliseconds;
                 var patienceMs = (int)Math.Max(0, Math.Min(leftMs, limitMs));
-                await Task.WhenAny(current, Task.Delay(patienceMs, timer.Token)).ConfigureAwait(false);
+                var waited = Stopwatch.StartNew();
+                // Task.Delay can end a few milliseconds early. The next call would then wait for the rest, and not fail at once.
+                while (!current.IsCompleted && !timer.IsCancellationRequested && waited.ElapsedMilliseconds < patienceMs)
+                {
+                    var restMs = (int)Math.Max(1, patienceMs - waited.ElapsedMilliseconds);
+                    await Task.WhenAny(current, Task.Delay(restMs, timer.Token)).ConfigureAwait(false);
+                }
                 timer.Cancel();
             }
             cancellation.ThrowIfCancellationRequested();
