@@ -47,7 +47,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: 'dafcefe7',
+    commit: '96d0b65c',
     version: '0.6.0',
     level: 9,
     format: 2,
