@@ -54,9 +54,9 @@ async function buildInto(home: string, folder: string): Promise<void> {
   mkdirSync(cwd)
   await succeed('git', ['archive', '--output', join(folder, 'source.tar'), releases.last], { cwd: home })
   await succeed('tar', ['-xf', '../source.tar'], { cwd })
-  await succeed('npm', ['ci', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], { cwd })
-  // The compiler and the bundler are those of this checkout, in a folder above.
-  await succeed(join(home, 'node_modules/.bin/tsc'), ['--build', '--noCheck'], { cwd })
+  // The release needs its own compiler, because its build scripts use that version's API.
+  await succeed('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd })
+  await succeed(join(cwd, 'node_modules/.bin/tsc'), ['--build', '--noCheck'], { cwd })
   for (const script of ['pages', 'bundle-cli'])
     await succeed(process.execPath, [`scripts/${script}.mjs`], { cwd })
   // Find the old release's packaging code through npm's workspace link in node_modules, because the folder of
