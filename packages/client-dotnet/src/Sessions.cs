@@ -82,7 +82,8 @@ namespace Tranca
                 var leftMs = detector?.BeginOpeningWait() ?? options.Patience.TotalMilliseconds;
                 var patienceMs = (int)Math.Max(0, Math.Min(leftMs, limitMs));
                 var waited = Stopwatch.StartNew();
-                // Task.Delay can end a few milliseconds early. The next call would then wait for the rest, and not fail at once.
+                // Task.Delay can end a few milliseconds early, so this loop waits for the remaining time. Otherwise the outage
+                // detector would not yet count the cluster as down, and the next FailFast call would wait too.
                 while (!current.IsCompleted && !timer.IsCancellationRequested && waited.ElapsedMilliseconds < patienceMs)
                 {
                     var restMs = (int)Math.Max(1, patienceMs - waited.ElapsedMilliseconds);

@@ -70,7 +70,7 @@ export function addAddress(kit: Kit, program: Command): void {
       if (!fstatSync(0).isSocket()) throw complaint('helperNeedsSocket')
       // Of the files that are open, Node hands on the first three only: the socket comes as standard input.
       const args = ['-c', 'exec "$0" "$@" 3<&0 0</dev/null', ...helperCommand(addressPlace(virtualAddress))]
-      // This process becomes the helper.
+      // Replace this process with the helper program that sets the virtual address.
       process.execve!('/bin/sh', ['/bin/sh', ...args], process.env)
     },
   )

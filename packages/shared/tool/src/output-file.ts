@@ -16,7 +16,7 @@ export function checkWritable(option: string, file: string | undefined): void {
   try {
     const place = statSync(file, { throwIfNoEntry: false })
     if (place?.isDirectory()) throw refused('it is a folder')
-    // Node also finds no entry where a file stands in place of the folder. The separator makes that an error.
+    // `statSync` also reports no entry if the parent is a file. With the trailing separator, `accessSync` fails then.
     accessSync(place === undefined ? join(dirname(resolve(file)), sep) : file, constants.W_OK)
   } catch (error) {
     throw error instanceof UsageError ? error : refused(messageOf(error))

@@ -38,10 +38,13 @@ export function programIo(): ProgramIo {
   return { stdout: process.stdout, stderr: process.stderr, env: process.env, now: () => Date.now() }
 }
 
-/** Commander lists all arguments if there are too many. This class leaves the list out, because one may be a secret. */
-class DiscreetCommand extends Command {
+/**
+ * A command whose error "too many arguments" does not repeat the arguments. The library Commander would print them all,
+ * and an argument may be a secret, such as a join token.
+ */
+class ArgumentHidingCommand extends Command {
   override createCommand(name?: string): Command {
-    return new DiscreetCommand(name)
+    return new ArgumentHidingCommand(name)
   }
 
   override error(message: string, options?: ErrorOptions): never {
@@ -55,7 +58,7 @@ export function newProgram(
   io: ProgramIo,
   { name, about, version, words }: { name: string; about: string; version: string; words: HelpWords },
 ): Command {
-  return new DiscreetCommand(name)
+  return new ArgumentHidingCommand(name)
     .description(about)
     .version(version, '-V, --version', words.version)
     .helpOption('-h, --help', words.help)

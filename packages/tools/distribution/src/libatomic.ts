@@ -10,7 +10,7 @@ const PACKAGE = 'libatomic1'
  * The Node program from nodejs.org needs the library libatomic, which a minimal server lacks. This function copies the
  * runtime's folder, and adds this machine's libatomic to the copy. A runtime that has its own libraries needs no copy.
  *
- * @param folder a folder of scripts/node-program.mjs
+ * @param folder the folder with the Node program that scripts/node-program.mjs has fetched
  * @returns the folder to pack
  * @throws MissingToolError
  */
