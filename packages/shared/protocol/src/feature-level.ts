@@ -11,7 +11,7 @@ const messages = [...operationList, ...Object.values(duties)] as readonly Messag
  * The feature level of the latest change to the ledger's behavior that added no operation or field. See
  * `ledger/src/levels.ts`.
  */
-const RULES_LEVEL = 9
+const RULES_LEVEL = 10
 
 /**
  * The feature level that this software version supports: the highest level among its ledger rules, operations and

@@ -88,6 +88,7 @@ export {
   withAcks,
 } from './frames/request.ts'
 export { type HistoryContents, type HistoryKind, historyContents } from './history-kinds.ts'
+export { levelMin } from './level-min.ts'
 export { limits } from './limits.ts'
 export type { Message, Operation, OperationKind, Scope } from './operation.ts'
 export type { FormerName } from './operations/former-names.ts'
