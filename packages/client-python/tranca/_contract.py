@@ -2332,7 +2332,6 @@ OPERATIONS = {
                     ),
                     ("memory", Keyed("rssBytes", "heapUsedBytes")),
                     "commitLatencyMs",
-                    "clockOffsetMs",
                     "http",
                     "syncMs",
                     (

@@ -60,13 +60,12 @@ export const ledgerCauses = {
   removalRefused:
     'Something must be settled before the removal. `obstacle` is `reserved`, `inDoubt`, `held`, `unsettled`, `missing`, `differs`, `twice`, `unfiled`, `hole`, `range`, `site`, `periodOpen`, `session`, `changed` (the records are out of date), or for `reuse`: `unfinished`. `{obstacle, namespace, name?, company?, branch?, period?, from?, to?, gap?, session?, client?, site?}`',
   queueFull: 'Too many requests wait for the name.',
-  namesExceeded: 'The namespace has reached its limit of names. Below feature level 7, the cluster has.',
-  sessionsExceeded:
-    'The namespace has reached its limit of sessions. Below feature level 7, the cluster has.',
+  namesExceeded: 'The namespace has reached its limit of names.',
+  sessionsExceeded: 'The namespace has reached its limit of sessions.',
   memoryExceeded:
     'The members have no memory for more of this kind in this namespace. What exists goes on. `{namespace, kind}`',
   namespaceBusy:
-    'The cluster is still holding or copying the counters of the namespace. From feature level 8, a command has waited for that in vain. Repeat the request in a few seconds. `{namespace}`',
+    'The cluster is still holding or copying the counters of the namespace. A command has waited for that in vain. Repeat the request in a few seconds. `{namespace}`',
   exhausted: 'All units in force are in use.',
   notInContract: 'No installed key contains any of the products.',
   notDistributed:

@@ -1,8 +1,8 @@
 import type { CommandRequest, DutyRequest } from './contract.ts'
 import { duties } from './duties/index.ts'
+import { levelMin } from './level-min.ts'
 import type { Message } from './operation.ts'
 import { operationList, operations } from './operations/index.ts'
-import { fitsFormerBounds } from './schema/containers.ts'
 import type { FieldNode, SchemaNode } from './schema/schema.ts'
 
 const messages = [...operationList, ...Object.values(duties)] as readonly Message[]
@@ -25,12 +25,12 @@ export const featureLevel = Math.max(
 )
 
 /**
- * The names of the requests that have fields which need a feature level above 1. `levelOf` inspects the fields of these
+ * The names of the requests that have fields which need a feature level above `levelMin`. `levelOf` inspects the fields of these
  * requests only.
  */
 const withLaterFields = new Set(
   messages
-    .filter(({ request }) => highestFieldLevel(request.fields.filter(({ isHint }) => !isHint)) > 1)
+    .filter(({ request }) => highestFieldLevel(request.fields.filter(({ isHint }) => !isHint)) > levelMin)
     .map(({ name }) => name),
 )
 
@@ -59,8 +59,7 @@ function highestFieldLevel(fields: readonly FieldNode[]): number {
 
 function highestNodeLevel(node: SchemaNode): number {
   if (node.kind === 'struct' || node.kind === 'map') return highestFieldLevel(node.fields)
-  if (node.kind === 'list') return Math.max(node.below?.level ?? 1, highestNodeLevel(node.item))
-  if (node.kind === 'dictionary') return highestNodeLevel(node.item)
+  if (node.kind === 'list' || node.kind === 'dictionary') return highestNodeLevel(node.item)
   return node.kind === 'choice'
     ? Math.max(...node.variants.map(({ fields }) => highestFieldLevel(fields)))
     : 1
@@ -82,12 +81,7 @@ function levelOfUsedFields(fields: readonly FieldNode[], value: object): number 
 
 function levelOfUsedNode(node: SchemaNode, value: unknown): number {
   if (node.kind === 'struct' || node.kind === 'map') return levelOfUsedFields(node.fields, value as object)
-  if (node.kind === 'list') {
-    const items = value as unknown[]
-    const own = node.below === undefined || fitsFormerBounds(items, node.below) ? 1 : node.below.level
-    return Math.max(own, ...items.map((item) => levelOfUsedNode(node.item, item)))
-  }
-  if (node.kind === 'dictionary') {
+  if (node.kind === 'list' || node.kind === 'dictionary') {
     return Math.max(1, ...Object.values(value as object).map((item) => levelOfUsedNode(node.item, item)))
   }
   if (node.kind !== 'choice') return 1

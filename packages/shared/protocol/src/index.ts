@@ -70,7 +70,6 @@ export {
   protocolErrorCodes,
 } from './errors.ts'
 export { featureLevel, levelOf } from './feature-level.ts'
-export { encodeFirstReleaseOk, isFirstReleaseClient } from './first-release.ts'
 export { decodeServerFrame, encodeEvent, encodeOk, encodeRefused, type ServerFrame } from './frames/answer.ts'
 export { type EventContents, type EventKind, eventContents } from './frames/event-kinds.ts'
 export { type Change, eventList, type ServerEvent, type ServerEventInput } from './frames/events.ts'
@@ -101,7 +100,7 @@ export {
 export { type Behalf, personRoles, type Role, roles } from './roles.ts'
 export type { FieldNode, SchemaNode } from './schema/schema.ts'
 export { type Detail, TrancaError } from './tranca-error.ts'
-export { agreeVersion, features, versions } from './versions.ts'
+export { agreeVersion, features, isOutdatedLibrary, versions } from './versions.ts'
 export { FrameReader } from './wire/frame-reader.ts'
 export type { Value, ValueMap } from './wire/value.ts'
 export { Writer } from './wire/writer.ts'

@@ -8,7 +8,7 @@ export const limits = {
   hardlockSignatureMax: 88,
   /**
    * The maximum size of the hashes with which members check a candidate's hardlock (USB or TPM key), in the command
-   * `hardlock.escrow`. Leaders write that command only below feature level 3.
+   * `hardlock.escrow`.
    */
   hardlockHashesMax: 64 * 1024,
   hardlockSpentMax: 64,
@@ -157,8 +157,7 @@ export const limits = {
   /** The maximum size of a license key file, in bytes. */
   keyFileSizeMax: 524_288,
   /**
-   * The maximum size of a license key's canonical JSON in the Raft log, in bytes. Members of the first version cannot
-   * read a larger one.
+   * The maximum size of a license key's canonical JSON in the Raft log, in bytes.
    */
   keyBodySizeMax: 262_144,
   /**

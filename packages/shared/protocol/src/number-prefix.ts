@@ -14,8 +14,7 @@ const PATTERNS = ['\\d{4}', '0[1-9]|1[0-2]', '0[1-9]|[12]\\d|3[01]']
 
 /**
  * Returns true if a number prefix uses `{yy}` as the placeholder for the year. In a prefix that also has `{year}`,
- * `{yy}` is plain text. Every period prefix that was defined at feature level 6 has `{year}`, so those prefixes keep
- * their meaning.
+ * `{yy}` is plain text. Stored prefixes with both depend on that.
  */
 export function hasShortYear(prefix: string): boolean {
   return prefix.includes('{yy}') && !prefix.includes('{year}')

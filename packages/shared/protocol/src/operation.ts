@@ -1,3 +1,4 @@
+import { levelMin } from './level-min.ts'
 import type { Role } from './roles.ts'
 import { type Row, row } from './schema/containers.ts'
 import type { Fields, Input, Output } from './schema/schema.ts'
@@ -79,7 +80,7 @@ interface Description<Name extends string, F extends Fields, R extends Fields> {
   readonly name: Name
   readonly doc: string
   /**
-   * The feature level that the operation needs. Default 1. An operation that is added after a release gets the next
+   * The feature level that the operation needs. Default `levelMin`. An operation that is added after a release gets the next
    * level, because members of the previous version cannot decode it.
    */
   readonly level?: number
@@ -126,7 +127,7 @@ export function duty<const Name extends string, F extends Fields, R extends Fiel
     code,
     name,
     doc,
-    level = 1,
+    level = levelMin,
     fields,
     result,
     example,

@@ -18,3 +18,11 @@ export function agreeVersion(other: { readonly min: number; readonly max: number
   const version = Math.min(versions.max, other.max)
   return version >= versions.min && version >= other.min ? version : undefined
 }
+
+/**
+ * Returns true if the field `software` of a `hello` names one of Tranca's own libraries from before release 0.6.0. Members
+ * refuse their requests, because those libraries misread some answers.
+ */
+export function isOutdatedLibrary(software: string): boolean {
+  return /^tranca-(client|python|java)\/0\.[0-5]\./.test(software)
+}

@@ -34,18 +34,6 @@ t.test('a request needs the level of the fields that it uses', async (t) => {
   }
 })
 
-t.test('a list needs the level that has widened it only beyond its former bounds', async (t) => {
-  const lines = list(struct({ page }), { max: 9, below: { level: 5, max: 2, distinct: 'page' } })
-  const print = message({ lines }, 2)
-  const levelOf = (pages: string) => levelWithFields(print, { lines: [...pages].map((page) => ({ page })) })
-  t.strictSame(['a', 'ab', 'aa', 'abc'].map(levelOf), [2, 2, 5, 5])
-  const changes = (max: number, level = 4) => {
-    const before = message({ lines: list(struct({ page }), { max, distinct: 'page' }) }, 2)
-    return changesSince(recorded(level, [before]), [print]).length
-  }
-  t.strictSame([changes(2), changes(1), changes(2, 5)], [0, 1, 1])
-})
-
 t.test('a hint needs no level', async (t) => {
   const print = message({ page, color: hintSince(4, optional(page)) }, 2)
   t.equal(levelWithFields(print, { page: 'a', color: 'red' }), 2)

@@ -9,7 +9,6 @@ import { word } from '../schema/scalars.ts'
 export const activationAsked = duty({
   code: 225,
   name: 'activation.asked',
-  level: 3,
   doc: 'A refresh is about to leave. Until its answer has come, every leader sends the same request.',
   fields: { nonce: word, wallMs },
   result: {},

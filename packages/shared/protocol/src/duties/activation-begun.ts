@@ -11,7 +11,6 @@ import { documented } from '../schema/schema.ts'
 export const activationBegun = duty({
   code: 224,
   name: 'activation.begun',
-  level: 3,
   doc: 'An activation is asked for. The cluster keeps its identity if it has one already.',
   fields: {
     installationId,

@@ -8,7 +8,6 @@ import { askedBy } from '../operations/shapes.ts'
 export const activationReleased = duty({
   code: 227,
   name: 'activation.released',
-  level: 3,
   doc: 'The installation id was given up: the installed key gives out no more licenses.',
   fields: { installationId, by: askedBy },
   result: {},

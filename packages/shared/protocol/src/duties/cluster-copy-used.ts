@@ -6,7 +6,6 @@ import { documented } from '../schema/schema.ts'
 export const clusterCopyUsed = duty({
   code: 280,
   name: 'cluster.copyUsed',
-  level: 7,
   doc: 'A client has shown the mark of a copy that ran while this cluster served. The history gets a line, unless a later mark of that copy is known.',
   fields: {
     client: text({ max: limits.witnessSizeMax }),

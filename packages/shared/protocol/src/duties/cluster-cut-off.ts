@@ -3,7 +3,6 @@ import { duty } from '../operation.ts'
 export const clusterCutOff = duty({
   code: 281,
   name: 'cluster.cutOff',
-  level: 7,
   doc: 'The last sessions of production fell silent. Until the next one opens, a copy of the cluster may be serving their clients.',
   fields: {},
   result: {},

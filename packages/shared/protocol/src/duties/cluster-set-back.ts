@@ -12,7 +12,6 @@ import { documented, optional } from '../schema/schema.ts'
 export const clusterSetBack = duty({
   code: 271,
   name: 'cluster.setBack',
-  level: 6,
   doc: 'The cluster has lost entries that it had acknowledged. As in a restore, sessions end, tokens jump and sequences are held. Nothing happens if that was done for this loss already.',
   fields: {
     witness: documented(

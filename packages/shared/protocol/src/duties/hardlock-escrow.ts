@@ -7,13 +7,13 @@ import { documented } from '../schema/schema.ts'
 import { challenge, challenges } from './hardlock-shapes.ts'
 
 /**
- * The Raft log command that stores a challenge with which members check the hardlock (USB or TPM key) of later election
- * candidates. Members write it only below feature level 3. From level 3 on, `hardlock.verifier` replaces it.
+ * A Raft log command that no release proposes. It stays readable because a ledger of feature level 9 accepts it.
+ * `hardlock.verifier` stores the challenges for hardlocks (USB or TPM keys).
  */
 export const hardlockEscrow = duty({
   code: 252,
   name: 'hardlock.escrow',
-  doc: 'Below feature level 3: leaves a challenge by which members check who stands for election after this leader.',
+  doc: 'Unused, and refused from feature level 10 on.',
   fields: {
     challenge,
     term: documented(count, 'The first term for which there are hashes.'),

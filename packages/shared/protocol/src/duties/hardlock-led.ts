@@ -2,7 +2,7 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { challenge, serial, signature } from './hardlock-shapes.ts'
 
 /**
@@ -16,12 +16,9 @@ export const hardlockLed = duty({
   fields: {
     isMissing: documented(boolean, 'No new licenses are given while this is so.'),
     graceMs: documented(count, 'After this time nothing else is given either.'),
-    proof: since(
-      3,
-      optional(
-        struct({ serial, member: memberId, challenge, signature }),
-        'Of the leader, for this term. Each member checks it: without it, no licenses are given if the license key asks for a hardlock.',
-      ),
+    proof: optional(
+      struct({ serial, member: memberId, challenge, signature }),
+      'Of the leader, for this term. Each member checks it: without it, no licenses are given if the license key asks for a hardlock.',
     ),
   },
   result: {},

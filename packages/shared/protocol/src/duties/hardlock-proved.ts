@@ -8,7 +8,6 @@ import { challenge, serial, signature } from './hardlock-shapes.ts'
 export const hardlockProved = duty({
   code: 239,
   name: 'hardlock.proved',
-  level: 3,
   doc: 'A member has proved which hardlock it holds: from now on it is its own. Each member checks the signature.',
   fields: {
     serial,

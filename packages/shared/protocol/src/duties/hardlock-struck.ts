@@ -11,7 +11,6 @@ import { serial } from './hardlock-shapes.ts'
 export const hardlockStruck = duty({
   code: 237,
   name: 'hardlock.struck',
-  level: 3,
   doc: 'A device counts no more, whatever the license key lists; or it counts again.',
   fields: { serial, isStruck: documented(boolean, 'False: it counts again.'), by: askedBy },
   result: {},

@@ -8,7 +8,6 @@ import { challenge, publicKey } from './hardlock-shapes.ts'
 export const hardlockVerifier = duty({
   code: 238,
   name: 'hardlock.verifier',
-  level: 3,
   doc: 'Leaves a challenge by which members check who stands for election after this leader.',
   fields: { challenge, publicKey },
   result: {},

@@ -12,7 +12,6 @@ const note = struct({ kind: word, name: word, by: word, value: word, reason: wor
 export const historyNoted = duty({
   code: 232,
   name: 'history.noted',
-  level: 5,
   doc: 'Adds lines to the history that any member has reported to the leader.',
   fields: {
     batch: documented(word, 'Random. A batch that comes again is not written again.'),

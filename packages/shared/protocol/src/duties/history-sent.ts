@@ -9,7 +9,6 @@ import { byDefault, documented } from '../schema/schema.ts'
 export const historySent = duty({
   code: 256,
   name: 'history.sent',
-  level: 5,
   doc: 'The target of the history has taken these lines, or has failed to.',
   fields: {
     setting: documented(count, 'Id of the line that set the target.'),

@@ -10,7 +10,6 @@ import { byDefault, documented } from '../schema/schema.ts'
 export const historyWritten = duty({
   code: 234,
   name: 'history.written',
-  level: 3,
   doc: 'Adds a line to the history of the cluster: something that only the leader knows.',
   fields: {
     kind: documented(word, 'See *Kinds of history lines*.'),

@@ -10,7 +10,6 @@ import { documented, optional } from '../schema/schema.ts'
 export const incidentChanged = duty({
   code: 278,
   name: 'incident.changed',
-  level: 8,
   doc: 'Records in the history that a fault has begun or ended.',
   fields: {
     step: documented(

@@ -7,7 +7,6 @@ import { documented } from '../schema/schema.ts'
 export const leaderPlanned = duty({
   code: 236,
   name: 'leader.planned',
-  level: 3,
   doc: 'Remembers that a member is to become the leader at a time to come, or forgets it.',
   fields: { id: memberId, atMs: documented(count, 'Wall clock; 0 = no longer.'), by: askedBy },
   result: {},

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { memberId, nonce } from '../operations/shapes.ts'
 import { boolean } from '../schema/scalars.ts'
-import { hintSince, optional } from '../schema/schema.ts'
+import { optional } from '../schema/schema.ts'
 
 /** The command that a new leader writes as the first log entry of its Raft term. */
 export const leaderStart = duty({
@@ -11,10 +11,7 @@ export const leaderStart = duty({
   fields: {
     node: memberId,
     nonce,
-    isRestart: hintSince(
-      7,
-      optional(boolean, 'No majority of the voters has kept running since the last term.'),
-    ),
+    isRestart: optional(boolean, 'No majority of the voters has kept running since the last term.'),
   },
   result: {},
   example: { node: 1, nonce: '9f2c41d07be6a358' },

@@ -5,7 +5,6 @@ import { validationFailureFields } from '../operations/license-shapes.ts'
 export const licenseNotValidated = duty({
   code: 231,
   name: 'license.notValidated',
-  level: 3,
   doc: 'An online validation has failed. It is kept for people; the days without a validation are counted anyway.',
   fields: validationFailureFields,
   result: {},

@@ -9,7 +9,6 @@ import { documented, optional } from '../schema/schema.ts'
 export const licenseTokenIssued = duty({
   code: 230,
   name: 'license.tokenIssued',
-  level: 3,
   doc: 'The token of a borrowed unit leaves the cluster. From now on the unit counts until its end.',
   fields: {
     borrow: documented(name, 'The ticket.'),

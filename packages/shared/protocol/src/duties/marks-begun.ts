@@ -9,7 +9,6 @@ import { documented } from '../schema/schema.ts'
 export const marksBegun = duty({
   code: 270,
   name: 'marks.begun',
-  level: 6,
   doc: 'The cluster gets the key with which it signs the marks for its clients. Nothing happens if it has one.',
   fields: {
     key: documented(nonce, 'Random and secret.'),

@@ -6,7 +6,6 @@ import { optional } from '../schema/schema.ts'
 export const memberDeclared = duty({
   code: 272,
   name: 'member.declared',
-  level: 6,
   doc: 'Stores what was declared of a member. A field that is absent keeps its value.',
   fields: {
     id: memberId,

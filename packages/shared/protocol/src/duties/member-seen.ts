@@ -3,7 +3,7 @@ import { duty } from '../operation.ts'
 import { memberId } from '../operations/shapes.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, text } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 
 export const mark = struct({
   id: memberId,
@@ -13,10 +13,7 @@ export const mark = struct({
     text({ max: 64, plain: true }),
     'Random for each start of the process; empty when not known.',
   ),
-  generation: since(
-    5,
-    optional(count, 'Of its machine. Machines of an earlier one were replaced, and are refused.'),
-  ),
+  generation: optional(count, 'Of its machine. Machines of an earlier one were replaced, and are refused.'),
 })
 
 /** The Raft log command that records, for each given member, how often it has started and the last index of its log. */

@@ -13,7 +13,6 @@ const limit = struct({
 export const memoryLimited = duty({
   code: 283,
   name: 'memory.limited',
-  level: 8,
   doc: 'These namespaces get no more of these kinds. The list replaces the one before.',
   fields: { limits: documented(list(limit, { max: 256 }), 'The newest comes first.') },
   result: {},

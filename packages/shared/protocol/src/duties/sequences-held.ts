@@ -9,7 +9,6 @@ import { documented } from '../schema/schema.ts'
 export const sequencesHeld = duty({
   code: 229,
   name: 'sequences.held',
-  level: 4,
   doc: 'Members from before the restore have served again, and may have issued numbers. All sequences are held, as after the restore.',
   fields: {
     servedMs: documented(

@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { sessionId } from '../operations/shapes.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { documented, hintSince, optional } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 
 /**
  * The Raft log command that ends a session whose heartbeats have stopped. The ledger ignores the command if the session
@@ -15,7 +15,7 @@ export const sessionExpire = duty({
     session: sessionId,
     generation: count,
     term: count,
-    isSilent: hintSince(8, optional(boolean, 'Its client has not closed the connection.')),
+    isSilent: optional(boolean, 'Its client has not closed the connection.'),
   },
   result: { expired: documented(boolean, 'False: it was resumed since, or another leads.') },
   example: { session: 17, generation: 2, term: 4 },

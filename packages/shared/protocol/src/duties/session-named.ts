@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { many, sessionId } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 
 /**
  * The Raft log command that records the identity of a session's client (credential, client name and address). The
@@ -10,17 +10,13 @@ import { documented, optional, since } from '../schema/schema.ts'
 export const sessionNamed = duty({
   code: 235,
   name: 'session.named',
-  level: 3,
   doc: 'Tells who speaks for a session, before its first command of an administrator or a key user, and before it reports a metric or for a site.',
   fields: {
     session: sessionId,
     by: documented(word, 'The certificate or token, the client, and its address.'),
-    namespaces: since(
-      8,
-      optional(
-        many(word),
-        'The patterns to which its credential is limited. Absent: it may use all namespaces.',
-      ),
+    namespaces: optional(
+      many(word),
+      'The patterns to which its credential is limited. Absent: it may use all namespaces.',
     ),
   },
   result: {},

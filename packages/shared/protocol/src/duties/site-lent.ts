@@ -12,7 +12,6 @@ import { documented } from '../schema/schema.ts'
 export const siteLent = duty({
   code: 228,
   name: 'site.lent',
-  level: 3,
   doc: 'Another cluster of the customer has lent units to this one. They add to those of the key until their time is over.',
   fields: {
     units: list(

@@ -162,10 +162,7 @@ const revoked = event({
     owner: word,
     token: documented(token, 'Token of the grant.'),
     reason: documented(word, '`forced` by an administrator, `idle`, or `excluded` by a new rule.'),
-    grant: optional(
-      count,
-      'Number of the grant: the licenses of a bundle have one token. From feature level 8 on.',
-    ),
+    grant: optional(count, 'Number of the grant: the licenses of a bundle have one token.'),
   },
   example: { session: 17, owner: 'u1', token: 44, reason: 'forced' },
 })

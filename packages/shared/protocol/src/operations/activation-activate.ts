@@ -13,14 +13,13 @@ export const activationActivate = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Binds an installation id to this cluster: the leader asks the service of the vendor, and installs the key that it answers. The same request again is safe.',
   fields: {
     installationId,
     code: documented(text({ min: 1, max: 64 }), 'The one-time code that the portal showed with the id.'),
     service: optional(
       vendorService,
-      'For a cluster whose configuration does not name the vendor; it needs feature level 4. What the configuration names always wins. The keys are taken only by a cluster that has no vendor and never had a license key.',
+      'For a cluster whose configuration does not name the vendor. What the configuration names always wins. The keys are taken only by a cluster that has no vendor and never had a license key.',
     ),
   },
   result: serviceAnswer,

@@ -11,7 +11,6 @@ export const activationEmergency = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Asks the service of the vendor for an emergency key, and installs it. It is valid today only. A second request on the same day gets the same key.',
   fields: { reason: documented(text({ min: 1, max: limits.reasonSizeMax }), 'For the vendor, in words.') },
   result: serviceAnswer,

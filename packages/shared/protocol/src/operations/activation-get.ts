@@ -14,7 +14,6 @@ export const activationGet = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'public',
-  level: 3,
   doc: 'The identity of this cluster at the service of the vendor, without its private key.',
   fields: {},
   result: {

@@ -13,7 +13,6 @@ export const activationRefresh = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Asks the service of the vendor for a new key now, as the leader does once a day, and installs it.',
   fields: {
     dryRun: byDefault(boolean, false, 'Only reports what would change.'),

@@ -14,7 +14,6 @@ export const activationRequest = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'The signed request of the next refresh, exactly as it would be sent; with an id and its code, that of the activation. Without a way to the vendor, people carry it to the portal and install the answer with `key.install`.',
   fields: {
     sendUsage: byDefault(boolean, false, 'With the use of past days, whatever the configuration says.'),

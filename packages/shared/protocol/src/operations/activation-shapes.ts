@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, text, word } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { keyChanges, quantities } from './license-shapes.ts'
 
 export const installationId = documented(
@@ -58,20 +58,17 @@ export const exampleServiceAnswer = {
 /**
  * The field with the replacements of the vendor's signing key that the leader has verified. The cluster stores them.
  */
-export const successions = since(
-  5,
-  optional(
-    list(
-      struct({
-        predecessor: word,
-        successor: word,
-        signature: signatureText,
-        countersignature: signatureText,
-      }),
-      {
-        max: SUCCESSIONS_MAX,
-      },
-    ),
-    'Changes of the vendor key that the cluster follows from now on.',
+export const successions = optional(
+  list(
+    struct({
+      predecessor: word,
+      successor: word,
+      signature: signatureText,
+      countersignature: signatureText,
+    }),
+    {
+      max: SUCCESSIONS_MAX,
+    },
   ),
+  'Changes of the vendor key that the cluster follows from now on.',
 )

@@ -30,7 +30,6 @@ export const credentialList = operation({
   kind: 'read',
   role: 'admin',
   scope: 'cluster',
-  level: 5,
   doc: 'The certificates and tokens that were recorded, revoked, or shown to a leader, in the order of their names.',
   fields: { after: optional(name, "The last page's `next`."), limit },
   result: { clients: many(client), next: optional(name) },

@@ -13,7 +13,6 @@ export const credentialRecord = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 5,
   doc: 'Records a new certificate or token, so that it is accepted even if its name was revoked before.',
   fields: {
     name: clientName,

@@ -11,7 +11,6 @@ export const credentialRevoke = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 5,
   doc: 'Revokes all certificates and tokens of a name, known or not, and ends their sessions. From then on the name is accepted only with what `credential.record` has recorded since.',
   fields: {
     name: clientName,

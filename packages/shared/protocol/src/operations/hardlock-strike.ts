@@ -10,7 +10,6 @@ export const hardlockStrike = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Strikes a lost or stolen hardlock: from now on no member can prove itself with it, whatever license key is installed. The leader refuses if no member could prove a hardlock afterwards (`noneCouldLead`).',
   fields: {
     serial,

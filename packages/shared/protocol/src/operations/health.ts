@@ -40,7 +40,7 @@ const report = map({
       ),
       counter: optional(finding, 'The worst bad finding about one counter, such as lost numbers.'),
     }),
-    'From the last evaluation. Absent at a follower, just after an election, and up to release 0.4.0.',
+    'From the last evaluation. Absent at a follower, and just after an election.',
   ),
 })
 

@@ -62,7 +62,7 @@ const welcome = map({
   name: documented(word, "The node's name."),
   role: documented(word, '`leader`, `follower`, `candidate` or `learner`.'),
   leader: optional(leader, 'Absent: the node knows no leader.'),
-  term: optional(count, 'Term of that leader. Absent: there is none, or the node is of an earlier release.'),
+  term: optional(count, 'Term of that leader. Absent: there is none.'),
   incarnation: optional(word, 'Each restore changes it. Only terms of the same incarnation can be compared.'),
   draining: documented(byDefault(boolean, false), 'The node takes no new work.'),
   via: optional(

@@ -9,12 +9,11 @@ export const historyExport = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 5,
   doc: 'From now on the leader sends each line of the history to this target. A new target first gets all lines that are kept.',
   fields: {
     target: documented(
       text({ max: 300, plain: true }),
-      '`tls://HOST:PORT` or `tcp://HOST:PORT`, from level 6 also with `?framing=lines` or `?framing=octets`; empty: none.',
+      '`tls://HOST:PORT` or `tcp://HOST:PORT`, optionally with `?framing=lines` or `?framing=octets`; empty: none.',
     ),
     format: byDefault(oneOf('syslog', 'json'), 'syslog'),
     ca: byDefault(text({ max: 32_768 }), '', 'Authorities of the target, in PEM; empty: the public ones.'),

@@ -12,7 +12,6 @@ export const historyNote = operation({
   kind: 'local',
   role: 'admin',
   scope: 'cluster',
-  level: 5,
   doc: 'Adds a line to the history about something that a gateway or the command line has seen or done. The answer comes when the line is stored; for a refusal, which may only be counted, at once.',
   fields: {
     kind: oneOf(

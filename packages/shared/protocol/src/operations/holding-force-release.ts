@@ -13,7 +13,6 @@ export const holdingForceRelease = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 3,
   doc: 'Takes a lock, a record code or the permits of a semaphore away from their holders. The clients of the holders get the event `taken`. The next request in the queue gets it, without lock-delay.',
   fields: {
     kind: oneOf('lock', 'code', 'semaphore'),

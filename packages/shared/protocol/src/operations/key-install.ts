@@ -32,10 +32,7 @@ export const keyInstall = operation({
       'Members that have a hardlock of this key now. Absent: the key asks for none, or allows soft hardlocks.',
     ),
     quantities,
-    preview: optional(
-      struct(previewFields),
-      'Of a dry run: as the answer of `license.preview`. Absent: the leader is of an older version.',
-    ),
+    preview: optional(struct(previewFields), 'Of a dry run: as the answer of `license.preview`.'),
     ...keyStart,
   },
   example: { file: '{ "body": {}, "signature": "", "keyId": "" }', dryRun: true },

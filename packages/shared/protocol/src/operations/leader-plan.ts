@@ -12,7 +12,6 @@ export const leaderPlan = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Plans that a member becomes the leader at a time to come. At that time, the leader hands leadership over, once. The cluster keeps the plan, so it survives restarts. If nobody leads in the ten minutes from then on, nothing happens.',
   fields: {
     id: memberId,

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, word } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { grant, product, userNamed } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
@@ -20,12 +20,9 @@ export const licenseBorrow = operation({
       count,
       'Milliseconds since 1970; at most 90 days ahead, and not after the end of the license in force.',
     ),
-    group: since(
-      6,
-      optional(
-        userNamed,
-        'Business group that rules see while the user is not signed in. Default: the group that the key gives the product.',
-      ),
+    group: optional(
+      userNamed,
+      'Business group that rules see while the user is not signed in. Default: the group that the key gives the product.',
     ),
   },
   result: {

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { readField, readOptional } from '../schema/containers.ts'
 import { count, integer } from '../schema/scalars.ts'
-import { byDefault, documented, hintSince, since } from '../schema/schema.ts'
+import { byDefault, documented } from '../schema/schema.ts'
 import {
   about,
   checkoutMode,
@@ -58,10 +58,10 @@ export const licenseCheckout = operation({
     priority,
     lingerMs,
     idleMs,
-    module: since(3, module),
-    about: since(3, about),
-    isRequest: hintSince(8, isRequest),
-    hostAddress: hintSince(8, hostAddress),
+    module: module,
+    about: about,
+    isRequest: isRequest,
+    hostAddress: hostAddress,
   },
   result: { grant, product: count, status: grantStatus, units: counted, unit, token },
   example: { owner: 'u1', feature: 'fiscal', user: 'ana', group: 'backoffice', waitMs: 5_000 },

@@ -37,7 +37,6 @@ export const licenseDays = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'cluster',
-  level: 8,
   doc: 'Use against the contract for 13 months. A consumer who lacks a unit counts once, until it gets one or the day ends.',
   fields: { product: optional(product), installation: optional(installation, 'Absent: production.') },
   result: {

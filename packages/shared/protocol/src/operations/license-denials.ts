@@ -45,7 +45,7 @@ export const licenseDenials = operation({
     next: optional(count),
     blocked: optional(
       many(blocked),
-      'By product, type of installation and cause; waits and refusals have separate entries. Absent: not asked for, or an older member.',
+      'By product, type of installation and cause; waits and refusals have separate entries. Absent: not asked for.',
     ),
   },
   example: {},

@@ -14,7 +14,6 @@ export const licenseEmergencyUse = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Reports the licenses that a program gave while no member answered. They become part of the usage log, and go to the vendor with it. The same report again changes nothing.',
   fields: {
     journal: documented(

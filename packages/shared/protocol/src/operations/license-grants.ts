@@ -18,7 +18,7 @@ export const licenseGrants = operation({
     user: optional(text({ max: limits.nameSizeMax, plain: true }), 'Absent: all users.'),
     after: optional(count, "The last page's `next`."),
     limit,
-    latest: optional(boolean, 'True: the latest grants first. A member of an older version ignores it.'),
+    latest: optional(boolean, 'True: the latest grants first.'),
   },
   result: { grants: many(grantView), next: optional(count) },
   example: { product: 4_000 },

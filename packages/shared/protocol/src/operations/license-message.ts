@@ -11,7 +11,6 @@ export const licenseMessage = operation({
   kind: 'command',
   role: 'keyUser',
   scope: 'namespace',
-  level: 3,
   doc: 'Sends a message to the user of a grant. Their application gets it as an event of the same name, and shows it.',
   fields: {
     grant,

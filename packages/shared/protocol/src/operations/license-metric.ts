@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { metricValue, plainText, product } from './license-shapes.ts'
 
 /**
@@ -17,13 +17,10 @@ export const licenseMetric = operation({
   fields: {
     product,
     value: documented(metricValue, 'Number of active items.'),
-    company: since(3, optional(plainText, 'Company that the value is about; absent: all together.')),
-    atMs: since(
-      3,
-      optional(
-        count,
-        'When the items were counted, milliseconds since 1970; absent: now. A value that is older than the known one changes nothing.',
-      ),
+    company: optional(plainText, 'Company that the value is about; absent: all together.'),
+    atMs: optional(
+      count,
+      'When the items were counted, milliseconds since 1970; absent: now. A value that is older than the known one changes nothing.',
     ),
   },
   result: {

@@ -12,7 +12,6 @@ export const licenseNamed = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 3,
   doc: 'Users who have a unit of a `named` product, and units that wait after a user was unassigned.',
   fields: {
     product: optional(product, 'Absent: all products.'),

@@ -10,7 +10,6 @@ export const licenseRecall = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Gives back for a user what is borrowed, by the id that `license.borrowed` shows.',
   fields: { borrow: documented(name, 'Id of the borrowed unit, without the ticket.') },
   result: { product, user: word, countsUntilMs },

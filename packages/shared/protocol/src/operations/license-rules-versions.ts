@@ -22,7 +22,6 @@ export const licenseRulesVersions = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'cluster',
-  level: 3,
   doc: 'The last versions of the rules, the latest first: who made them, and when. To go back to one, give its rules to `license.rules`. 50 versions are kept, with 20,000 rules together; the latest one always stays.',
   fields: { version: optional(count, 'Only this version, with its rules. No version: it is not kept.') },
   result: { versions: list(version, { max: limits.ruleVersionsMax }) },

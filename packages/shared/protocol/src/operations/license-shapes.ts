@@ -102,10 +102,6 @@ export const rule = owned(
   }),
   ofRule,
 )
-/**
- * The field with the number of days for which license usage and denials are kept. An older member does not send the
- * field and keeps 30 days, so that is the default.
- */
 export const usageDays = byDefault(count, 30, 'Days for which usage and denials are kept.')
 export const rules = list(rule, { max: limits.rulesMax })
 
@@ -154,7 +150,7 @@ export const validationFailureFields = {
  */
 export const quantities = optional(
   many(struct({ product: count, name: word, from: count, to: count })),
-  'Products that have another number of units than before. Absent: none, or a feature level below 4.',
+  'Products that have another number of units than before. Absent: none.',
 )
 
 /** The result fields that say when a license key takes effect, if it was installed before its first valid day. */
@@ -286,7 +282,7 @@ export const grantView = struct({
   address: optional(word, 'Address from which the client is connected now.'),
   renewedMs: optional(
     count,
-    'Wall clock of the last activity: `license.renew`, and from feature level 6 also the use of a lease and the work of the owner. Absent: none, or a feature level below 4.',
+    'Wall clock of the last activity: `license.renew`, the use of a lease, or the work of the owner. Absent: none.',
   ),
   isSeat: optional(boolean, 'True: the grant is a seat, which belongs to no connection.'),
 })
@@ -310,15 +306,15 @@ export const denialView = struct({
   waitedMs: optional(count, 'How long the request had waited for a unit.'),
   rule: optional(rule, 'The rule that decided.'),
   holders: optional(clusterOnly(many(word)), 'Some of those who had the units at that time.'),
-  module: optional(
-    count,
-    'Module that the application named. This field and the next two need feature level 4.',
-  ),
+  module: optional(count, 'Module that the application named.'),
   callerGroup: optional(word, 'Group that the application named, if `group` is another one, from the key.'),
   priority: optional(priority, 'Absent: 0.'),
   isRequest,
   hostAddress,
-  namespace: optional(word, 'Of the session. Absent below feature level 8.'),
+  namespace: optional(
+    word,
+    'Of the session. Absent if the release that recorded the refusal did not store it.',
+  ),
 })
 
 export const countsUntilMs = optional(

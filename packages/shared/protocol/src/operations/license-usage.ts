@@ -26,7 +26,7 @@ const usage = struct({
   denials: documented(dictionary(count), 'Number of denials by cause.'),
   refusedUsers: optional(
     count,
-    'Users who were refused, however often they tried. Requests without a user count as one. Absent: nobody, or an older member.',
+    'Users who were refused, however often they tried. Requests without a user count as one. Absent: nobody.',
   ),
   refusedUsersByCause: optional(dictionary(count), 'The same for each cause.'),
 })
@@ -57,14 +57,8 @@ export const licenseUsage = operation({
     rows: many(usage),
     next: optional(cursor),
     usageDays,
-    installations: optional(
-      many(installation),
-      'The types of installation that the rows cover. Absent: an older member, which ignores `part`.',
-    ),
-    dataFromMs: optional(
-      count,
-      'Begin of the oldest hour with data. Absent: there is none, or an older member.',
-    ),
+    installations: optional(many(installation), 'The types of installation that the rows cover.'),
+    dataFromMs: optional(count, 'Begin of the oldest hour with data. Absent: there is none.'),
   },
   example: { fromMs: 1_795_219_200_000, toMs: 1_795_305_600_000, by: 'product' },
   exampleResult: {

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, readField, readOptional } from '../schema/containers.ts'
 import { boolean, count, integer, name } from '../schema/scalars.ts'
-import { byDefault, documented, hintSince, optional } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { lockRequests, owner, token, waitMs } from './shapes.ts'
 
 const wait = byDefault(waitMs, 0)
@@ -11,40 +11,25 @@ const priority = byDefault(
   0,
   'The request with the lowest priority becomes the victim of a deadlock.',
 )
-const ofTask = hintSince(
-  6,
-  optional(
-    boolean,
-    'True: the lock belongs to one task of the owner. In the search for deadlocks, its release waits only for requests that name it in `within`, and not for every request of the owner.',
-  ),
+const ofTask = optional(
+  boolean,
+  'True: the lock belongs to one task of the owner. In the search for deadlocks, its release waits only for requests that name it in `within`, and not for every request of the owner.',
 )
-const within = hintSince(
-  6,
-  optional(
-    list(token, { max: limits.withinMax }),
-    'Tokens of the locks, taken with `ofTask`, that the asking task holds while it waits. An empty list says that it certainly holds none. Otherwise, from level 7, a request without a time limit counts after 10 s as within all older locks of its owner that are not `scoped`.',
-  ),
+const within = optional(
+  list(token, { max: limits.withinMax }),
+  'Tokens of the locks, taken with `ofTask`, that the asking task holds while it waits. An empty list says that it certainly holds none. Otherwise, a request without a time limit counts after 10 s as within all older locks of its owner that are not `scoped`.',
 )
-const scoped = hintSince(
-  8,
-  optional(
-    boolean,
-    'With `ofTask`: the client follows the task that holds this lock, and names the lock in `within` of its requests. So no other request ever counts as within it. Without `ofTask`, from level 9: the client names this re-entrant lock in `inside` of the requests of that task.',
-  ),
+const scoped = optional(
+  boolean,
+  'With `ofTask`: the client follows the task that holds this lock, and names the lock in `within` of its requests. So no other request ever counts as within it. Without `ofTask`: the client names this re-entrant lock in `inside` of the requests of that task.',
 )
-const inside = hintSince(
-  9,
-  optional(
-    list(name, { max: limits.locksPerRequestMax }),
-    'Names of all locks, of any owner, that the asking task holds while it waits. In the search for deadlocks, the request delays the release of a re-entrant lock whose grants are all `scoped` only if it names that lock. If the list is not empty, the request is checked once a second, and passes the queues if the requests ahead wait for its task.',
-  ),
+const inside = optional(
+  list(name, { max: limits.locksPerRequestMax }),
+  'Names of all locks, of any owner, that the asking task holds while it waits. In the search for deadlocks, the request delays the release of a re-entrant lock whose grants are all `scoped` only if it names that lock. If the list is not empty, the request is checked once a second, and passes the queues if the requests ahead wait for its task.',
 )
-const unsure = hintSince(
-  9,
-  optional(
-    boolean,
-    'True: the holder of a re-entrant lock that `inside` omits may be waiting for this request, as for a worker thread. After 10 s, or when a time limit ends, the request counts as inside all re-entrant locks of its owner.',
-  ),
+const unsure = optional(
+  boolean,
+  'True: the holder of a re-entrant lock that `inside` omits may be waiting for this request, as for a worker thread. After 10 s, or when a time limit ends, the request counts as inside all re-entrant locks of its owner.',
 )
 const counts = documented(
   list(count, { max: limits.locksPerRequestMax }),

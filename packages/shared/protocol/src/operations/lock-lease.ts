@@ -11,7 +11,6 @@ export const lockLease = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 8,
   doc: 'Checks that the owner holds the names, and sets the minimum life of its session anew, to a longer or a shorter time. Only a session that belongs to no connection has one. After that time, the session ends like any other: `ttlMs` after its last sign of life.',
   fields: {
     owner,

@@ -19,7 +19,7 @@ export const lockList = operation({
     prefix,
     after,
     limit,
-    queued: optional(boolean, 'True: only locks with a queue. Members below feature level 5 ignore it.'),
+    queued: optional(boolean, 'True: only locks with a queue.'),
   },
   result: { locks: many(summary), next: optional(cursor), total },
   example: { namespace: 'producao', prefix: 'SA1' },

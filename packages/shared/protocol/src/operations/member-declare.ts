@@ -7,7 +7,6 @@ export const memberDeclare = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 6,
   doc: 'Sets the place of a member, whether it is a witness, and whether it is the preferred leader. A field that is absent keeps its value.',
   fields: { id: memberId, ...declaration },
   result: {},

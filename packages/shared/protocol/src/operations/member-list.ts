@@ -18,10 +18,7 @@ export const memberFields = {
   ),
   starts: documented(count, 'How often the member has started.'),
   lastIndex: documented(count, 'Last index of its log when it was last seen.'),
-  generation: optional(
-    count,
-    'Grows when another machine replaces the member; absent below feature level 5.',
-  ),
+  generation: optional(count, 'Grows when another machine replaces the member.'),
   ...declaration,
   chosen: optional(boolean, 'An administrator has made it the leader, so the preference waits.'),
 }

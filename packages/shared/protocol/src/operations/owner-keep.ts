@@ -14,7 +14,6 @@ export const ownerKeep = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Names the owners that are alive: their leases begin again. All other owners of the session are released, except those that are newer than the previous `owner.keep`, because the list may be older than they are.',
   fields: {
     owners: documented(

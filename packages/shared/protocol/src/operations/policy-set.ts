@@ -10,7 +10,6 @@ export const policySet = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Replaces the information that users see when they are refused a license.',
   fields: { ...policyFields, version: documented(count, 'One more than the version that is replaced.') },
   result: { version: count },

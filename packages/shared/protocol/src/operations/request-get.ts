@@ -12,7 +12,6 @@ export const requestGet = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 3,
   doc: 'The state of a command that was sent with `session.call`, by its key. It changes nothing.',
   fields: {
     session: sessionId,

@@ -12,7 +12,6 @@ export const seatAcquire = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 9,
   doc: 'Takes a license for a user for a time, or sets the time of that seat anew. The seat outlives the session: any session of the same namespace and installation type extends or ends it, with the same feature, product, module, user, group, company and host. It never waits, and is refused like `license.checkout`.',
   fields: {
     ...seatFields,

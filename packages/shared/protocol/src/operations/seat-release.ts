@@ -10,7 +10,6 @@ export const seatRelease = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 9,
   doc: 'Ends the seat that `seat.acquire` took with the same fields, in any session of this namespace and installation type.',
   fields: seatFields,
   result: { wasHeld: documented(boolean, 'False: there was no such seat, or it had ended.') },

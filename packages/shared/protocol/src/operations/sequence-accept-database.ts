@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count, name, word } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { reason, settledScope, value } from './shapes.ts'
 
@@ -15,7 +15,6 @@ export const sequenceAcceptDatabase = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 6,
   doc: 'Accepts a database as it is: it may share counters with others, and the confirmed numbers that its table lacks are on documents. Numbers in doubt stay in doubt.',
   fields: {
     database: databaseId,
@@ -24,15 +23,12 @@ export const sequenceAcceptDatabase = operation({
       struct({ name, scope: settledScope, from: value, to: value }),
       'Accepts only that these numbers are on documents. All other findings about the database stay.',
     ),
-    dismiss: since(
-      7,
-      optional(
-        struct({
-          counter: documented(word, 'As in `committed` of `sequence.databases`, with or without its hash.'),
-          value,
-        }),
-        'Accepts nothing, and says that a client has wrongly reported this number as committed.',
-      ),
+    dismiss: optional(
+      struct({
+        counter: documented(word, 'As in `committed` of `sequence.databases`, with or without its hash.'),
+        value,
+      }),
+      'Accepts nothing, and says that a client has wrongly reported this number as committed.',
     ),
   },
   result: {

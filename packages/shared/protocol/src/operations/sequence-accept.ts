@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { byDefault, documented, optional, since } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { owner, reason } from './shapes.ts'
 
 /**
@@ -20,12 +20,9 @@ export const sequenceAccept = operation({
       '',
     ),
     reason,
-    everywhere: since(
-      7,
-      optional(
-        boolean,
-        'Without `name`: if no namespace in use is left to accept, also accepts all that begin later. It needs the right to all namespaces.',
-      ),
+    everywhere: optional(
+      boolean,
+      'Without `name`: if no namespace in use is left to accept, also accepts all that begin later. It needs the right to all namespaces.',
     ),
   },
   result: { count: documented(count, 'Number of counters that were held.') },

@@ -11,7 +11,6 @@ export const sequenceAttest = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Writes a report of one counter: every number up to the last is confirmed, free, reserved, in doubt or a gap. The cluster keeps the digest of the report, so that `tranca audit` of any member can confirm a copy of it later.',
   fields: { owner, name, scope: settledScope },
   result: {

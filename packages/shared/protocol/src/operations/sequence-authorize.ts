@@ -15,7 +15,6 @@ export const sequenceAuthorize = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 3,
   doc: 'Replaces the list of authorized ranges of a counter. From then on, `sequence.reserve` issues only numbers inside a range that is valid on that day, and continues with the next range automatically. The sequence is `gapless`, has decimal digits, and is never reset. An empty list removes the restriction. If the list has only ranges of other sites, all other numbers belong to this cluster. A site gets only numbers above the last one that was issued here, and keeps them once it has taken them over.',
   fields: {
     owner,

@@ -12,7 +12,6 @@ export const sequenceBind = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 4,
   doc: 'Binds a gapless sequence to a database: from now on each `sequence.reserve` must name it. Its table then knows every new number, so programs can go on from it while no member answers. Not for chained sequences, or those with authorized ranges.',
   fields: { name, database: optional(databaseId, 'Absent: the binding ends.') },
   result: {
@@ -23,11 +22,11 @@ export const sequenceBind = operation({
     ),
     closedBefore: optional(
       text({ min: 4, max: 10, plain: true }),
-      'From level 8: the periods that end before this year, month or day are closed.',
+      'The periods that end before this year, month or day are closed.',
     ),
     removed: optional(
       many(struct({ company: scopePart, branch: scopePart })),
-      'From level 8: the counters of these companies and branches have ended. Each may end with `*`.',
+      'The counters of these companies and branches have ended. Each may end with `*`.',
     ),
   },
   example: { name: 'nf', database: 48_151_623 },

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, oneOf, text } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 
 const counter = text({ min: 1, max: 100, plain: true })
@@ -32,7 +32,6 @@ export const sequenceCheckTable = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 6,
   doc: 'Checks whether a table `tranca_numbers` still has all that its database has confirmed. While the answer has a `task`, the client does it and sends the request again, with that task and its counts. A check has at most 100 tasks.',
   fields: {
     database: databaseId,
@@ -53,32 +52,23 @@ export const sequenceCheckTable = operation({
       list(struct({ counter, value: serial }), { max: limits.committedMax }),
       'For each counter of this database, the largest number whose COMMIT the client has seen. See `restoredMs` of `sequence.inDoubt`. Such a request begins no check, and its answer is empty.',
     ),
-    address: since(7, optional(text({ max: 200 }), 'With `task`: the host and port of the database server.')),
-    catalog: since(7, optional(text({ max: 200 }), 'With `task`: the catalog and schema of the table.')),
-    readsOnly: since(
-      7,
-      optional(boolean, 'The client inserts no mark, because its reads cannot be old. That is so on SQLite.'),
+    address: optional(text({ max: 200 }), 'With `task`: the host and port of the database server.'),
+    catalog: optional(text({ max: 200 }), 'With `task`: the catalog and schema of the table.'),
+    readsOnly: optional(
+      boolean,
+      'The client inserts no mark, because its reads cannot be old. That is so on SQLite.',
     ),
-    failure: since(
-      7,
-      optional(
-        text({ max: 200 }),
-        'Why a check has failed. Such a request begins no check, and its answer is empty.',
-      ),
+    failure: optional(
+      text({ max: 200 }),
+      'Why a check has failed. Such a request begins no check, and its answer is empty.',
     ),
-    uncommitted: since(
-      7,
-      optional(
-        list(count, { max: limits.numbersPerRequestMax }),
-        'Ids of reservations that the client has not committed, and for which it could not write a tombstone. Any client may then return them, also after a failover. Such a request begins no check, and its answer is empty.',
-      ),
+    uncommitted: optional(
+      list(count, { max: limits.numbersPerRequestMax }),
+      'Ids of reservations that the client has not committed, and for which it could not write a tombstone. Any client may then return them, also after a failover. Such a request begins no check, and its answer is empty.',
     ),
-    ifDue: since(
-      7,
-      optional(
-        boolean,
-        'Without `task`: the client checks only because of `checkDue`. If another client has taken that turn meanwhile, no check begins, and the answer is empty.',
-      ),
+    ifDue: optional(
+      boolean,
+      'Without `task`: the client checks only because of `checkDue`. If another client has taken that turn meanwhile, no check begins, and the answer is empty.',
     ),
   },
   result: {

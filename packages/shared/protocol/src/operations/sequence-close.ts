@@ -11,7 +11,6 @@ export const sequenceClose = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 7,
   doc: 'From now on, these names or periods issue no numbers: draws and jumps are refused with `sequenceRemoved` or `periodClosed`. Open numbers and gaps can still be settled. A closed period never opens again, so read `sequence.removal` first.',
   fields: {
     ...removalFields,

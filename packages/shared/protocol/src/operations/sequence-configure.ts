@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, name } from '../schema/scalars.ts'
-import { optional, since } from '../schema/schema.ts'
+import { optional } from '../schema/schema.ts'
 
 /**
  * Changes the settings of a sequence that only an administrator may change. The definitions that clients send do not
@@ -12,7 +12,6 @@ export const sequenceConfigure = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 3,
   doc: 'Changes a setting of a sequence that only an administrator may change.',
   fields: {
     name,
@@ -28,12 +27,9 @@ export const sequenceConfigure = operation({
       boolean,
       'The gaps of the sequence must be declared to the tax authority by the 10th of the next month. Late ones are reported as a warning. Absent: as before.',
     ),
-    dismissWarnings: since(
-      7,
-      optional(
-        boolean,
-        'Ends the present `lateStart` and `ignoredSettings` of its counters: see `sequence.list`. At a center, also ends its conflicts in `site.check`.',
-      ),
+    dismissWarnings: optional(
+      boolean,
+      'Ends the present `lateStart` and `ignoredSettings` of its counters: see `sequence.list`. At a center, also ends its conflicts in `site.check`.',
     ),
   },
   result: {},

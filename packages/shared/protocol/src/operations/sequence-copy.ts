@@ -13,7 +13,6 @@ export const sequenceCopy = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 6,
   doc: 'Gives the namespace of the session the sequences of another one, for tests. Its counters begin after the last number of both, and lose their open numbers and gap records. It is refused if the namespace has sequences and is no such copy.',
   fields: {
     from: documented(name, 'The namespace that is copied. It does not change.'),

@@ -29,7 +29,7 @@ export const databaseView = struct({
   client: documented(word, 'The first client that used it.'),
   sinceMs: wallMs,
   mark: optional(struct({ counter: word, value: word }), 'The row of its last check.'),
-  checkedMs: optional(wallMs, 'Its last check. Absent: only clients of earlier releases use it.'),
+  checkedMs: optional(wallMs, 'Its last check. Absent: no client has checked its table.'),
   missing: documented(
     many(numbers),
     'Confirmed numbers that its table lacks, and then numbers that may have been committed before it went back.',
@@ -98,7 +98,6 @@ export const sequenceDatabases = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 6,
   doc: 'The databases whose tables `tranca_numbers` record numbers of a namespace, and what their checks have found. In the order of their ids.',
   fields: {
     namespace: namespaceAsked,

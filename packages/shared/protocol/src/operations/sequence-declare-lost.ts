@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, count, name } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { owner, reason, settledScope, value } from './shapes.ts'
 
 /** Declares confirmed numbers as a gap in the sequence, because their documents were lost. */
@@ -10,7 +10,6 @@ export const sequenceDeclareLost = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 6,
   doc: 'Records numbers whose documents are lost as a declared gap, although they are confirmed. It also takes free numbers, and doubts that are held because their database went back. Numbers with a gap record stay as they are. The reason has 15 to 255 characters.',
   fields: {
     owner,
@@ -19,9 +18,9 @@ export const sequenceDeclareLost = operation({
     from: value,
     to: value,
     reason,
-    replace: since(
-      7,
-      optional(boolean, 'Also takes the numbers of open `lost` records, and of records in the state `used`.'),
+    replace: optional(
+      boolean,
+      'Also takes the numbers of open `lost` records, and of records in the state `used`.',
     ),
   },
   result: { count: documented(count, 'How many numbers had no gap record before.') },

@@ -13,7 +13,6 @@ export const sequenceDepart = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Call it before a document with a reserved number is sent, for example to the tax authority. From then on the number is in doubt: it does not return when its time is over or its owner ends. It ends with `sequence.confirm`, with `sequence.rollback` and evidence, or as a gap. If it is refused, do not send the document. To repeat it is not an error.',
   fields: {
     owner,

@@ -12,7 +12,6 @@ export const sequenceDocumented = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 7,
   doc: 'Reports that a comparison has found these numbers on documents. Those that a table `tranca_numbers` lacks no longer count as missing.',
   fields: {
     name,

@@ -17,7 +17,6 @@ export const sequenceEmergencyUse = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 4,
   doc: 'Reports the numbers that programs issued while no member answered. The counter goes on after the largest one, however far that is, and the numbers up to it become gap records in the state `used`. The same report again changes nothing.',
   fields: {
     name,

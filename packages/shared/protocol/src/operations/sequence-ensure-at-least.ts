@@ -10,7 +10,7 @@ export const sequenceEnsureAtLeast = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  doc: 'Makes sure that the next number is larger than the value. The skipped numbers become one gap record. From feature level 6, if the value is free or was never issued, the free numbers up to it become gap records too, and reserved ones are set aside if they are given back.',
+  doc: 'Makes sure that the next number is larger than the value. The skipped numbers become one gap record. If the value is free or was never issued, the free numbers up to it become gap records too, and reserved ones are set aside if they are given back.',
   fields: {
     owner,
     name,

@@ -30,12 +30,11 @@ export const sequenceEvidence = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 7,
   doc: 'What the tables `tranca_numbers` and the programs know of the time that a restore has lost. With `name` and `scope`, the only list with entries is `tables`.',
   fields: { namespace: namespaceAsked, name: optional(name), scope: optional(scope) },
   result: {
     nowMs: wallMs,
-    level: documented(count, 'The feature level. Below 7, the cluster collects no evidence.'),
+    level: documented(count, 'The feature level of the cluster.'),
     heldMs: optional(wallMs, 'When the cluster was last restored or set back.'),
     isClosed: documented(boolean, 'New counters wait for `sequence.accept`.'),
     hasSequences: optional(
@@ -65,7 +64,7 @@ export const sequenceEvidence = operation({
   example: { namespace: 'producao' },
   exampleResult: {
     nowMs: 1_795_262_400_000,
-    level: 7,
+    level: 9,
     isClosed: true,
     refused: [{ name: 'cte', scope: { company: '01', branch: '0101', period: '' } }],
     floors: [],

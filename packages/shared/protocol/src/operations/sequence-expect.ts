@@ -15,7 +15,6 @@ export const sequenceExpect = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 7,
   doc: 'After a restore, records the last numbers of a sequence that the cluster does not have. The first draw brings the definition. If it asks for one of these counters and all numbers fit, the counters continue after them. Otherwise the sequence stays held.',
   fields: {
     name,

@@ -29,10 +29,7 @@ const doubt = struct({
   sinceMs: wallMs,
   database: optional(databaseId, 'The database that knows whether the number was committed.'),
   row: numberRow,
-  setAside: optional(
-    boolean,
-    'A document probably has the number: a jump passed it while it was reserved. Below feature level 7 also: it kept failing.',
-  ),
+  setAside: optional(boolean, 'A document probably has the number: a jump passed it while it was reserved.'),
 })
 
 /**
@@ -66,7 +63,7 @@ export const sequenceInDoubt = operation({
     ),
     checkDue: optional(
       boolean,
-      'Only with `database`, from feature level 6: whether the client should send `sequence.checkTable` now.',
+      'Only with `database`: whether the client should send `sequence.checkTable` now.',
     ),
     restoredMs: optional(
       wallMs,
@@ -74,7 +71,7 @@ export const sequenceInDoubt = operation({
     ),
     checkLevel: optional(
       count,
-      'With `checkDue`: the feature level of the cluster, if it is 7 or more. It says which fields `sequence.checkTable` takes.',
+      'With `checkDue`: the feature level of the cluster. Libraries of 0.6.0 need it for `sequence.checkTable`.',
     ),
     unproven: optional(
       many(owned(doubt, ofSequence)),

@@ -12,7 +12,6 @@ export const sequenceLink = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Confirms a number of a chained sequence, as `sequence.confirm` does, and keeps the hash of its document. The next `sequence.reserve` answers it as `previous`.',
   fields: { owner, name, scope: settledScope, value, id: reservationId, hash },
   result: { value },

@@ -70,7 +70,7 @@ export const sequenceList = operation({
     limit,
     only: optional(
       oneOf('gaps', 'held', 'attention'),
-      '`gaps`: counters with gap records or stranded numbers. `held`: with `heldFrom`. `attention`: used to 90 %, failing, with `lateStart` or `ignoredSettings`, with stranded numbers or ones that are set aside or passed over, or with a gap that must still be declared. Members below feature level 5 ignore it.',
+      '`gaps`: counters with gap records or stranded numbers. `held`: with `heldFrom`. `attention`: used to 90 %, failing, with `lateStart` or `ignoredSettings`, with stranded numbers or ones that are set aside or passed over, or with a gap that must still be declared.',
     ),
   },
   result: { sequences: many(summary), next: optional(cursor), total },

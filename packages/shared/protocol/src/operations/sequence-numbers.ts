@@ -26,7 +26,6 @@ export const sequenceNumbers = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 5,
   doc: 'The numbers of a counter that are open, or were confirmed recently, in ascending order. Each other number from `first` to `last` was confirmed earlier, or is in a gap record. Read `sequence.gaps` after the last page.',
   fields: {
     namespace: namespaceAsked,
@@ -39,7 +38,10 @@ export const sequenceNumbers = operation({
     nowMs: wallMs,
     runs: many(run),
     next: optional(value),
-    first: optional(value, 'Where the counter began. Absent: it began before feature level 5.'),
+    first: optional(
+      value,
+      'Where the counter began. Absent: the release that created it did not store that.',
+    ),
     last: optional(value, 'Absent: there is no such counter.'),
     gaps: optional(count, 'How many gap records it has.'),
     forgottenMs: optional(wallMs, 'Confirmations up to this time may be missing in the list.'),

@@ -23,7 +23,6 @@ export const sequenceRanges = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 3,
   doc: 'The authorized ranges of a counter: what is left of each, and when the current one will run out.',
   fields: { namespace: namespaceAsked, name, scope },
   result: { ranges: many(range) },

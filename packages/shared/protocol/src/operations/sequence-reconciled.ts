@@ -15,7 +15,6 @@ export const sequenceReconciled = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 5,
   doc: 'Records what a comparison of a sequence with the documents has found, for `tranca doctor`. It replaces the earlier results of the companies and branches that were compared, except those with differences that are not all `within`. The cluster keeps the last 10,000 results.',
   fields: {
     name,

@@ -22,7 +22,6 @@ export const sequenceReconciliations = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 5,
   doc: 'The last result of `sequence.reconciled` for each sequence, company and branch, in the order of their names.',
   fields: { namespace: namespaceAsked, prefix, after, limit },
   result: { reconciliations: many(reconciliation), next: optional(cursor) },

@@ -12,7 +12,6 @@ export const sequenceRemoval = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 7,
   doc: 'One page of what `sequence.remove` would take away. Add up the counts of all pages. It is refused with `removalRefused` at the first obstacle.',
   fields: {
     namespace: namespaceAsked,

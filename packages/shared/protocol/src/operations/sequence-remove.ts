@@ -14,7 +14,6 @@ export const sequenceRemove = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 7,
   doc: 'Removes one batch of what `sequence.close` has closed. Store the records of `sequence.removal` between the two, and repeat this until `next` is absent. It is refused with `removalRefused` at an obstacle, and if the records are out of date.',
   fields: {
     ...removalFields,

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { boolean, count, integer, name, word } from '../schema/scalars.ts'
-import { documented, hintSince, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { databaseId, numberRow } from './database-shapes.ts'
 import { owner, scope, sequenceSpec, value } from './shapes.ts'
 
@@ -31,35 +31,23 @@ export const sequenceReserve = operation({
       value,
       'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one.',
     ),
-    database: since(
-      4,
-      optional(
-        databaseId,
-        'Id of the database whose transaction records the number. If the reservation ends unsettled, the number goes into doubt and does not return by itself. Not for chained sequences.',
-      ),
+    database: optional(
+      databaseId,
+      'Id of the database whose transaction records the number. If the reservation ends unsettled, the number goes into doubt and does not return by itself. Not for chained sequences.',
     ),
-    confirm: since(
-      5,
-      optional(
-        confirm,
-        'Earlier numbers of the same counter that were used. If the reservation is granted, they are confirmed in the same step. Not for chained sequences.',
-      ),
+    confirm: optional(
+      confirm,
+      'Earlier numbers of the same counter that were used. If the reservation is granted, they are confirmed in the same step. Not for chained sequences.',
     ),
-    count: since(
-      6,
-      optional(
-        integer(1, limits.numbersPerRequestMax),
-        'Reserves up to this many numbers, each with a reservation of its own. Absent = 1.',
-      ),
+    count: optional(
+      integer(1, limits.numbersPerRequestMax),
+      'Reserves up to this many numbers, each with a reservation of its own. Absent = 1.',
     ),
-    others: hintSince(
-      7,
-      optional(
-        list(struct({ owner, confirm: optional(confirm, 'As `confirm` of the request.') }), {
-          max: limits.numbersPerRequestMax - 1,
-        }),
-        'Further draws with the same terms. Each reserves one number for its own owner, in this order, as if it had been sent alone. Send a draw again by itself if `more` has no number for it. Ignored with `count`.',
-      ),
+    others: optional(
+      list(struct({ owner, confirm: optional(confirm, 'As `confirm` of the request.') }), {
+        max: limits.numbersPerRequestMax - 1,
+      }),
+      'Further draws with the same terms. Each reserves one number for its own owner, in this order, as if it had been sent alone. Send a draw again by itself if `more` has no number for it. Ignored with `count`.',
     ),
   },
   result: {

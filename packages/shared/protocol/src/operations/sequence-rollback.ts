@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean, name, oneOf } from '../schema/scalars.ts'
-import { hintSince, optional, since } from '../schema/schema.ts'
+import { optional } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { owner, reason, reservationId, settledScope, value } from './shapes.ts'
 
@@ -22,19 +22,13 @@ export const sequenceRollback = operation({
       reason,
       'For a number in doubt: what proves that no document has it, for example the answer of the tax authority. For a reserved number, `duplicateKey` says that it has violated a unique key of the number, so it is passed over if that is repeated.',
     ),
-    database: since(
-      4,
-      optional(
-        databaseId,
-        'Id of the database that has recorded this reservation as aborted. For a number that was reserved with this `database` and has not departed, that is the evidence.',
-      ),
+    database: optional(
+      databaseId,
+      'Id of the database that has recorded this reservation as aborted. For a number that was reserved with this `database` and has not departed, that is the evidence.',
     ),
-    cause: hintSince(
-      8,
-      optional(
-        oneOf('other', 'keyViolated', 'numberStored'),
-        'Why the document has failed. `numberStored`: the holder has found a stored document with this number, so it is set aside. `keyViolated`: a unique key, perhaps by this number. `other`: not the number.',
-      ),
+    cause: optional(
+      oneOf('other', 'keyViolated', 'numberStored'),
+      'Why the document has failed. `numberStored`: the holder has found a stored document with this number, so it is set aside. `keyViolated`: a unique key, perhaps by this number. `other`: not the number.',
     ),
   },
   result: {

@@ -16,7 +16,6 @@ export const sequenceSettle = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 6,
   doc: 'Does `sequence.confirm`, `sequence.rollback` or `sequence.depart` for many numbers of one counter. A number for which that would be refused stays as it is. These rollbacks do not count as failures of their numbers.',
   fields: {
     owner,

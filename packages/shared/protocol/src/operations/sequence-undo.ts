@@ -10,7 +10,6 @@ export const sequenceUndo = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  level: 3,
   doc: 'Takes the last jump (`ensureAtLeast` or `set`) of a counter back. This is possible as long as no number after the jump was issued. The history of the cluster keeps the jump and the reason.',
   fields: { owner, name, scope, reason },
   result: { last: optional(value, 'The largest number issued before the jump. Absent: there was none.') },

@@ -48,7 +48,7 @@ export const serviceReport = optional(
     ),
     lateLeases: optional(count, 'Leases of sites that were not renewed in time: see `site.check`.'),
   }),
-  'At a leader that serves: what it refuses until somebody acts. Absent up to release 0.3.0.',
+  'At a leader that serves: what it refuses until somebody acts.',
 )
 
 export const namedStop = map({

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { count, integer } from '../schema/scalars.ts'
-import { optional, since } from '../schema/schema.ts'
+import { optional } from '../schema/schema.ts'
 import { openingFields, sessionOpen } from './session-open.ts'
 import { sessionId } from './shapes.ts'
 
@@ -12,16 +12,12 @@ export const sessionBegin = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Opens a session that belongs to no connection. `session.call` sends its commands, over any connection with the same credentials. A repeated request with the same key gives the same session.',
   fields: {
     ...openingFields,
-    minLifeMs: since(
-      6,
-      optional(
-        integer(1, limits.minLifeMaxMs),
-        'The session does not expire during this time, even without a heartbeat.',
-      ),
+    minLifeMs: optional(
+      integer(1, limits.minLifeMaxMs),
+      'The session does not expire during this time, even without a heartbeat.',
     ),
   },
   result: {

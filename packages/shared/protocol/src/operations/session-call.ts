@@ -12,7 +12,6 @@ export const sessionCall = operation({
   role: 'client',
   scope: 'namespace',
   waits: true,
-  level: 3,
   doc: 'Sends a command of a session that belongs to no connection. The answer is the answer of that command. It counts as a heartbeat of the session. The ledger keeps the answer by `request` for some minutes: the same request with the same key gets the first answer, and if it still waits, it keeps its place. Another command with that key is refused with `idReused`.',
   fields: {
     session: sessionId,
@@ -31,7 +30,7 @@ export const sessionCall = operation({
     leaseMs: byDefault(
       integer(0, limits.waitMaxMs),
       0,
-      'The owner loses what it has if no command of it comes for this time. 0 = the lease that it has, if any. From feature level 8, a lease does not get shorter while its owner holds or waits for something.',
+      'The owner loses what it has if no command of it comes for this time. 0 = the lease that it has, if any. A lease does not get shorter while its owner holds or waits for something.',
     ),
   },
   result: {},

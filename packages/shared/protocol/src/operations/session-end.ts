@@ -9,7 +9,6 @@ export const sessionEnd = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Ends a session of any client, as if it had expired: its lock-delay applies. Numbers in doubt stay in doubt. The client gets the event `sessionLost`.',
   fields: { session: documented(sessionId, 'The session to end.'), reason },
   result: {},

@@ -31,7 +31,7 @@ export const sessionGet = operation({
     ...sessionFields,
     lost: optional(
       list(count, { max: limits.heldAskedMax }),
-      'Indexes in `held`, from 0, of what the session does not hold. A member of an older version leaves it out.',
+      'Indexes in `held`, from 0, of what the session does not hold.',
     ),
     holdsSeats,
   },

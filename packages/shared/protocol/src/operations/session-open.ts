@@ -25,7 +25,7 @@ export const openingFields = {
   codesMax: byDefault(
     integer(0, limits.codesMax),
     20,
-    'Largest number of code reservations. From feature level 9 on, the value 20 counts for each owner.',
+    'Largest number of code reservations. The value 20 counts for each owner.',
   ),
 }
 

@@ -8,7 +8,6 @@ export const sessionRenew = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'Only shows that the session is alive, and does nothing else.',
   fields: {},
   result: { ttlMs: count },

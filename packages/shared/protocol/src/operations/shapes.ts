@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
-import { byDefault, documented, hintSince, optional, type Schema, since } from '../schema/schema.ts'
+import { byDefault, documented, optional, type Schema } from '../schema/schema.ts'
 
 // This file has the field schemas that several operations on sessions, locks and sequences share.
 
@@ -73,24 +73,20 @@ export const lockRequests = documented(
   list(lockRequest, {
     min: 1,
     max: limits.locksPerRequestMax,
-    below: { level: 8, max: 64, distinct: 'name' },
   }),
   'All of them or none are taken. A repeated name counts once, and is exclusive if any of its items is. Only a client that has announced the feature `repeats` may repeat one.',
 )
 export const lockNames = documented(
-  list(name, { min: 1, max: limits.locksPerRequestMax, below: { level: 8, max: 64, distinct: '' } }),
+  list(name, { min: 1, max: limits.locksPerRequestMax }),
   'A repeated name counts once.',
 )
 export const grantToken = optional(
   token,
-  "Token of the grant. It is refused if it is older than the owner's present hold on a name. Below feature level 8, it must be the latest token of every name.",
+  "Token of the grant. It is refused if it is older than the owner's present hold on a name.",
 )
-export const grantMode = hintSince(
-  8,
-  optional(
-    mode,
-    'The mode that this grant has now. It matters if the owner holds a name several times: the name is exclusive while any of its grants is. Absent: in doubt, the name stays exclusive.',
-  ),
+export const grantMode = optional(
+  mode,
+  'The mode that this grant has now. It matters if the owner holds a name several times: the name is exclusive while any of its grants is. Absent: in doubt, the name stays exclusive.',
 )
 
 export const holder = struct({
@@ -160,7 +156,7 @@ export const sequenceSpec = struct({
   prefix: byDefault(
     text({ max: limits.valueSizeMax, plain: true }),
     '',
-    'Printed before each value. From feature level 6, `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. From level 7, `{yy}` may replace `{year}`.',
+    'Printed before each value. `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. `{yy}` may replace `{year}`.',
   ),
   start: documented(value, 'First value of each counter, so also of each period, with the full width.'),
   reset: byDefault(oneOf('never', 'year', 'month', 'day'), 'never', 'Each period has its own counter.'),
@@ -175,12 +171,9 @@ export const sequenceSpec = struct({
     'Life of a reservation; 0 = until its owner ends.',
   ),
   warnBelow: byDefault(count, 0, 'An event warns when fewer values than this are left; 0 = never.'),
-  hasPeriodPrefix: since(
-    6,
-    optional(
-      boolean,
-      'The cluster sets it if the placeholders in `prefix` count. It ignores the value in a request.',
-    ),
+  hasPeriodPrefix: optional(
+    boolean,
+    'The cluster sets it if the placeholders in `prefix` count. It ignores the value in a request.',
   ),
 })
 
@@ -231,18 +224,12 @@ export const after = optional(cursor, "The last page's `next`.")
 export const limit = byDefault(integer(1, limits.pageMax), 100, 'Rows of a page.')
 export const total = optional(count, 'On a first page that has `next`: the rows of all pages.')
 export const holderCount = optional(count, 'How many hold it, if `holders` is full: it has at most 32.')
-/**
- * The request fields that page and filter the holders when one lock or semaphore is read. Members below feature level 5
- * ignore these fields.
- */
+/** The request fields that page and filter the holders when one lock or semaphore is read. */
 export const holdersAsked = {
   holdersFrom: optional(count, 'Up to 1,000 holders from this place on; the first is 0.'),
   owner: optional(name, 'Only the holders with this owner.'),
 }
-export const holdersFrom = optional(
-  count,
-  'Present if the member has obeyed `holdersFrom` and `owner`: from feature level 5 on.',
-)
+export const holdersFrom = optional(count, 'Present if the member has obeyed `holdersFrom` and `owner`.')
 export const queueLength = optional(count, 'How many wait, if `queue` is full: it has at most 1,000.')
 
 export const leader = struct({ node: memberId, address: reportedAddress, name: optional(word) })
@@ -277,7 +264,7 @@ export const sessionFields = {
   grants: optional(count, 'Licenses.'),
   address: optional(word, 'Address from which the client is connected now; absent: it is not.'),
   software: optional(word, 'Library and version of the client.'),
-  principal: optional(word, 'The name in its certificate, or that of its token. From feature level 5.'),
+  principal: optional(word, 'The name in its certificate, or that of its token.'),
   serial: optional(word, 'Serial number of that certificate; absent for a token.'),
 }
 

@@ -13,7 +13,6 @@ export const siteAdd = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'At the center: a cluster of the customer at another place may get units of this contract. The first cluster that reports with the name is the site.',
   fields: {
     site: siteName,

@@ -29,7 +29,6 @@ export const siteCheck = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 7,
   doc: 'What is wrong with the leases and the divided sequences, at a center and at a site.',
   fields: { own: optional(boolean, 'At a site: also answer `terms` and `counters`.') },
   result: {

@@ -12,7 +12,6 @@ export const siteDelegate = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'At the center: how many units of a product a site may have. The site fetches them. If it has more than that, it returns units when their users leave, at the latest when their time is over.',
   fields: { site: siteName, product, min: siteMin, max: siteMax },
   result: stillLent,

@@ -13,7 +13,6 @@ export const siteGiveBack = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'At a site: gives up units that the center has lent. From now on nobody can use them here, so `site.report` may free them at the center. Units in use stay.',
   fields: {
     units: siteUnitList,

@@ -14,7 +14,6 @@ export const siteLend = operation({
   kind: 'admin',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Brings units that the center has lent to this site: borrow tokens of users `site:NAME/1`, `site:NAME/2` and so on. The license key of the site names the center that may sign them.',
   fields: {
     tokens: list(text({ max: limits.siteTokenSizeMax }), { max: limits.siteUnitsMax }),

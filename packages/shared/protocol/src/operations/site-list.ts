@@ -15,7 +15,6 @@ export const siteList = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'namespace',
-  level: 3,
   doc: 'At the center: the sites, what they may have, what they have, and what they use.',
   fields: {},
   result: {

@@ -11,7 +11,6 @@ export const siteRemove = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'At the center: a site gets no more units. What it has counts until its time is over.',
   fields: { site: siteName },
   result: stillLent,

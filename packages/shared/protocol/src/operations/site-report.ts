@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, integer, name, word } from '../schema/scalars.ts'
-import { byDefault, documented, hintSince, optional } from '../schema/schema.ts'
+import { byDefault, documented, optional } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { authorizedRangeFields, namespace, sequenceSpec } from './shapes.ts'
 import {
@@ -29,7 +29,6 @@ export const siteReport = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  level: 3,
   doc: 'A site reports to the center which units it uses and gives back. The answer says how many it may have.',
   fields: {
     site: siteName,
@@ -50,13 +49,10 @@ export const siteReport = operation({
       ),
       'Units that nobody can use at the site any more. They are free at the center at once.',
     ),
-    leaseMs: hintSince(7, optional(count, 'For how long the site asks for units.')),
-    issued: hintSince(
-      7,
-      optional(
-        struct({ ranges: siteRanges, counters: siteCounters }),
-        'Asks the center to compare these numbers with its own.',
-      ),
+    leaseMs: optional(count, 'For how long the site asks for units.'),
+    issued: optional(
+      struct({ ranges: siteRanges, counters: siteCounters }),
+      'Asks the center to compare these numbers with its own.',
     ),
   },
   result: {
@@ -89,10 +85,7 @@ export const siteReport = operation({
       [],
       'Ranges of sequences that belong to the site. They belong to it permanently: see `sequence.authorize`.',
     ),
-    conflicts: optional(
-      list(siteConflict, { max: limits.siteConflictsMax }),
-      'The answer to `issued`. Absent below feature level 7.',
-    ),
+    conflicts: optional(list(siteConflict, { max: limits.siteConflictsMax }), 'The answer to `issued`.'),
     sequences: optional(
       siteSequences,
       'Without `issued`: the sequences of which this site or an earlier cluster of it has a range.',

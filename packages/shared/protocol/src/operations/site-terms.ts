@@ -11,7 +11,6 @@ export const siteTerms = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 7,
   doc: 'At a site: stores the result of the last contact with the center, so that `site.check` can tell when a renewal is missing.',
   fields: siteTermsFields,
   result: {},

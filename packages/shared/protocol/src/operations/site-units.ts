@@ -15,7 +15,6 @@ export const siteUnits = operation({
   kind: 'read',
   role: 'monitor',
   scope: 'public',
-  level: 3,
   doc: 'The units that the center has lent to this site, also those whose time is over.',
   fields: {},
   result: {

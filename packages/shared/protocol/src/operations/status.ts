@@ -148,7 +148,6 @@ const report = map({
   ),
   memory: optional(map({ rssBytes: count, heapUsedBytes: count })),
   commitLatencyMs: optional(float),
-  clockOffsetMs: optional(signed, 'Deprecated: no node sends it. See `clocks`.'),
   http: optional(word, 'Where its gateway listens; absent: it has none, or does not say.'),
   syncMs: optional(float, 'Time that a durable write to disk took recently.'),
   hardlock: optional(hardlock, 'Absent: the license key does not ask for a hardlock.'),
@@ -175,7 +174,7 @@ const report = map({
       hasNames: optional(boolean, 'It has a limit by name.'),
       namespaces: documented(many(word), 'Names, or beginnings of names followed by `*`.'),
     }),
-    'What `access.rights` of this member allows the caller. Absent up to release 0.4.0.',
+    'What `access.rights` of this member allows the caller.',
   ),
 })
 

@@ -38,5 +38,5 @@ export const stuckLocks = optional(
       'One for each of up to ten holders, the longest wait first.',
     ),
   }),
-  'At the leader: locks whose holder has kept others out for a long time, as far as the caller may see them. Absent up to release 0.4.0.',
+  'At the leader: locks whose holder has kept others out for a long time, as far as the caller may see them.',
 )

@@ -9,7 +9,6 @@ export const userRemove = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Removes a person from those who may sign in to the web pages.',
   fields: { name: userName },
   result: { removed: boolean },

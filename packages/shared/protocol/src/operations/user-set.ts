@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
-import { documented, optional, since } from '../schema/schema.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { passwordHash, userName, userRole } from './user-shapes.ts'
 
 /** Creates or changes the account of a person who may sign in to the web pages. */
@@ -10,18 +10,14 @@ export const userSet = operation({
   kind: 'command',
   role: 'admin',
   scope: 'cluster',
-  level: 3,
   doc: 'Adds a person who may sign in to the web pages with a password, or changes one. The cluster gets the hash of the password only.',
   fields: {
     name: userName,
     role: userRole,
     password: documented(passwordHash, 'Argon2id, in the PHC format; empty: the password stays as it is.'),
-    replaces: since(
-      5,
-      optional(
-        passwordHash,
-        'Only the password changes, and only if the person still has this hash. `role` is ignored.',
-      ),
+    replaces: optional(
+      passwordHash,
+      'Only the password changes, and only if the person still has this hash. `role` is ignored.',
     ),
   },
   result: { added: documented(boolean, 'False: the person was there, and was changed.') },

@@ -25,10 +25,7 @@ export const watchStart = operation({
     ),
     prefix,
     fromRevision: optional(count, 'First revision that the client wants; absent = from now on.'),
-    progress: optional(
-      boolean,
-      'True: the node also sends `watchProgress`. A member of an older version ignores it.',
-    ),
+    progress: optional(boolean, 'True: the node also sends `watchProgress`.'),
   },
   result: {
     watch: documented(count, 'Number of the watch on this connection.'),

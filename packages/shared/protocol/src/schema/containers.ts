@@ -1,7 +1,7 @@
 import { Malformed, quote } from '../wire/malformed.ts'
 import type { Reader } from '../wire/reader.ts'
 import type { Writer } from '../wire/writer.ts'
-import type { FieldNode, Fields, FormerBounds, Input, Output, Presence, Schema } from './schema.ts'
+import type { FieldNode, Fields, Input, Output, Presence, Schema } from './schema.ts'
 
 /**
  * Returns the schema of an array whose items all have the schema `item`. The option `distinct` names a field that must
@@ -9,15 +9,15 @@ import type { FieldNode, Fields, FormerBounds, Input, Output, Presence, Schema }
  */
 export function list<T, I>(
   item: Schema<T, 'required', I>,
-  options: { min?: number; max: number; distinct?: string; below?: FormerBounds },
+  options: { min?: number; max: number; distinct?: string },
 ): Schema<readonly T[], 'required', readonly I[]> {
-  const { min = 0, max, distinct, below } = options
+  const { min = 0, max, distinct } = options
   const expected = `an array of ${min} to ${max} items`
   return {
     presence: 'required',
     fallback: undefined,
     doc: '',
-    node: { kind: 'list', item: item.node, min, max, distinct, ...(below && { below }) },
+    node: { kind: 'list', item: item.node, min, max, distinct },
     read(reader) {
       const at = reader.pos
       const size = reader.arrayHeader(expected)
@@ -48,15 +48,6 @@ export function list<T, I>(
       if (distinct !== undefined && items.length > 1) mustDiffer(items, distinct)
     },
   }
-}
-
-/**
- * Returns true if a list is within the size and uniqueness limits of an earlier feature level, so that older members
- * can decode it.
- */
-export function fitsFormerBounds(items: readonly unknown[], { max, distinct }: FormerBounds): boolean {
-  if (items.length > max) return false
-  return distinct === undefined || new Set(items.map((item) => keyOf(item, distinct))).size === items.length
 }
 
 function keyOf(item: unknown, key: string): unknown {

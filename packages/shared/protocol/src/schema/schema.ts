@@ -19,7 +19,7 @@ export interface Schema<T, P extends Presence = 'required', I = T> {
   readonly doc: string
   readonly node: SchemaNode
   /**
-   * The feature level from which the field may be used. Absent if the field is as old as its operation. See
+   * The feature level from which the field may be used. Absent if the field needs no higher level than its operation. See
    * {@link since}.
    */
   readonly level?: number
@@ -50,23 +50,12 @@ export type SchemaNode =
       readonly min: number
       readonly max: number
       readonly distinct: string | undefined
-      readonly below?: FormerBounds
     }
   | { readonly kind: 'struct'; readonly fields: readonly FieldNode[] }
   | { readonly kind: 'map'; readonly fields: readonly FieldNode[] }
   | { readonly kind: 'free' }
   | { readonly kind: 'dictionary'; readonly item: SchemaNode }
   | { readonly kind: 'choice'; readonly variants: readonly VariantNode[] }
-
-/**
- * The stricter limits that a list had before the feature level `level` relaxed them. A request whose list exceeds these
- * limits needs that level.
- */
-export interface FormerBounds {
-  readonly level: number
-  readonly max: number
-  readonly distinct?: string
-}
 
 /**
  * The description of one alternative of a tagged union (`choice`). On the wire, the alternative's code precedes its

@@ -167,11 +167,7 @@ function typeText(node: SchemaNode): string {
       return node.values.map((value, i) => `${i} \`${value}\``).join(', ')
     case 'list': {
       const distinct = node.distinct === undefined ? '' : ', none twice'
-      const { below } = node
-      const former =
-        below &&
-        `; below feature level ${below.level}, ${below.max} at most${below.distinct === undefined ? '' : ', none twice'}`
-      return `array of ${node.min}..${node.max} x ${typeText(node.item)}${distinct}${former ?? ''}`
+      return `array of ${node.min}..${node.max} x ${typeText(node.item)}${distinct}`
     }
     case 'struct':
       return 'array'

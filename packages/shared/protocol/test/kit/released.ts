@@ -106,15 +106,7 @@ const FIXED_PLACES =
 const NEW_FIELD = (next: number) =>
   `Members of the last release read it as it was. Leave it, and add a new field at the end with \`since(${next}, ...)\`.`
 
-/** A list that a later level has widened, as members below that level get it. */
-function belowLevel(node: SchemaNode, level: number): SchemaNode {
-  if (node.kind !== 'list' || node.below === undefined || node.below.level < level) return node
-  const { below, ...list } = node
-  return { ...list, max: below.max, distinct: below.distinct }
-}
-
-function nodeChanges(where: string, before: SchemaNode, today: SchemaNode, next: number): string[] {
-  const now = belowLevel(today, next)
+function nodeChanges(where: string, before: SchemaNode, now: SchemaNode, next: number): string[] {
   if (before.kind === now.kind) {
     if ((before.kind === 'struct' || before.kind === 'map') && 'fields' in now) {
       return fieldChanges(where, before.fields, now.fields, next)
