@@ -166,11 +166,6 @@ export class DurableLog implements Storage {
     return this.#durableIndex
   }
 
-  /** @deprecated Use `term(lastDurableIndex)`. */
-  get lastDurableTerm(): number {
-    return this.#tail.term(this.#durableIndex) ?? 0
-  }
-
   /**
    * The index and term of the last entry that a restart after a crash would find. While the installation of a snapshot
    * is being written, the value is still the end of the old log.

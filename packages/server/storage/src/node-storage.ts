@@ -285,31 +285,6 @@ export class NodeStorage {
     await this.#superblock.update({ rejoining: false, starts })
   }
 
-  /** @deprecated Use {@link beginToJoin} and {@link endToJoin}. */
-  async setRejoining(rejoining: boolean, { startsAtLeast = 0 } = {}): Promise<void> {
-    const starts = Math.max(this.#superblock.state.starts, startsAtLeast)
-    await (rejoining ? this.beginToJoin({ at: starts, as: 'less' }) : this.endToJoin(starts))
-  }
-
-  /** @deprecated The data that members record about each other is stored in the ledger, not in the superblock file. */
-  get peers(): NonNullable<SuperblockState['peers']> {
-    return this.#superblock.state.peers ?? {}
-  }
-
-  /**
-   * @deprecated The ledger stores the data about other members; see {@link peers}. Rejects with LIMIT if the data does
-   *   not fit into the superblock (the metadata file).
-   */
-  async rememberPeer(id: string, { starts, lastIndex }: NodeStorage['peers'][string]): Promise<void> {
-    await this.#superblock.update({ peers: { ...this.peers, [id]: { starts, lastIndex } } })
-  }
-
-  /** @deprecated The ledger stores the data about other members; see {@link peers}. */
-  async forgetPeer(id: string): Promise<void> {
-    const { [id]: _gone, ...peers } = this.peers
-    await this.#superblock.update({ peers })
-  }
-
   /**
    * Durably stores the node ids and data directory ids of the members with which this node creates the cluster. Call it
    * before the cluster is created.

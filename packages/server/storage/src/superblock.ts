@@ -68,8 +68,6 @@ export interface SuperblockState {
    * serving clients.
    */
   readonly oldServedMs?: number
-  /** @deprecated No node reads this field. The data about other members is stored in the ledger. */
-  readonly peers?: Readonly<Record<string, { readonly starts: number; readonly lastIndex: number }>>
   /** True if the node was shut down cleanly. */
   readonly clean: boolean
 }

@@ -56,7 +56,6 @@ async function writeConverted(context: Context, { before, convertEntry, open }: 
     }
     const storage = await open(converted)
     try {
-      for (const [id, memory] of Object.entries(before.peers ?? {})) await storage.rememberPeer(id, memory)
       await storage.log.append({ hardState: { term, vote, commit: meta.index } })
       for (let at = 0; at < entries.length; at += APPEND_ENTRIES) {
         await storage.log.append({ entries: entries.slice(at, at + APPEND_ENTRIES).map(convertEntry) })

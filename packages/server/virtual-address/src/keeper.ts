@@ -125,7 +125,7 @@ export class AddressKeeper {
   #knockAtOthers: readonly string[] = []
   /**
    * True if the helper process, which adds and removes the virtual IP address, said at the last renewal that it drops
-   * the address when the short lease ends. An older version of the helper does not say so.
+   * the address when the short lease ends. Only the helper for Linux can do that.
    */
   #helperKeepsShortLease = false
   /** The latest question that a majority has confirmed, and until when this leader names no lease because of a gap. */

@@ -27,7 +27,7 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
      * Extra fields for the answers that the simulated member 3 sends to the leader. If undefined, it sends no answers.
      */
     third: undefined as Partial<LeaseAnswer> | undefined,
-    isHelperOld: false,
+    lacksShortLease: false,
     /** True if the leader's latest claim message asked for a short lease. */
     isShort: false,
   }
@@ -63,7 +63,10 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
         const { kind } = pending.effect
         pending = undefined
         const hardware = world.isOccupied() ? 'm3' : undefined
-        const done = { kind: kind as 'renew', ...(!world.isHelperOld && { keepsShortLease: true as const }) }
+        const done = {
+          kind: kind as 'renew',
+          ...(!world.lacksShortLease && { keepsShortLease: true as const }),
+        }
         carryOut(keeper.did(kind === 'probe' ? { kind, own: 'm1', hardware } : done, nowMs))
       }
       if (nowMs >= keeper.dueMs) carryOut(keeper.tick(nowMs))
@@ -171,13 +174,17 @@ await t.test('the next leader waits only for the short lease if nothing speaks a
 
 await t.test('a leader names a short lease only while its helper can knock at every member', async (t) => {
   const { world, lead, pass } = member()
-  const able = { tells: () => ({ knockAt: 'm2:5655' }), third: { knockAt: 'm3:5655' }, isHelperOld: false }
+  const able = {
+    tells: () => ({ knockAt: 'm2:5655' }),
+    third: { knockAt: 'm3:5655' },
+    lacksShortLease: false,
+  }
   lead()
   for (const [what, change, isShort] of [
     ['it can', {}, true],
     ['a member is silent', { third: undefined }, false],
     ['a member notes no knocks', { third: {} }, false],
-    ['the helper is of an earlier version', { isHelperOld: true }, false],
+    ['the helper cannot keep a short lease', { lacksShortLease: true }, false],
     ['it can again', {}, true],
   ] as const) {
     Object.assign(world, able, change)

@@ -9,7 +9,7 @@ import type { ShortLease } from '../machine.ts'
  *
  * - `renew`: take or keep the address until the given moment of the machine's monotonic clock. The kernel removes
  *   the address at `untilMs`. The helper removes it earlier, when the lease (`leasedMs`) or the still shorter lease
- *   (`short`) ends. A helper of release 0.5.0 ignores `short`.
+ *   (`short`) ends.
  * - `drop`: remove the address.
  * - `probe`: find out which machine answers at the address, and whether this machine could take it.
  */
