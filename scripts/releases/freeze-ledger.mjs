@@ -22,7 +22,9 @@ await build({
       export { replay } from './packages/server/node/dist/src/replica/entry-reader.js'`,
   },
   outfile: join(home, 'packages', 'server', 'converter', 'frozen', 'ledger-0.6.0.js'),
-  banner: { js: `// Made by scripts/releases/freeze-ledger.mjs from commit ${COMMIT}. Never edit this file.` },
+  banner: {
+    js: `// Made by scripts/releases/freeze-ledger.mjs from commit ${COMMIT}. Never edit this file.`,
+  },
   bundle: true,
   platform: 'node',
   format: 'esm',

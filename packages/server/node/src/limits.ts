@@ -62,11 +62,6 @@ export const limits = {
   /** The maximum number of attempts at a requested transfer of leadership. Clients wait during the attempts. */
   handOverAttempts: 3,
   /**
-   * The minimum time between two entries in the cluster's history about an automatic transfer of leadership that fails
-   * repeatedly.
-   */
-  handOverNoteIntervalMs: 3_600_000,
-  /**
    * The maximum total size of the commands that are batched into one Raft entry. A larger command gets an entry to
    * itself (docs/internals/requests.md, "How a request flows").
    */

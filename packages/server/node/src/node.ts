@@ -1,4 +1,4 @@
-import { Ledger, type Sink } from '@tranca/ledger'
+import type { Ledger, Sink } from '@tranca/ledger'
 import type { NodeStorage } from '@tranca/storage'
 import type { Logger } from 'pino'
 import { measureEnvironment } from './admin/environment-metrics.ts'
@@ -25,6 +25,7 @@ import { namedLog } from './parts/named-log.ts'
 import type { ListenWithRetry, Parts } from './parts/part.ts'
 import type { Probe } from './parts/probe.ts'
 import { Checkpointer } from './replica/checkpointer.ts'
+import { conversionOf, openLedger } from './replica/conversion.ts'
 import { newCore } from './replica/core.ts'
 import { Replica } from './replica/replica.ts'
 import { ticksOf } from './replica/ticks.ts'
@@ -90,9 +91,9 @@ export class Node {
         for (const part of this.#parts.with('lockMissed')) part.lockMissed(miss)
       },
     }
-    const levelMax = environment.featureLevel
-    this.#ledger = Ledger.restore(storage.rows, { sink, levelMax })
+    const rows = [...storage.rows]
     storage.releaseRows()
+    this.#ledger = openLedger(rows, { sink, levelMax: environment.featureLevel })
     const ledger = () => this.#ledger
     const replica = () => this.#replica
     const fail = (error: Error) => this.#fail(error)
@@ -318,7 +319,7 @@ export class Node {
       checkpointer: new Checkpointer({
         ports: this.#assembly.storing,
         every: config.checkpoint,
-        ledger: () => replica.ledger,
+        ledger: () => conversionOf(replica.ledger) ?? replica.ledger,
         timeMs: ledger.timeMs,
       }),
       ports: this.#assembly.replicaPorts,

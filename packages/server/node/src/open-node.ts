@@ -1,6 +1,7 @@
 import { type Logger, pino } from 'pino'
 import type { Config } from './config/schema.ts'
 import { ownCollector } from './environment/collector.ts'
+import { convertEntry } from './environment/convert-entry.ts'
 import { type Environment, machine, randomHex } from './environment/environment.ts'
 import { heapBytesOf } from './environment/heap-size.ts'
 import { LogDestination } from './environment/log-destination.ts'
@@ -49,6 +50,7 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     clusterId: config.cluster,
     nodeId: String(config.id),
     directoryId: randomHex(environment, 8),
+    convertEntry,
     limits: { segmentSize: config.storage.segmentSize, tailBytesMax: config.checkpoint.keepSize },
   })
   const { supersededBy } = storage.superblock
@@ -69,7 +71,7 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     config,
     name,
     environment,
-    probe: options.probe ?? (environment.probe as Probe | undefined),
+    probe: options.probe,
     logger,
     storage,
     vendor,

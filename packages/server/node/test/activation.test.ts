@@ -21,7 +21,6 @@ class Network {
   readonly service: StandInService
   readonly urls: string[] = []
   /** The service is that of the release before confirmations. */
-  isOld = false
   /**
    * What the fake license service answers when the cluster asks whether a new license key would have more units. With
    * undefined, the service ignores that question.
@@ -47,8 +46,6 @@ class Network {
       return { status: 200, body: JSON.stringify(signAnswer(answer, service.vendor.privateKeyPem)) }
     }
     const isConfirmation = url.endsWith('/confirm')
-    if (this.isOld && isConfirmation) return { status: 404, body: '{"type":"unknown"}' }
-    if (this.isOld && body.includes('trustedKeys')) return { status: 400, body: '{"type":"invalid"}' }
     if (!isConfirmation) this.urls.push(url)
     const answer = this.onTheWay(this.service.answer(body))
     if (answer === undefined) throw Object.assign(new Error('cut'), { code: 'ECONNRESET' })
@@ -88,7 +85,6 @@ class Cluster {
     const sink = { answer: () => {}, event: () => {} }
     this.ledger = options.rows === undefined ? new Ledger({ sink }) : Ledger.restore(options.rows, { sink })
     this.#index = this.ledger.index
-    if (options.rows === undefined) this.apply({ op: 'level.raised', level: 3 })
     this.lead()
   }
 
@@ -280,17 +276,15 @@ await t.test(
   'usage goes to the vendor when the accepted terms require it, unless the configuration decides',
   async (t) => {
     const cases = [
-      [4, undefined, true, 'required', true],
-      [4, undefined, false, 'notRequired', false],
-      [4, undefined, undefined, undefined, false],
-      [4, false, true, 'withheld', false],
-      [4, true, false, 'notRequired', true],
-      [3, undefined, true, undefined, false],
+      [undefined, true, 'required', true],
+      [undefined, false, 'notRequired', false],
+      [undefined, undefined, undefined, false],
+      [false, true, 'withheld', false],
+      [true, false, 'notRequired', true],
     ] as const
-    for (const [level, configured, needsUsage, usageTerms, isSent] of cases) {
+    for (const [configured, needsUsage, usageTerms, isSent] of cases) {
       const { service, erp: first } = start()
       service.needsUsage = needsUsage
-      first.apply({ op: 'level.raised', level })
       first.sendUsage = configured
       first.lead()
       await first.activate()
@@ -301,7 +295,7 @@ await t.test(
       erp.sendUsage = configured
       erp.lead()
       await pass(DAY_MS, erp)
-      const about = `level ${level}, sendUsage ${configured}, terms ${needsUsage}`
+      const about = `sendUsage ${configured}, terms ${needsUsage}`
       const sent = service.requests.flatMap((request) => (request.kind === 'refresh' && request.usage) || [])
       t.strictSame(
         sent.map((row) => [row.day, row.product, row.checkouts]),
@@ -317,32 +311,20 @@ await t.test(
   },
 )
 
-await t.test(
-  'undistributed units are stored from feature level 9 on, until the next key comes',
-  async (t) => {
-    const undistributed = [{ product: 4_000, name: 'Full', units: 5 }]
-    for (const level of [8, 9]) {
-      const { erp } = start()
-      erp.apply({ op: 'level.raised', level })
-      erp.lead()
-      await erp.activate()
-      erp.apply({ op: 'license.validated', wallMs: erp.wallMs, undistributed })
-      const restarted = erp.copy('erp')
-      t.strictSame(
-        restarted.validity.undistributed,
-        level === 9 ? undistributed : undefined,
-        `level ${level}`,
-      )
-      restarted.lead()
-      await pass(DAY_MS, restarted)
-      t.equal(restarted.validity.undistributed, undefined, 'an older service names none')
-    }
-  },
-)
+await t.test('undistributed units are stored until the next key comes', async (t) => {
+  const undistributed = [{ product: 4_000, name: 'Full', units: 5 }]
+  const { erp } = start()
+  await erp.activate()
+  erp.apply({ op: 'license.validated', wallMs: erp.wallMs, undistributed })
+  const restarted = erp.copy('erp')
+  t.strictSame(restarted.validity.undistributed, undistributed)
+  restarted.lead()
+  await pass(DAY_MS, restarted)
+  t.equal(restarted.validity.undistributed, undefined, 'the service names none')
+})
 
 await t.test('usage begins after the terms are accepted, also with refreshes by hand', async (t) => {
   const { clock, service, erp } = start()
-  erp.apply({ op: 'level.raised', level: 4 })
   service.needsUsage = false
   await erp.activate()
   erp.checkOut('ana')
@@ -561,11 +543,14 @@ await t.test('while users are refused, units that were bought arrive within a mi
   t.same([network.unitQuestions, service.verdicts], [4, ['next']], 'one refresh, and no more questions')
 })
 
-await t.test('an older service is asked for units seldom, and that is no failure', async (t) => {
-  const { network, service, erp, passSeconds } = await startShort(t)
-  await passSeconds(600)
-  t.same([network.unitQuestions, service.verdicts, erp.validity.failure], [1, [], undefined])
-})
+await t.test(
+  'a service that does not say whether it has units is asked seldom, and that is no failure',
+  async (t) => {
+    const { network, service, erp, passSeconds } = await startShort(t)
+    await passSeconds(600)
+    t.same([network.unitQuestions, service.verdicts, erp.validity.failure], [1, [], undefined])
+  },
+)
 
 await t.test('a refresh for more units that fails is repeated after the usual pause', async (t) => {
   const { network, service, erp, passSeconds } = await startShort(t)
@@ -709,8 +694,6 @@ const causeOf = (result: Result): string => (result.ok ? 'ok' : result.cause)
 await t.test('a new key is confirmed at once, and says how the numbers change', async (t) => {
   const { service, erp } = start()
   await erp.activate()
-  t.equal(erp.read({ op: 'key.history' }).keys[0]!.quantities, undefined, 'not stored below level 4')
-  erp.apply({ op: 'level.raised', level: 4 })
   service.products = [{ ...fullProduct(3), distribution: { production: 1, development: 1 } }]
   const quantities = [{ product: 4_000, name: 'Full', from: 3, to: 2 }]
   t.strictSame(answerOf(await erp.ask({ ...REFRESH, dryRun: true })).quantities, quantities)
@@ -725,20 +708,18 @@ await t.test('a new key is confirmed at once, and says how the numbers change', 
   )
 })
 
-await t.test('requests name the trusted keys, and an older service is asked without them', async (t) => {
-  const { network, service, erp } = start()
+await t.test('requests name the trusted keys', async (t) => {
+  const { service, erp } = start()
   const next = generateKeyPair()
   erp.vendor = { ...erp.vendor!, publicKeyPem: service.vendor.publicKeyPem + next.publicKeyPem }
   erp.lead()
-  network.isOld = true
   t.equal(answerOf(await erp.activate()).installed, true)
   t.equal(answerOf(await erp.ask(REFRESH)).installed, true)
   t.equal(causeOf(await erp.ask({ op: 'activation.emergency', reason: 'Sunday' })), 'ok')
-  network.isOld = false
   await erp.ask(REFRESH)
   t.strictSame(
     service.requests.map(({ trustedKeys }) => trustedKeys),
-    [undefined, undefined, undefined, [service.vendor.keyId, next.keyId]],
+    Array(4).fill([service.vendor.keyId, next.keyId]),
   )
   t.strictSame(service.verdicts, ['next', 'next'])
   const carried = await erp.ask({ op: 'activation.request', sendUsage: false })
@@ -791,12 +772,11 @@ await t.test('a cluster and its copy show the marks that the service has for the
 })
 
 /** A cluster whose configuration says nothing about a vendor, and the activation as the monitor sends it. */
-function startBare(level = 4) {
+function startBare() {
   const started = start()
   const { erp, service } = started
   const configured = erp.vendor
   erp.vendor = undefined
-  erp.apply({ op: 'level.raised', level })
   erp.lead()
   const { code, installationId } = service
   const offered = { url: 'https://portal.test', publicKeys: [publicKeyOfPem(service.vendor.publicKeyPem)] }
@@ -870,9 +850,8 @@ await t.test('an administrator cannot bring a second vendor, and the configurati
   t.equal(causeOf(await keyed.activate({ publicKeys: [ownKey] })), 'noVendorKey')
 })
 
-await t.test('below level 4 the text of the portal works only with a configured vendor', async (t) => {
-  const { network, erp, configured, activate } = startBare(3)
-  t.equal(causeOf(await activate()), 'levelTooLow')
+await t.test('a configured vendor wins over the text of the portal', async (t) => {
+  const { network, erp, configured, activate } = startBare()
   erp.vendor = configured
   erp.lead()
   t.equal(causeOf(await activate()), 'ok')
@@ -892,7 +871,7 @@ function changeKey(service: StandInService): void {
 
 for (const way of ['configured', 'activated in the monitor']) {
   await t.test(`a cluster that was ${way} follows the vendor's successors`, async (t) => {
-    const { clock, service, erp, configured, activate } = startBare(5)
+    const { clock, service, erp, configured, activate } = startBare()
     const vendor = way === 'configured' ? configured : undefined
     const restart = (from: Cluster) => {
       const cluster = Object.assign(from.copy('erp'), { vendor })
@@ -957,7 +936,7 @@ for (const way of ['configured', 'activated in the monitor']) {
   })
 }
 
-await t.test('a succession needs level 5 and a key that is installed', async (t) => {
+await t.test('a succession needs a key that is installed', async (t) => {
   const { clock, service, erp } = start()
   changeKey(service)
   const install = async (serial: number) => {
@@ -968,9 +947,6 @@ await t.test('a succession needs level 5 and a key that is installed', async (t)
       erp.ledger.successions.length,
     ]
   }
-  t.strictSame(await install(5), ['levelTooLow', 0])
-  t.match(await erp.activate(), { detail: { reason: 'unknownVendorKey' } }, 'it does not claim to follow')
-  erp.apply({ op: 'level.raised', level: 5 })
   t.strictSame(await install(5), ['ok', 1])
   const { vendor: second } = service
   changeKey(service)
@@ -985,7 +961,7 @@ await t.test('a succession needs level 5 and a key that is installed', async (t)
 })
 
 await t.test('an activation text may have only a successor of the configured key', async (t) => {
-  const { service, erp, configured, activate } = startBare(5)
+  const { service, erp, configured, activate } = startBare()
   erp.vendor = configured
   erp.lead()
   changeKey(service)

@@ -49,15 +49,24 @@ t.test('a connection carries one session, and says so to whoever wants another',
   t.match(await client.ask('session.open', open(2)), { kind: 'ok' }, 'after its end another one may come')
 })
 
-t.test('a client that has not announced `repeats` may not name a lock twice', async (t) => {
+t.test('a library from before 0.6.0 gets an error that names the upgrade, and nothing else', async (t) => {
   const cluster = await TestCluster.start(t, 1)
-  const client = await greeted(t, cluster.addresses[0]!)
-  await client.ask('session.open', open(1))
-  const locks = ['A', 'B', 'A'].map((name) => ({ name }))
-  const refusal = { cause: 'malformed', detail: { field: 'locks[2].name', value: 'A' } }
-  t.match(await client.ask('lock.acquire', { owner: 'u', locks }), refusal)
-  t.match(await client.ask('bundle', { owner: 'u', parts: [{ op: 'lock.acquire', locks }] }), refusal)
-  t.match(await client.ask('lock.acquire', { owner: 'u', locks: locks.slice(1) }), { kind: 'ok' })
+  const answersFor = async (software: string) => {
+    const client = await RawClient.dial(cluster.addresses[0]!)
+    t.teardown(() => client.close())
+    t.match(await client.ask('hello', { hi: { min: 1, max: 1, client: 'raw', software } }), { kind: 'ok' })
+    return [await client.ask('session.open', open(software.length)), await client.ask('member.list', {})]
+  }
+  for (const value of ['tranca-client/0.5.0', 'tranca-python/0.1.0', 'tranca-java/0.4.0']) {
+    const refusal = {
+      cause: 'invalid',
+      detail: { field: 'software', value, expected: /upgrade the Tranca library/ },
+    }
+    t.match(await answersFor(value), [refusal, refusal], value)
+  }
+  // The last release, a later one, and a client that somebody else has written.
+  for (const software of ['tranca-java/0.6.0', 'tranca-client/0.10.0', 'tranca-go/0.1.0'])
+    t.match(await answersFor(software), [{ kind: 'ok' }, { kind: 'ok' }], software)
 })
 
 t.test('two sessions that are opened at once on a connection: the second is refused', async (t) => {

@@ -1,9 +1,11 @@
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { exampleLicense } from '@tranca/license-key/example'
-import type { AdminRequest, DutyRequest } from '@tranca/protocol'
+import { type AdminRequest, type DutyRequest, duties, featureLevel } from '@tranca/protocol'
 import t from 'tap'
 import { limits } from '../src/limits.ts'
 import { ClusterAdmin } from '../src/members/cluster-admin.ts'
+import type { SuccessorLines } from '../src/members/hand-overs.ts'
+import { needsNewestLevel } from './level-kit.ts'
 import { VirtualClock } from './virtual-clock.ts'
 
 const conf = (voters: number[], learners: number[] = []) => ({
@@ -26,6 +28,7 @@ function leader(
     isConnected?: (id: number) => boolean
     announce?: (to: number) => number
     transferLeader?: (to: number) => void
+    lines?: SuccessorLines
     voters?: number[]
     members?: number[]
   } = {},
@@ -71,6 +74,7 @@ function leader(
     vendor: other.vendor as never,
     borrowKey: undefined,
     activation: undefined as never,
+    ...(other.lines && { lines: other.lines }),
     ...(other.announce && { announce: other.announce }),
   })
   const become = (confState: ReturnType<typeof conf>) => {
@@ -141,28 +145,20 @@ t.test('leadership is offered to one member after the other, until one takes it'
 })
 
 t.test('hand-overs that fail again and again do not fill the history', async (t) => {
-  const lines: string[] = []
+  const proposed: DutyRequest[] = []
+  const offeredTo: number[] = []
   const one = leader(0, {
     members: [2, 3],
     progress: [2, 3].map((id) => ({ id, match: 11, isActive: true })),
-    proposeDuty: (command: DutyRequest) => {
-      if (command.op === 'history.written') lines.push(`${command.reason} ${command.name}`)
-      return false
-    },
+    proposeDuty: (command: DutyRequest) => proposed.push(command) > 0,
+    lines: { offer: (to) => void offeredTo.push(to) },
     transferLeader: () => {
       one.replica.raft.transferee = 0
     },
   })
   for (let times = 0; times < 6; times++) await one.admin.handOver('hardlock')
-  t.same(lines, ['hardlock x2', 'hardlock x3'])
-  one.clock.advance(limits.handOverNoteIntervalMs)
-  for (let times = 0; times < 6; times++) await one.admin.handOver('hardlock')
-  t.same(lines.splice(2), ['hardlock x2', 'hardlock x3'], 'after an hour it is told again')
-  await one.admin.handOver('stopping')
-  t.same(lines.slice(2), ['stopping x2'], 'another reason is told')
-  one.replica.leadership.term = 2
-  await one.admin.handOver('hardlock')
-  t.same(lines.slice(3), ['hardlock x2'], 'and so is each term')
+  t.strictSame(offeredTo, [2, 3, 2, 3, 2, 3], 'only a member that takes over writes the line')
+  t.strictSame(proposed, [])
 })
 
 t.test('who was too busy to take over is asked again, and somebody else where anybody will do', async (t) => {
@@ -250,13 +246,14 @@ t.test('a leader that hands over in vain does not remove itself once it is the l
   t.match(await one.admin.handle({ op: 'member.remove', id: 1 }, 'maria'), { ok: false, cause: 'lastVoter' })
 })
 
-t.test('an administrator hears at once what members of an older version cannot do', async (t) => {
-  const { admin } = leader(0, { members: [2], ledger: { level: 2 }, proposeDuty: () => false })
+t.test('an administrator hears at once what members of the last release cannot do', async (t) => {
+  needsNewestLevel(t, duties['leader.planned'])
+  const { admin } = leader(0, { members: [2], ledger: { level: featureLevel - 1 }, proposeDuty: () => false })
   const atMs = new VirtualClock().wallMs() + 1_000
   t.match(await admin.handle({ op: 'leader.plan', id: 2, atMs }, 'ana'), {
     ok: false,
     cause: 'levelTooLow',
-    detail: { needs: 3, level: 2 },
+    detail: { needs: featureLevel, level: featureLevel - 1 },
   })
 })
 

@@ -1,9 +1,11 @@
 // Needs: cluster
-import { duties, featureLevel, operations } from '@tranca/protocol'
+import { duties, featureLevel, levelMin, operations } from '@tranca/protocol'
 import t from 'tap'
 import { FeatureLevels } from '../src/members/feature-levels.ts'
 import type { NodeContext } from '../src/parts/context.ts'
 import { TestCluster, until } from './cluster-kit.ts'
+import { helloOf } from './hello-kit.ts'
+import { needsNewestLevel } from './level-kit.ts'
 
 // Members of two versions: the one before cannot read what came with the level of today.
 
@@ -30,6 +32,27 @@ t.test('the level is raised to what all members can do, and not before each has 
   t.equal(levels.of(3), undefined)
 })
 
+t.test('only a member that was downgraded is told to exit', async (t) => {
+  const levels = new FeatureLevels({
+    name: 'n1',
+    ledger: () => ({ level: featureLevel }),
+    metrics: { gauge: () => undefined },
+  } as unknown as NodeContext)
+  const codeFor = (level: number) => levels.refusalOf(helloOf(2, { level }), false)?.code
+  t.strictSame([1, levelMin - 1, levelMin, featureLevel].map(codeFor), [
+    'unproved',
+    'unproved',
+    'outdated',
+    undefined,
+  ])
+  t.match(
+    levels.refusalOf(helloOf(2, { level: 8 }), false)?.words,
+    /stop all members, install the new release, and start all/,
+  )
+  t.match(levels.refusalOf(helloOf(2), true), { code: 'unproved', words: /cannot found a cluster together/ })
+  t.equal(levels.refusalOf(helloOf(2, { foundingLevel: levelMin }), true), undefined)
+})
+
 t.test('a new cluster can do everything from its first client on', async (t) => {
   const cluster = await TestCluster.start(t, 3)
   const session = await cluster.session()
@@ -42,8 +65,8 @@ t.test('a new cluster can do everything from its first client on', async (t) => 
 })
 
 t.test('a rolling upgrade serves all the while, and a downgrade is refused before it can harm', async (t) => {
-  const needs = operations['lock.downgrade'].level
-  const before = needs - 1
+  needsNewestLevel(t, operations['lock.downgrade'])
+  const [needs, before] = [featureLevel, featureLevel - 1]
   const cluster = await TestCluster.start(t, 3, {}, { featureLevel: before })
   const session = await cluster.session()
   const ana = session.owner('ana')
@@ -90,7 +113,7 @@ t.test('a rolling upgrade serves all the while, and a downgrade is refused befor
   await until('it is back', async () => (await cluster.health(last!.id)).ok === true)
 })
 
-t.test('the smallest heap is in the log once the level allows it, and follows the members', async (t) => {
+t.test('the smallest heap is in the log, and follows the members', async (t) => {
   const GIB = 2 ** 30
   const cluster = await TestCluster.prepare(t, 3, t.testdir())
   const heapIs = (heapBytes: number | undefined, members: string[]) =>
@@ -99,13 +122,8 @@ t.test('the smallest heap is in the log once the level allows it, and follows th
       return capacity?.heapBytes === heapBytes && String(capacity?.members) === String(members)
     })
   for (const { id } of cluster.members) cluster.heaps.set(id, (5 - id) * GIB)
-  await Promise.all([cluster.startNode(1), cluster.startNode(2)])
-  cluster.featureLevel = duties['memory.measured'].level - 1
-  await cluster.startNode(3)
+  await Promise.all(cluster.members.map(({ id }) => cluster.startNode(id)))
   await cluster.whenServing()
-  await heapIs(undefined, [])
-
-  cluster.featureLevel = featureLevel
   for (const [own, smallest, name] of [
     [2, 2, 'n3'],
     [8, 3, 'n2'],
@@ -119,11 +137,7 @@ t.test('the smallest heap is in the log once the level allows it, and follows th
 })
 
 t.test('a leader does nothing by itself that a member of the version before cannot read', async (t) => {
-  const calendar = duties['license.calendar'] as { level: number }
-  calendar.level = featureLevel
-  t.teardown(() => {
-    calendar.level = 1
-  })
+  needsNewestLevel(t, duties['license.calendar'])
   const cluster = await TestCluster.start(t, 1, {}, { featureLevel: featureLevel - 1 })
   // It tells the ledger what day it is before it notes who has started.
   await until('other duties are done', async () => {

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { HandOvers } from '../src/members/hand-overs.ts'
-import { DONE, Outcomes } from '../src/members/outcomes.ts'
+import { Outcomes } from '../src/members/outcomes.ts'
 import type { Replica } from '../src/replica/replica.ts'
 import { VirtualClock } from './virtual-clock.ts'
 
@@ -22,11 +22,6 @@ for (const reason of ['drained', 'stopping'] as const) {
         },
       },
       schedule: () => undefined,
-      proposeDuty(line: { by: string }) {
-        events.push(`history by ${line.by}`)
-        outcomes.applied(line as never, DONE)
-        return true
-      },
     }
     const parts = { replica: () => leader as unknown as Replica, clock, timeoutMs: 1_000 }
     const outcomes = new Outcomes(parts)
@@ -37,6 +32,7 @@ for (const reason of ['drained', 'stopping'] as const) {
       members: () => [],
       isConnected: () => true,
       mayLead: () => true,
+      lines: { offer: (_, line) => void events.push(`history by ${Reflect.get(line, 'by')}`) },
       announce: () => noticesMs.shift()!,
     })
 

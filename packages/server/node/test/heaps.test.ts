@@ -18,7 +18,7 @@ t.test('the heap is the old generation', async (t) => {
 })
 
 t.test('the leader writes the smallest heap once, and raises it only when all are heard', async (t) => {
-  const ledger = { level: 6, heapBytes: undefined as number | undefined }
+  const ledger = { heapBytes: undefined as number | undefined }
   const proposed: DutyRequest[] = []
   const replica = {
     isServing: true,
@@ -42,9 +42,6 @@ t.test('the leader writes the smallest heap once, and raises it only when all ar
       return ledger.heapBytes
     })
   }
-  t.strictSame(written(), [], 'the level is too low')
-  t.match(heaps.due(7), { heapBytes: 500 }, 'unless the same entry raises it')
-  ledger.level = 7
   t.strictSame(written(), [500])
   t.strictSame(written(), [])
   heaps.heard({ id: 2, heapBytes: 200 })

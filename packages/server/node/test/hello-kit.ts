@@ -1,3 +1,4 @@
+import { featureLevel } from '@tranca/protocol'
 import { type Hello, type Memory, PEER_VERSION } from '../src/peers/greeting.ts'
 
 const origin = { index: 0, term: 0, sum: 0 }
@@ -9,8 +10,8 @@ export const noVerdict = { asked: origin, last: 'beyond', committed: 'same' } as
 export function helloOf(id: number, more: Partial<Hello> = {}): Hello {
   return {
     version: PEER_VERSION,
-    level: 1,
-    software: '0.1.0',
+    level: featureLevel,
+    software: '0.6.0',
     cluster: 'test',
     incarnation: '1-c0ffee',
     id,

@@ -4,7 +4,7 @@ import type { RequestOf } from '@tranca/protocol'
 import { until } from '@tranca/tool/until'
 import t from 'tap'
 import { deliver } from '../src/environment/deliver-history.ts'
-import { faultOfTarget, refusalOfTarget } from '../src/environment/history-target.ts'
+import { faultOfTarget } from '../src/environment/history-target.ts'
 import { HistoryNotes } from '../src/history/history-notes.ts'
 import { HistorySender } from '../src/history/history-sender.ts'
 import { RefusalThrottle } from '../src/history/refusal-throttle.ts'
@@ -129,7 +129,7 @@ t.test('an hour of refusals gives few lines, with all of them counted', async (t
 t.test('requests whose duties know of no administrator get their line from the member', async (t) => {
   const proposed: RequestOf<'history.noted'>[] = []
   const units: object[] = []
-  const ledger = { level: 5, query: () => ({ ok: true, value: { units } }) }
+  const ledger = { query: () => ({ ok: true, value: { units } }) }
   const replica = {
     leadership: { leader: 1 },
     isServing: true,
@@ -190,45 +190,30 @@ t.test('a target may name its framing, once all members understand that', async 
     ['octets', 'lines', 'lines', 'octets'],
   )
   t.equal(framingOf('tls://logs', 'json'), 'lines')
-  const causeAt = (level: number, target: string) =>
-    refusalOfTarget({ op: 'history.export', target, format: 'syslog', ca: '', insecure: false }, level)?.cause
-  t.strictSame(
-    [
-      causeAt(5, 'tls://logs'),
-      causeAt(5, 'tls://logs?framing=lines'),
-      causeAt(6, 'tls://logs?framing=lines'),
-    ],
-    [undefined, 'levelTooLow', undefined],
-  )
 })
 
-t.test('equal refused requests become a sum, whatever their ports, from feature level 6 on', async (t) => {
-  const linesAt = (level: number) => {
-    let nowMs = 0
-    const lines: string[] = []
-    const proposed: RequestOf<'history.noted'>[] = []
-    const proposeDuty = (duty: never) => proposed.push(duty) > 0
-    const context = {
-      config: { id: 1 },
-      environment: { clock: { nowMs: () => nowMs }, random: () => 7 },
-      ledger: () => ({ level }),
-      replica: () => ({ leadership: { leader: 1 }, isServing: true, proposeDuty }),
-    }
-    const notes = new HistoryNotes(context as never, { send: () => false })
-    for (let port = 40_000; port < 40_019; port++)
-      notes.forbade(`qa, erp, 10.0.0.9:${port}`, 'session.open', { namespace: 'production' })
-    for (nowMs of [0, 10_000]) {
-      notes.tick()
-      for (const batch of proposed.splice(0)) {
-        lines.push(...batch.notes.map(({ by, count, reason, value }) => `${count} ${by}: ${reason} ${value}`))
-        notes.applied(batch)
-      }
-    }
-    return lines
+t.test('equal refused requests become a sum, whatever their ports', async (t) => {
+  let nowMs = 0
+  const lines: string[] = []
+  const proposed: RequestOf<'history.noted'>[] = []
+  const proposeDuty = (duty: never) => proposed.push(duty) > 0
+  const context = {
+    config: { id: 1 },
+    environment: { clock: { nowMs: () => nowMs }, random: () => 7 },
+    replica: () => ({ leadership: { leader: 1 }, isServing: true, proposeDuty }),
   }
-  t.strictSame(linesAt(5), [])
+  const notes = new HistoryNotes(context as never, { send: () => false })
+  for (let port = 40_000; port < 40_019; port++)
+    notes.forbade(`qa, erp, 10.0.0.9:${port}`, 'session.open', { namespace: 'production' })
+  for (nowMs of [0, 10_000]) {
+    notes.tick()
+    for (const batch of proposed.splice(0)) {
+      lines.push(...batch.notes.map(({ by, count, reason, value }) => `${count} ${by}: ${reason} ${value}`))
+      notes.applied(batch)
+    }
+  }
   t.strictSame(
-    linesAt(6),
+    lines,
     [1, 18].map((count) => `${count} qa, erp, 10.0.0.9: namespace production`),
   )
 })

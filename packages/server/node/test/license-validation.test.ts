@@ -86,7 +86,6 @@ class Fixture {
   constructor(answer: Vendor, sendUsage = false) {
     this.answer = answer
     this.#sendUsage = sendUsage
-    this.apply({ op: 'level.raised', level: 3 })
     this.lead()
   }
 
@@ -178,7 +177,7 @@ class Fixture {
 const offline: Vendor = () =>
   Promise.reject(Object.assign(new TypeError('no'), { cause: { code: 'ENOTFOUND' } }))
 
-await t.test("from level 5 on, a validation brings the successor of the vendor's key", async (t) => {
+await t.test("a validation brings the successor of the vendor's key", async (t) => {
   const next = generateKeyPair()
   const successions = [signSuccession(vendor.privateKeyPem, next.privateKeyPem)]
   const fixture = new Fixture((request) => {
@@ -186,16 +185,9 @@ await t.test("from level 5 on, a validation brings the successor of the vendor's
     const { status, body } = signed(request, {}, next.privateKeyPem)
     return { status, body: JSON.stringify({ ...JSON.parse(body), successions }) }
   })
-  fixture.install(1)
-  await fixture.pass(MINUTE_MS)
-  t.strictSame(fixture.replica.ledger.successions, [])
-  fixture.apply({ op: 'level.raised', level: 5 })
   fixture.install(2)
   await fixture.pass(MINUTE_MS)
-  t.strictSame(
-    [fixture.results, fixture.replica.ledger.successions],
-    [['validated', 'validated'], successions],
-  )
+  t.strictSame([fixture.results, fixture.replica.ledger.successions], [['validated'], successions])
   fixture.answer = signed
   fixture.install(3)
   await fixture.pass(MINUTE_MS)
@@ -402,9 +394,9 @@ await t.test('a day on which all products of the largest key were in use is sent
   t.end()
 })
 
-await t.test('features go only to a service that knows them, and never make a request too long', (t) => {
+await t.test('features never make a request too long', (t) => {
   const amounts = { unitMs: 3_600_000, checkouts: 1, peak: 1 }
-  const report = (products: number, features: readonly string[], more: { usageTerms?: string }) => {
+  const report = (products: number, features: readonly string[]) => {
     const all = Array.from({ length: products }, (_, at) => String(at + 1))
     const usageOf = ({ by }: { by: string }, part: string) => {
       if (part === 'homologation') return { rows: [] }
@@ -412,18 +404,16 @@ await t.test('features go only to a service that knows them, and never make a re
       return { rows: keys.map((key) => ({ key, ...amounts, denied: 7, refusedUsers: 2 })) }
     }
     const ledger = { usageOf, hourlyUse: () => new Map() } as unknown as Parameters<typeof usageReport>[0]
-    const since = { validatedMs: 0, calendarMs: 31 * DAY_MS, ...more }
+    const since = { validatedMs: 0, calendarMs: 31 * DAY_MS }
     const { rows, nextDay } = usageReport(ledger, since, { isDetailed: true })
     t.ok(JSON.stringify(rows).length < ACTIVATION_SIZE_MAX * 0.9)
     return { features: rows[0]!.features, nextDay }
   }
-  const terms = { usageTerms: 'required' }
   const use = { ...amounts, denied: 2 }
-  t.strictSame(report(11, ['api', 'reports'], terms), { features: { api: use, reports: use }, nextDay: 12 })
-  t.strictSame(report(11, ['api', 'reports'], {}), { features: undefined, nextDay: 31 })
+  t.strictSame(report(11, ['api', 'reports']), { features: { api: use, reports: use }, nextDay: 12 })
   const many = Array.from({ length: 50 }, (_, at) => String(at).padEnd(64, 'x'))
-  t.equal(Object.keys(report(1, many, terms).features!).length, USAGE_FEATURES_MAX)
-  t.equal(report(20, many, terms).features, undefined)
+  t.equal(Object.keys(report(1, many).features!).length, USAGE_FEATURES_MAX)
+  t.equal(report(20, many).features, undefined)
   t.end()
 })
 

@@ -71,7 +71,6 @@ function leading({ voters = [1, 2, 3], learners = [] as number[] } = {}) {
       ask: (address, answered) => asked.push([address, answered]),
     }),
     levels: { due: () => undefined },
-    level: () => 5,
     hello: () => ({ ...hello({ standing: 'member', starts: 1, run: 'r1' }), id: 1 }),
     logger,
   })

@@ -56,7 +56,7 @@ export async function hubOf(
       onWelcome: none,
       removal: none,
       replaced: none,
-      outdated: none,
+      otherRelease: none,
       stranger: none,
       disagreement: none,
       onRefused: none,

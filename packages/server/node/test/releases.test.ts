@@ -11,8 +11,9 @@ import {
   connect,
   openAdmin,
 } from '@tranca/client'
+import { loadFrozenRelease } from '@tranca/converter'
 import type { RowEntry } from '@tranca/ledger'
-import { featureLevel } from '@tranca/protocol'
+import { featureLevel, levelMin } from '@tranca/protocol'
 import { releases, releasesWith } from '@tranca/tool/internal/releases'
 import { pino } from 'pino'
 import t, { type Test } from 'tap'
@@ -50,6 +51,14 @@ function byKey(rows: readonly RowEntry[]): Record<string, unknown> {
 const tablesOf = (rows: readonly RowEntry[]): string =>
   [...new Set(rows.map(({ key }) => key[0]))].sort().join('')
 
+/** What release 0.6.0 makes of these rows when it raises their level. Rows of its own level stay as they are. */
+function raised(rows: readonly RowEntry[]): RowEntry[] {
+  const ledger = loadFrozenRelease().Ledger.restore(rows, { sink: { answer() {}, event() {} } })
+  if (ledger.level >= levelMin) return [...rows]
+  ledger.applyDuty({ op: 'level.raised', level: levelMin })
+  return [...ledger.rows()]
+}
+
 /** `found` without the fields and rows that `released` does not have. */
 function cutTo(released: unknown, found: unknown): unknown {
   if (typeof released !== 'object' || released === null || typeof found !== 'object' || found === null)
@@ -65,12 +74,14 @@ await t.test('directories of ee55d78 have every row that this release had', asyn
   for (const [name, released] of Object.entries(rows)) {
     const source = await readSource(join(folder, name))
     // An answer is stored beside the hash of its request now.
-    const found = source.rows.map(({ key, value }) => ({
-      key,
-      value: key[0] === 'a' ? Reflect.get(value as object, 'result') : value,
-    }))
-    t.strictSame(cutTo(byKey(released), byKey(found)), byKey(released), name)
-    t.equal(found.filter(({ key }) => key[0] !== 'z').length, released.length, 'only settlements are new')
+    const asReleased = (now: readonly RowEntry[]) =>
+      now.map(({ key, value }) => ({
+        key,
+        value: key[0] === 'a' ? Reflect.get(value as object, 'result') : value,
+      }))
+    const [found, expected] = [asReleased(source.rows), asReleased(raised(released))]
+    t.strictSame(cutTo(byKey(released), byKey(found)), cutTo(byKey(released), byKey(expected)), name)
+    t.equal(found.filter(({ key }) => key[0] !== 'z').length, expected.length, 'only settlements are new')
     t.equal((await auditDirectory(join(folder, name))).ok, true)
   }
   const sources = await Promise.all(['n3', 'n2', 'n1'].map((name) => readSource(join(folder, name))))
@@ -79,7 +90,7 @@ await t.test('directories of ee55d78 have every row that this release had', asyn
 
 for (const { commit: release, tables } of releasesWith('rows')) {
   await t.test(
-    `directories and a backup of ${release} have exactly the rows that this release had`,
+    `directories and a backup of ${release} have exactly the rows that this release had, after the raise`,
     async (t) => {
       for (const fixture of ['cluster', 'every-row']) {
         const { folder, rows } = unpack(t, `${release}/${fixture}`)
@@ -87,9 +98,11 @@ for (const { commit: release, tables } of releasesWith('rows')) {
         for (const [name, released] of Object.entries(rows)) {
           t.strictSame(
             byKey((await readSource(join(folder, name))).rows),
-            byKey(released),
+            byKey(raised(released)),
             `${fixture} ${name}`,
           )
+          if (fixture === 'cluster' && name !== 'erp.backup')
+            t.hasStrict(await auditDirectory(join(folder, name)), { ok: true }, `the audit of ${name}`)
         }
       }
     },

@@ -21,6 +21,8 @@ export function replicaOfThree(options: {
   /** Resolves when the disk has it; left out: at once. */
   readonly written?: (request: StorageAppend) => Promise<void>
   readonly probe?: ReplicaProbe
+  /** Left out: a new one. */
+  readonly ledger?: Ledger
   readonly ports?: Partial<ReplicaPorts>
 }): Replica {
   const { id, clock, probe, written = async () => undefined } = options
@@ -37,7 +39,7 @@ export function replicaOfThree(options: {
     commitInVotes: true,
     ...options.raft,
   })
-  const ledger = new Ledger({ sink: { answer: () => undefined, event: () => undefined } })
+  const { ledger = new Ledger({ sink: { answer: () => undefined, event: () => undefined } }) } = options
   return new Replica({
     raft,
     ledger,
@@ -57,6 +59,7 @@ export function replicaOfThree(options: {
       send: () => undefined,
       leadershipChanged: () => undefined,
       firstDuties: () => [],
+      ledgerReplaced: () => undefined,
       serving: () => undefined,
       turnEnded: () => undefined,
       membersChanged: () => undefined,

@@ -104,7 +104,6 @@ t.test('the history and the users obey the rights, and refused requests get thei
   const [qa, sales, all, root] = [as('qa'), as('sales'), as('all'), as('root')]
   const history = async (reader: typeof root) =>
     (await reader.request({ op: 'history.list' })).lines.toReversed()
-  await until('level 6', async () => (await root.request({ op: 'status' })).status.featureLevel! >= 6)
   for (const [namespace, name] of [
     ['production', 'SC5'],
     ['production', 'payroll'],

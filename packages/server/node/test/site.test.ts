@@ -34,7 +34,6 @@ class Cluster {
 
   constructor(key: Partial<LicenseKey>, offMs: number) {
     this.offMs = offMs
-    this.apply({ op: 'level.raised', level: 3 })
     this.apply({ op: 'leader.start', node: 1, nonce: 'ab12' })
     const body = {
       ...exampleLicense({ serial: 1, ...key }, START_MS),

@@ -10,7 +10,6 @@ import {
 import { exampleLicense } from '@tranca/license-key/example'
 import { signSuccession, withSuccessions } from '@tranca/license-key/internal'
 import t from 'tap'
-import { earlyKeyRefusal } from '../src/licenses/early-key.ts'
 import { TestCluster, until } from './cluster-kit.ts'
 
 const vendor = generateKeyPair()
@@ -48,14 +47,3 @@ t.test(
     t.hasStrict(await validity(), { serial: 2, state: 'valid' })
   },
 )
-
-t.test('beside older members, a key that begins later is refused with its day', async (t) => {
-  const refusalAt = (level: number, nowMs: number) =>
-    earlyKeyRefusal(
-      { level, licenseKey: () => ({ serial: 1, body: JSON.stringify(current), signature: '', nowMs }) },
-      { op: 'key.installed', body: JSON.stringify(next), signature: '', keyId: '' },
-    )
-  t.hasStrict(refusalAt(5, startMs - 1), { cause: 'levelTooLow', detail: { validFrom } })
-  t.equal(refusalAt(5, startMs), undefined)
-  t.equal(refusalAt(6, startMs - 1), undefined)
-})

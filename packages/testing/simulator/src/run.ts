@@ -59,8 +59,6 @@ const healMs = 60_000
 const leaderMs = 5_000
 /** A dongle that is plugged in again leads within so much time: it is seen, tried, shown, and handed over to. */
 const provedMs = 20_000
-/** While members of the version before take part, none says what it holds: the leader tries each one for so long. */
-const triedMs = 5_000
 /** The leader has the virtual address within so much time: a lifetime, and the probes. */
 const addressedMs = 10_000
 /** Who has not caught up by then, is not going to. */
@@ -272,10 +270,8 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<RunVerdict> 
       const { isMissing, isUnproved } = leader.replica.ledger.hardlocks
       return !isMissing && (dongles === undefined || (dongles.serves(leader.id) && !isUnproved))
     }
-    const needsProofs = cluster.leader?.replica?.ledger.hardlocks.needsProofs === true
-    const patienceMs = provedMs + (needsProofs ? 0 : size * triedMs)
-    if (!(await until(schedule.nowMs + patienceMs, isProved))) {
-      if (!isBroken()) world.complain('rest', `led without a hardlock ${patienceMs} ms later: ${stateOf()}`)
+    if (!(await until(schedule.nowMs + provedMs, isProved))) {
+      if (!isBroken()) world.complain('rest', `led without a hardlock ${provedMs} ms later: ${stateOf()}`)
       return
     }
     const isAddressed = () => sharedAddress === undefined || sharedAddress.owners[0] === cluster.leader?.host

@@ -10,7 +10,7 @@ import { Overdue } from '../src/check/overdue.ts'
 import { Refusals } from '../src/check/refusals.ts'
 import { Rules } from '../src/check/rules.ts'
 import type { Call, Ending } from '../src/history/calls.ts'
-import { asked, clock, complaints, duty, event, happened, n1, step } from './scene/steps.ts'
+import { asked, clock, complaints, event, happened, n1, step } from './scene/steps.ts'
 
 // Who has what, for how long, and who is refused: each checker sees something that must never happen.
 
@@ -72,13 +72,12 @@ t.test('a lock that does not rest after the end of a session', async (t) => {
 })
 
 t.test('a consumer with two units, and two with one', async (t) => {
-  const raised = duty({ op: 'level.raised', level: 3 })
   const see = (...grants: object[]) =>
     complaints(
       (complain) => new Consumers(complain, new Map([[4_000, ['user', 'group']]])),
       (checker) => {
         const ledger = ledgerWith({ 'license.grants': { grants } })
-        checker.happened(n1, step(1, [raised, granted('4000', 1)], { ledger }))
+        checker.happened(n1, step(1, [granted('4000', 1)], { ledger }))
       },
     )
   t.same(see(grant('ana', 1), grant('ANA', 1), grant('bia', 2), grant('ana', 3, 1, { taken: 0 })), [])

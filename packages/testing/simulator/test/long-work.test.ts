@@ -5,8 +5,8 @@ import { NAMESPACE, Outage, SPEC } from './scene/outage.ts'
 // More than the ledger does in one entry.
 const names = Array.from({ length: 1_500 }, (_, at) => `n${at}`)
 
-async function open(folder: string, level?: number) {
-  const scene = new Outage(1, folder, level === undefined ? { size: 1 } : { level })
+async function open(folder: string) {
+  const scene = new Outage(1, folder, { size: 1 })
   await scene.ready()
   const host = scene.world.addHost('erp')
   const sessionIn = (namespace: string) => connect({ ...scene.optionsOf(host), namespace })
@@ -43,14 +43,4 @@ await t.test('a draw and a read wait for the copy of their namespace', async (t)
     ])
   }
   t.match(await scene.awaits('the copy', play()), [{ last: '000001' }, { first: '000002' }])
-})
-
-await t.test('below level 8, a long list of locks is refused before it reaches the log', async (t) => {
-  const { scene, sessionIn } = await open(t.testdir(), 7)
-  const play = async () => {
-    const owner = (await sessionIn(NAMESPACE)).owner('job')
-    await t.rejects(owner.lock(names.slice(0, 65)), { code: 'levelTooLow', detail: { needs: 8, level: 7 } })
-    return owner.lock(names.slice(0, 64))
-  }
-  t.equal((await scene.awaits('both requests', play())).counts.length, 64)
 })

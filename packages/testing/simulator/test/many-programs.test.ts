@@ -1,5 +1,6 @@
 // Needs: time
 import { programCount } from '@tranca/client-kit'
+import { Ledger } from '@tranca/ledger'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'
 import { searchFixedOrderOnSimulator, searchOnSimulator } from './scene/programs.ts'
@@ -19,9 +20,19 @@ await t.test(
 )
 
 await t.test(
-  'the search finds that overlapping locks go wrong at level 7, and shrinks the program',
+  'the search finds a ledger that downgrades all grants of a name, and shrinks the program',
   async (t) => {
-    const report = await searchOnSimulator(t.testdir(), { seed: 7, runs: 20, level: 7 })
+    const { apply } = Ledger.prototype
+    t.teardown(() => void Object.assign(Ledger.prototype, { apply }))
+    // Without its token and mode, a downgrade affects the owner's other grants of the name too.
+    Ledger.prototype.apply = function (command) {
+      const { token: _, mode: __, ...operation } = command.operation as never as Record<string, unknown>
+      return apply.call(
+        this,
+        operation.op === 'lock.downgrade' ? ({ ...command, operation } as never) : command,
+      )
+    }
+    const report = await searchOnSimulator(t.testdir(), { seed: 7, runs: 20 })
     t.match(report, /^program \d+ of seed 7 fails. Shrunk:(\n.*){2,8}\nWRONG: .*(notHolder|is shared)/)
   },
 )

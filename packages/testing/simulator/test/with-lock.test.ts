@@ -11,8 +11,8 @@ const codeOf = (call: Promise<unknown>) =>
   )
 
 /** Starts a simulated cluster of one member, and a client (`Connector`) that has an emergency license key for today. */
-async function start(t: Test, options: { level?: number } = {}) {
-  const scene = new Outage(1, t.testdir(), { size: 1, keepsLevel: true, ...options })
+async function start(t: Test) {
+  const scene = new Outage(1, t.testdir(), { size: 1 })
   await scene.ready()
   const host = scene.world.addHost('erp')
   scene.giveKey(host)
@@ -27,8 +27,8 @@ async function start(t: Test, options: { level?: number } = {}) {
   return { scene, tranca, after, codes, holders }
 }
 
-await t.test('ten double clicks of one user make ten invoices, also at level 8', async (t) => {
-  const { tranca, after, codes, holders, scene } = await start(t, { level: 8 })
+await t.test('ten double clicks of one user make ten invoices', async (t) => {
+  const { tranca, after, codes, holders, scene } = await start(t)
   const invoices: number[] = []
   const click = (order: number) =>
     tranca.withLock(
@@ -190,7 +190,7 @@ await t.test("a worker passes a list that waits for its owner's lock without del
 })
 
 await t.test('a task that holds a lock is not kept by a request of its owner that only waits', async (t) => {
-  const { tranca, after, codes } = await start(t, { level: 8 })
+  const { tranca, after, codes } = await start(t)
   const [ana, bia] = [tranca.owner('ana'), tranca.owner('bia')]
   const ends = await codes(
     ana.withLock('A', () => after(1_500, () => ana.withLock('B', nothing, alone)), alone),

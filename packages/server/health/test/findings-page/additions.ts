@@ -323,7 +323,7 @@ export const cures = byHeading(
     'Conserte o link que [lineCut](#linecut) aponta.',
   ],
   [
-    'countersHeld, problem: servedAgain',
+    'countersHeld',
     "Open the monitor's page Numbers, or run `tranca sequence reconcile --settle`.",
     'Abra a página Números do monitor ou execute `tranca sequence reconcile --settle`.',
   ],

@@ -21,7 +21,6 @@ export const problems: Readonly<Partial<Record<ReportCode, readonly FindingCode[
   acceptsNothing: [],
   otherIncarnation: ['memberBeforeRestore'],
   foundedTwice: [],
-  servedAgain: [],
   processRefused: [],
   misplaced: [],
   ledgersDiffer: [],
@@ -63,7 +62,6 @@ export const problems: Readonly<Partial<Record<ReportCode, readonly FindingCode[
   inDoubt: ['inDoubt'],
   transactionLost: [],
   failedNumbers: ['numberSetAside'],
-  setAside: [],
   gapsOverdue: ['gapsOverdue'],
 }
 

@@ -1,5 +1,4 @@
 import type { Ledger, Result } from '@tranca/ledger'
-import { UNDISTRIBUTED_LEVEL, USAGE_TERMS_LEVEL } from '@tranca/ledger/internal'
 import { formatKeyFile, sendsUsage, usageTermsOf } from '@tranca/license-key'
 import {
   type ActivationAnswer,
@@ -19,10 +18,11 @@ import {
   type SignedRequest,
 } from '@tranca/license-key/activation'
 import type { VendorService } from '@tranca/license-key/activation-text'
+import { followerNonce } from '@tranca/license-key/internal'
 import { FieldError } from '@tranca/license-key/shape'
 import type { AdminRequest, DutyRequest, ResultOf } from '@tranca/protocol'
 import type { UsageReport } from '../licenses/usage-report.ts'
-import { nonceAt, vendorInForce } from '../licenses/vendor-key.ts'
+import { vendorInForce } from '../licenses/vendor-key.ts'
 import type { VendorClient } from '../licenses/vendor-line.ts'
 import { type Refusal, refuse } from '../parts/refusal.ts'
 import { activateRequestOf, keyPairOf, refreshRequestOf, type Sender, uuidOf } from './identity.ts'
@@ -287,8 +287,7 @@ export class ActivationHandler {
   }
 
   #nonce(): string {
-    const { ledger, randomBytes } = this.#options
-    return nonceAt(ledger().level, newNonce(randomBytes(16)))
+    return followerNonce(newNonce(this.#options.randomBytes(16)))
   }
 
   #vendor(): VendorChoice | Refusal {
@@ -432,14 +431,13 @@ export class ActivationHandler {
       const { calendarMs: wallMs } = this.#validity()
       const day = sentDay === undefined ? {} : { sentDay }
       const { undistributed = [] } = answer
-      const storesUndistributed = this.#options.ledger().level >= UNDISTRIBUTED_LEVEL
       const validated = await propose({
         op: 'license.validated',
         wallMs,
         signedMs,
         ...day,
         ...this.#termsOf(answer),
-        ...(storesUndistributed && { undistributed }),
+        undistributed,
       })
       if (!validated.ok) return validated
     }
@@ -456,9 +454,7 @@ export class ActivationHandler {
   }
 
   #termsOf({ needsUsage }: ActivationAnswer): { readonly usageTerms?: string } {
-    const { ledger, sendsUsage: configured } = this.#options
-    if (needsUsage === undefined || ledger().level < USAGE_TERMS_LEVEL) return {}
-    return { usageTerms: usageTermsOf(configured, needsUsage) }
+    return needsUsage === undefined ? {} : { usageTerms: usageTermsOf(this.#options.sendsUsage, needsUsage) }
   }
 
   #unchanged(): Extract<Result, { ok: true }> {

@@ -14,7 +14,7 @@ const RETRY_MS = [5 * MINUTE_MS, 15 * MINUTE_MS, HOUR_MS]
 const FAILURES_OF_FIRST_URL = 3
 /**
  * The pause before the leader asks the vendor again for more license units, for each outcome of the last question: the
- * vendor has none, has more, or did not say. An older version of the vendor's service never says.
+ * vendor has none, has more, or did not say.
  */
 const UNITS_PAUSE_MS = { none: MINUTE_MS, more: 5 * MINUTE_MS, unanswered: 15 * MINUTE_MS }
 /** How often the leader checks for users who were refused a license. Each check reads the whole log of refusals. */

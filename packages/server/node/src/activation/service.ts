@@ -62,18 +62,14 @@ export async function askService(
   const trustedKeys = currentKeyIds(vendor).slice(0, TRUSTED_KEYS_MAX)
   const asksKey = request.kind === 'activate' || request.kind === 'refresh'
   const query = asksKey ? `?${UNDISTRIBUTED_PARAMETER}` : asksMoreUnits ? `?${MORE_UNITS_PARAMETER}` : ''
-  const send = (url: string, body: ActivationRequest) =>
-    line.ask(
-      new URL(activationPaths[body.kind] + query, url).href,
-      JSON.stringify(signRequest(body, privateKeyPem)),
-      KEY_FILE_SIZE_MAX,
-    )
+  const body = JSON.stringify(signRequest({ ...request, trustedKeys }, privateKeyPem))
   let last: ServiceFailure = { ok: false, cause: 'unreachable', reason: 'no url' }
   for (const url of urls) {
-    let answer = await send(url, { ...request, trustedKeys })
-    // An older vendor service rejects the unknown field `trustedKeys` with status 400 before it changes anything. So it
-    // is safe to send the request again without that field.
-    if (answer !== undefined && 'status' in answer && answer.status === 400) answer = await send(url, request)
+    const answer = await line.ask(
+      new URL(activationPaths[request.kind] + query, url).href,
+      body,
+      KEY_FILE_SIZE_MAX,
+    )
     if (answer === undefined) return undefined
     const read = 'cause' in answer ? { ok: false as const, ...answer } : readAnswer(answer, request, vendor)
     if (read.ok) return { ...read, url }

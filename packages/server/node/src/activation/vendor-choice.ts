@@ -1,5 +1,4 @@
 import type { Ledger } from '@tranca/ledger'
-import { SERVICE_LEVEL, SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { KeyMaterialError } from '@tranca/license-key'
 import { checkPublicKey, keyIdsOf } from '@tranca/license-key/activation'
 import type { VendorService } from '@tranca/license-key/activation-text'
@@ -80,7 +79,6 @@ export async function offeredVendor(
   const isNamed = (keyIds: readonly string[]) =>
     keyIdsOf(named.publicKeyPem).some((keyId) => keyIds.includes(keyId))
   const isSuccessor = async () => {
-    if (ledger.level < SUCCESSION_LEVEL) return false
     const chain = await successionsAt(configured.urls.length > 0 ? configured.urls : [url])
     const successions = [...ledger.successions, ...newSuccessions(ledger.successions, chain)]
     return isNamed(currentKeyIds({ ...vendor, successions }))
@@ -95,8 +93,6 @@ export async function offeredVendor(
     })
   }
   if (configured.urls.length > 0) return { ok: true, vendor, urls: configured.urls }
-  if (ledger.level < SERVICE_LEVEL)
-    return refuse('levelTooLow', { needs: SERVICE_LEVEL, level: ledger.level })
   const kept = known === undefined ? publicKeys : (ledger.identity?.service?.publicKeys ?? [])
   return { ok: true, vendor, urls: [url], toKeep: { url, publicKeys: kept } }
 }

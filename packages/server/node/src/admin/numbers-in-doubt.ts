@@ -1,5 +1,4 @@
 import type { Ledger } from '@tranca/ledger'
-import { operations } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
@@ -36,7 +35,7 @@ export class NumbersInDoubt implements Part {
 
   examine(): object {
     const { ledger, replica } = this.#context
-    if (!replica()?.isServing || ledger().level < operations['sequence.reconciliations'].level) return {}
+    if (!replica()?.isServing) return {}
     const neverReconciled = this.#neverReconciled()
     const databases = this.#troubledDatabases()
     const closed = ledger().closedNamespaces()
@@ -54,12 +53,7 @@ export class NumbersInDoubt implements Part {
 
   #setAsideWarning(): Sentence[] {
     const count = this.#context.ledger().numbersSetAside
-    if (count === 0) return []
-    // Choose the text of the warning about numbers that were set aside because they may be on a document. Below the
-    // feature level of `sequence.declareLost`, the only cause is that the program that reserved them died, and the text
-    // says so. At later levels there are other causes too.
-    const hasTrials = this.#context.ledger().level >= operations['sequence.declareLost'].level
-    return [say(hasTrials ? 'failedNumbers' : 'setAside', { count })]
+    return count === 0 ? [] : [say('failedNumbers', { count })]
   }
 
   #ageWarning(): Sentence[] {

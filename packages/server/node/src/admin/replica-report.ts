@@ -1,4 +1,3 @@
-import type { Ledger } from '@tranca/ledger'
 import type { Sentence } from '@tranca/tool/sentences'
 import { Histogram } from 'prom-client'
 import type { NodeContext } from '../parts/context.ts'
@@ -114,7 +113,7 @@ export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' 
     this.#context.logger.info({ term: replica?.leadership.term, index: replica?.applied }, 'serves')
   }
 
-  installed(_ledger: Ledger, index: number): void {
+  snapshotInstalled(index: number): void {
     this.#context.logger.info({ index }, 'snapshot installed')
     this.#snapshotsReceived.inc()
   }

@@ -1,4 +1,3 @@
-import { GATEWAY_LOGIN_LEVEL } from '@tranca/ledger/internal'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
 import { formatAddress } from '@tranca/protocol/internal'
 import { addressPlace } from '../config/virtual-address.ts'
@@ -183,9 +182,9 @@ export class ServiceProbe implements Part {
 
   async #try(target: Target, address: string): Promise<ProbeOutcome> {
     const { port } = target
-    const { config, environment, ledger } = this.#context
-    const { tls, isAccepted = !this.#security.access.isRequired } = this.#security.asClient?.() ?? {}
-    const canLogIn = isAccepted && (port === 'client' || ledger().level >= GATEWAY_LOGIN_LEVEL)
+    const { config, environment } = this.#context
+    const { tls, isAccepted: canLogIn = !this.#security.access.isRequired } =
+      this.#security.asClient?.() ?? {}
     const outcome = await environment.probeEndpoint![port]({
       address,
       timeoutMs: TIMEOUT_MS,

@@ -1,4 +1,3 @@
-import { Ledger } from '@tranca/ledger'
 import { EmergencyNumbers } from '../admin/emergency-numbers.ts'
 import { FindingRounds } from '../admin/finding-rounds.ts'
 import { GapsToDeclare } from '../admin/gaps-to-declare.ts'
@@ -31,6 +30,7 @@ import type { PeerHandlers } from '../peers/peer-hub.ts'
 import { Peers } from '../peers/peers.ts'
 import { receiveSnapshot } from '../peers/snapshot-transfer.ts'
 import { commandOf } from '../replica/changes.ts'
+import { openLedger } from '../replica/conversion.ts'
 import type { ReplicaPorts } from '../replica/replica.ts'
 import type { Security } from '../security/security.ts'
 import type { NodeControl } from './node-control.ts'
@@ -56,7 +56,7 @@ export function assemble(context: NodeContext, node: NodeControl, options: Servi
     storing: () => replication.storing,
     report: () => replication.replicaReport,
   })
-  const replication: ReplicationParts = buildReplication(context, node, peers, (request) => {
+  const replication: ReplicationParts = buildReplication(context, peers, (request) => {
     services.history.preVoted(request.from)
     services.outages.preVoted(request.from)
     services.failover.preVoted(request)
@@ -156,7 +156,7 @@ function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): 
     onRefused: (by, refusal) => membership.refused(by, refusal),
     removal: (id) => members.removal(id),
     replaced: (who) => membership.replaced(who),
-    outdated: (who) => membership.outdated(who),
+    otherRelease: (who) => membership.otherRelease(who),
     stranger: (who) => membership.stranger(who),
     disagreement: (who) => address?.disagreement(who),
     onRaft: (from, bytes) => node.afterPassedTicks(() => traffic.receive(from, bytes)),
@@ -174,7 +174,7 @@ function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): 
         logger,
         keepAliveTiming: keepAliveTimingOf(config.timing.electionMs),
         judge: (offer) => traffic.judgeSnapshot(offer),
-        restore: (rows) => Ledger.restore(rows, { sink: node.sink, levelMax: environment.featureLevel }),
+        restore: (rows) => openLedger(rows, { sink: node.sink, levelMax: environment.featureLevel }),
         onReceived: (snapshot) => node.isOpen() && traffic.receiveSnapshot(snapshot),
         failed: fail,
       }),
@@ -207,6 +207,11 @@ function replicaPortsOf({ fail }: NodeContext, node: NodeControl, built: Built):
       [membership, built.setBack, hardlocks, licenses, built.handOverLines, history].flatMap((part) =>
         part.firstDuties(),
       ),
+    ledgerReplaced: (ledger, index) => {
+      node.replaceLedger(ledger)
+      for (const part of node.parts().with('installed')) part.installed(ledger, index)
+      node.membersChanged()
+    },
     serving: () => {
       for (const part of node.parts().with('serving')) part.serving()
     },

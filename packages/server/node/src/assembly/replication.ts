@@ -4,7 +4,6 @@ import { RaftTraffic } from '../members/raft-traffic.ts'
 import type { NodeContext } from '../parts/context.ts'
 import { HeartbeatAnswers } from '../peers/heartbeat-answers.ts'
 import { Storing } from '../replica/storing.ts'
-import type { NodeControl } from './node-control.ts'
 import type { PeerParts } from './peers.ts'
 
 export interface ReplicationParts {
@@ -19,7 +18,6 @@ export interface ReplicationParts {
  */
 export function buildReplication(
   context: NodeContext,
-  node: NodeControl,
   { hub, membership, comparison, snapshots }: PeerParts,
   preVoted: Failover['preVoted'],
 ): ReplicationParts {
@@ -28,10 +26,8 @@ export function buildReplication(
   const replicaReport = new ReplicaReport(context)
   const storing = new Storing(storage, {
     installed: (now, { index, confState }) => {
-      node.replaceLedger(now)
-      replica()?.installed(now, index, confState)
-      for (const part of node.parts().with('installed')) part.installed(now, index)
-      node.membersChanged()
+      replicaReport.snapshotInstalled(index)
+      replica()!.installed(now, index, confState)
     },
     digest: (index, digest) => comparison.own(index, digest),
     checkpointWritten: () => replicaReport.checkpointWritten(),

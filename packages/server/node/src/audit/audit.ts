@@ -1,8 +1,9 @@
-import { Ledger } from '@tranca/ledger'
+import { Ledger, type RowEntry } from '@tranca/ledger'
 import { featureLevel, ProtocolError } from '@tranca/protocol'
 import type { Entry } from '@tranca/raft-ts'
 import { type DirectoryContents, readDirectory, systemDisk } from '@tranca/storage'
 import { NodeError } from '../errors.ts'
+import { convert } from '../replica/conversion.ts'
 import { execute, stepsOf } from '../replica/entry-reader.ts'
 import { UnitBook, type UnitCount, type UnitExcess } from './unit-book.ts'
 
@@ -42,7 +43,7 @@ export interface AuditReport {
    * The commit index that is stored in the audited data directory. The audit checks the Raft entries up to this index.
    */
   readonly commit: number
-  /** The number of Raft entries that the audit replayed. `commands` is the number of commands in them. */
+  /** The number of Raft entries that the audit replayed. `commands` is the number of commands that it checked. */
   readonly entries: number
   readonly commands: number
   /**
@@ -73,7 +74,8 @@ export type Attested = ReturnType<Ledger['attested']>
  * ledger, and replays each later Raft entry that is known to be committed.
  *
  * After each entry, the ledger's own invariants must hold. After each command, the license units in use, counted
- * independently of the ledger, must not exceed the licensed units.
+ * independently of the ledger, must not exceed the licensed units. Entries of an old feature level are converted first,
+ * and only the state after the last of them is checked.
  *
  * @throws `StorageRefusal` if the directory cannot be read in the way that a starting member reads it
  */
@@ -134,9 +136,12 @@ class Replay {
 
   run(entries: readonly Entry[]): Violation | undefined {
     try {
-      const excess = this.#begin()
+      const converted = convert(this.#contents.rows, entries)
+      this.entries = entries.length - converted.entries.length
+      this.#index += this.entries
+      const excess = this.#begin(converted.rows)
       if (excess !== undefined) return this.#tooMany(excess)
-      for (const entry of entries) {
+      for (const entry of converted.entries) {
         const found = this.#entry(entry)
         if (found !== undefined) return this.#tooMany(found)
         this.#ledger!.checkInvariants()
@@ -153,13 +158,12 @@ class Replay {
   }
 
   /**
-   * Restores the ledger from the checkpoint and checks that state, before any Raft entry is replayed. Returns the first
-   * excess of license units, if there is one.
+   * Restores the ledger and checks that state, before it replays any Raft entry. Returns the first excess of license
+   * units, if there is one.
    */
-  #begin(): UnitExcess | undefined {
-    const { rows, checkpoint } = this.#contents
+  #begin(rows: readonly RowEntry[]): UnitExcess | undefined {
     const sink = { answer: () => {}, event: () => {} }
-    this.book.take(rows, checkpoint.index)
+    this.book.take(rows, this.#index)
     const excess = this.book.checkFirst()
     if (excess !== undefined) return excess
     this.#ledger = Ledger.restore(rows, { sink, levelMax: featureLevel })

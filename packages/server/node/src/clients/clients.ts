@@ -43,13 +43,8 @@ export class Clients implements Part {
   readonly #watches: WatchHub<LedgerEvent>
   readonly #relays: Relays
   readonly #isMutual: boolean
-  /**
-   * The version of the cluster's credential list, and the feature level, against which the open connections were last
-   * checked.
-   */
-  #checkedCredentials:
-    | { readonly credentials: CredentialsView; readonly version: number; readonly level: number }
-    | undefined
+  /** The version of the cluster's credential list against which the open connections were last checked. */
+  #checkedCredentials: { readonly credentials: CredentialsView; readonly version: number } | undefined
   #port = 0
 
   /** @param others the functions that other parts of the node provide for serving clients */
@@ -184,14 +179,10 @@ export class Clients implements Part {
   }
 
   turnEnded(): void {
-    const { credentials, level } = this.#context.ledger()
+    const { credentials } = this.#context.ledger()
     const judged = this.#checkedCredentials
-    if (
-      credentials !== judged?.credentials ||
-      credentials.version !== judged.version ||
-      level !== judged.level
-    ) {
-      this.#checkedCredentials = { credentials, version: credentials.version, level }
+    if (credentials !== judged?.credentials || credentials.version !== judged.version) {
+      this.#checkedCredentials = { credentials, version: credentials.version }
       this.#hub.judgeAgain()
     }
     this.#hub.flush()

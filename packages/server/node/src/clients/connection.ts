@@ -3,6 +3,7 @@ import {
   type AdminRequest,
   type Cause,
   type DecodedRequest,
+  isOutdatedLibrary,
   type LocalRequest,
   type OperationName,
   operations,
@@ -66,8 +67,6 @@ export class Connection extends FramedConnection {
    * responses.
    */
   keepsMarks = false
-  /** True if the client can handle the response to a request that names the same lock twice. */
-  mayRepeatLocks = false
   /**
    * True if the client has presented a mark (a signed record of a cluster's progress) that was issued by a copy of this
    * cluster.
@@ -96,6 +95,8 @@ export class Connection extends FramedConnection {
   #who = ''
   #vouched: Vouched | undefined
   #software = ''
+  /** True if the client is one of our libraries, of a release that this member does not serve. */
+  #isOutdated = false
   /** True once the identity of the client that uses the session has been reported to the ledger. */
   #isNamed = false
   /** The namespaces that the client's credential may use, as last reported to the ledger. */
@@ -192,6 +193,7 @@ export class Connection extends FramedConnection {
    */
   welcome(principal: Principal, client: string, software = '', vouched?: Vouched): void {
     this.#software = software
+    this.#isOutdated = isOutdatedLibrary(software)
     this.#principal = principal
     this.#vouched = vouched
     const from = vouched?.from ?? this.stream.remote
@@ -320,6 +322,11 @@ export class Connection extends FramedConnection {
     if (unseen !== undefined) {
       const detail = { field: 'acks', value: unseen, ...expecting(expect('earlierIds')) }
       return this.refuse(id, 'malformed', detail)
+    }
+    // An outdated library gets the refusal for each request. It would take a refused `hello` for an outage.
+    if (this.#isOutdated) {
+      const detail = { field: 'software', value: this.#software, ...expecting(expect('newerLibrary')) }
+      return this.refuse(id, 'invalid', detail)
     }
     const forbidden = forbiddenFor(this, this.#host, operation)
     if (forbidden === undefined) return this.#dispatch(request, body)

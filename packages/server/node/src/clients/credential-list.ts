@@ -1,5 +1,5 @@
 import type { Result } from '@tranca/ledger'
-import { duties, type RequestOf, type ResultOf, type Role } from '@tranca/protocol'
+import { type RequestOf, type ResultOf, type Role } from '@tranca/protocol'
 import { PROBE_NAME } from '../environment/probe-endpoint.ts'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
@@ -38,12 +38,7 @@ export class CredentialList implements Part {
 
   tick(): void {
     const replica = this.#context.replica()
-    if (
-      this.#unlisted.size === 0 ||
-      !replica?.isServing ||
-      replica.ledger.level < duties['credential.seen'].level
-    )
-      return
+    if (this.#unlisted.size === 0 || !replica?.isServing) return
     for (const seen of this.#unlisted.values()) {
       if (!replica.ledger.credentials.has(seen.name, seen)) replica.proposeDuty(seen)
     }

@@ -3,7 +3,6 @@ import {
   type DecodedRequest,
   decodeRequest,
   encodeEvent,
-  encodeFirstReleaseOk,
   encodeOk,
   encodePong,
   encodeRefused,
@@ -51,10 +50,6 @@ export interface FrameHost {
  * wait, and pauses watches if the client reads too slowly. The subclass `Connection` handles the decoded requests.
  */
 export abstract class FramedConnection implements Worker {
-  /**
-   * True if the client is the library of the product's first release, which expects some responses in an older format.
-   */
-  isOfFirstRelease = false
   readonly stream: ClientStream
   #markSent: Uint8Array | undefined
   /**
@@ -252,11 +247,8 @@ export abstract class FramedConnection implements Worker {
   answer(name: OperationName, id: number, whole: object): void {
     if (this.#isClosed) return
     try {
-      const value = this.visible(whole, name)
-      // Encode the response in the format of the client's release. The cast in the `else` branch is safe, because the
-      // ledger's result for each operation has the shape that the protocol's schema describes.
-      if (this.isOfFirstRelease) encodeFirstReleaseOk(this.#writer, name, id, value)
-      else encodeOk(this.#writer, name, id, value as never)
+      // The cast is safe, because the ledger's result for each operation has the shape that the protocol's schema describes.
+      encodeOk(this.#writer, name, id, this.visible(whole, name) as never)
     } catch (error) {
       this.#host.defect(error, `answer of ${name}`)
       encodeRefused(this.#writer, id, 'internal')

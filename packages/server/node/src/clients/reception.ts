@@ -1,12 +1,5 @@
 import { expect, expecting } from '@tranca/messages'
-import {
-  agreeVersion,
-  features,
-  isFirstReleaseClient,
-  type RequestOf,
-  versions,
-  limits as wireLimits,
-} from '@tranca/protocol'
+import { agreeVersion, features, type RequestOf, versions, limits as wireLimits } from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
 import type { RateLimitedLog } from '../environment/rare-log.ts'
 import { limits } from '../limits.ts'
@@ -71,9 +64,7 @@ export class Reception {
     this.#services.credentialShown?.(principal)
     this.#services.arrivals?.accepted(arrivalOf(connection.stream, hi))
     this.#noteCertificate(connection, hi, principal)
-    connection.isOfFirstRelease = isFirstReleaseClient(hi)
     connection.keepsMarks = hi.features.includes('marks')
-    connection.mayRepeatLocks = hi.features.includes('repeats')
     const vouched = this.#vouchedOf(connection.stream, hi)
     connection.welcome(principal, hi.client, hi.software, vouched)
     if (hi.relay !== true || !this.#relay(connection, { id, hi, principal, vouched }))

@@ -8,7 +8,7 @@ import {
   operations,
   type ResultOf,
 } from '@tranca/protocol'
-import { refusalOfTarget } from '../environment/history-target.ts'
+import { faultOfTarget } from '../environment/history-target.ts'
 import type { ClientProposal } from '../replica/replica.ts'
 import { ALL } from '../security/rights.ts'
 import type { Answers } from './answers.ts'
@@ -17,7 +17,6 @@ import type { Connection } from './connection.ts'
 import type { CredentialChecks } from './credential-checks.ts'
 import type { HubState } from './hub-state.ts'
 import { whenClosed } from './job-wait.ts'
-import { repeatedLock } from './repeated-lock.ts'
 import { type NearQuota, quotaKindOf, quotaMaxOf, SessionQuota } from './session-quota.ts'
 
 /**
@@ -59,11 +58,6 @@ export class SessionCommands {
     const replica = this.#hub.replica()
     if (replica?.leadership.role !== 'leader') return this.#hub.reception.notLeader(connection, proposal.id)
     const { operation } = proposal
-    const repeated = connection.mayRepeatLocks ? undefined : repeatedLock(operation)
-    if (repeated !== undefined) {
-      connection.holdAcks(proposal.acks)
-      return connection.refuse(proposal.id, 'malformed', repeated)
-    }
     const { level } = replica.ledger
     const needs = level < featureLevel ? levelOf(operation) : level
     if (needs > level) {
@@ -90,11 +84,10 @@ export class SessionCommands {
       if (!this.#quota.begin(connection, field, replica.ledger.hasSessionKey(operation.key)))
         return connection.refuse(proposal.id, 'busy', { field, max: quotaMaxOf(field) })
     }
-    const refusal =
-      operation.op === 'history.export' ? refusalOfTarget(operation, replica.ledger.level) : undefined
-    if (refusal !== undefined) {
+    const fault = operation.op === 'history.export' ? faultOfTarget(operation) : undefined
+    if (fault !== undefined) {
       connection.holdAcks(proposal.acks)
-      return connection.refuse(proposal.id, refusal.cause, refusal.detail)
+      return connection.refuse(proposal.id, 'invalid', fault)
     }
     if (operationsWithActor.has(operation.op)) this.#proposeSessionName(connection, proposal)
     replica.propose(proposal)
@@ -115,8 +108,8 @@ export class SessionCommands {
     const named = { op: 'session.named', session, by } as const
     const limited =
       restriction?.mayUse(ALL) === false ? { ...named, namespaces: restriction.namespaces } : undefined
-    const known = limited && levelOf(limited) <= replica.ledger.level ? limited : undefined
-    if (call !== undefined || connection.mustBeNamed(known?.namespaces)) replica.proposeDuty(known ?? named)
+    if (call !== undefined || connection.mustBeNamed(limited?.namespaces))
+      replica.proposeDuty(limited ?? named)
   }
 
   call(connection: Connection, key: Uint8Array, proposal: ClientProposal): void {

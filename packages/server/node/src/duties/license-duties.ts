@@ -1,5 +1,5 @@
 import type { LedgerEvent } from '@tranca/ledger'
-import { type DutyRequest, levelOf, type ResultOf } from '@tranca/protocol'
+import type { DutyRequest, ResultOf } from '@tranca/protocol'
 import { randomHex } from '../environment/environment.ts'
 import { LicenseMetrics } from '../licenses/license-metrics.ts'
 import { usageReport } from '../licenses/usage-report.ts'
@@ -89,13 +89,9 @@ export class LicenseDuties implements Part {
     })
   }
 
-  /**
-   * Returns the commands that a new leader writes into the first entry of its term: the date report, if the cluster's
-   * feature level allows it.
-   */
+  /** Returns the commands that a new leader writes into the first entry of its term: the date report. */
   firstDuties(): readonly DutyRequest[] {
-    const { level } = this.#context.ledger()
-    return (this.#calendar?.firstDuties() ?? []).filter((duty) => levelOf(duty) <= level)
+    return this.#calendar?.firstDuties() ?? []
   }
 
   tick(): void {

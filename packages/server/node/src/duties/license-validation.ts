@@ -1,16 +1,15 @@
 import type { Ledger } from '@tranca/ledger'
-import { SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { proven, type ValidationRequest } from '@tranca/license-key'
 import { isInstallationId } from '@tranca/license-key/activation'
 import type { Succession } from '@tranca/license-key/internal'
-import { levelOf, type ResultOf } from '@tranca/protocol'
+import { followerNonce } from '@tranca/license-key/internal'
+import type { ResultOf } from '@tranca/protocol'
 import type { Logger } from 'pino'
 import type { Config } from '../config/schema.ts'
 import type { Clock } from '../environment/clock.ts'
 import type { Fetch, FetchAnswer, HttpProxy } from '../environment/fetch.ts'
 import type { UsageReport } from '../licenses/usage-report.ts'
 import { type ReadAnswer, readAnswer, type ValidationFailure } from '../licenses/validation-answer.ts'
-import { nonceAt } from '../licenses/vendor-key.ts'
 import { codeOf, type NoAnswer, VendorClient } from '../licenses/vendor-line.ts'
 import { limits } from '../limits.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -22,7 +21,7 @@ export interface ValidationOptions {
   readonly cluster: string
   readonly publicKeyPem: string
   readonly replica: Pick<Replica, 'isServing' | 'proposeDuty'> & {
-    readonly ledger: Pick<Ledger, 'level' | 'successions'>
+    readonly ledger: Pick<Ledger, 'successions'>
   }
   readonly validity: () => ResultOf<'license.validity'>
   /**
@@ -116,7 +115,7 @@ export class LicenseValidation {
     const { cluster, config, keySignature, nonce, publicKeyPem, replica, usage, validity } = this.#options
     const view = validity()
     const { installationId, serial } = view
-    const asked = { installationId, serial, cluster, nonce: nonceAt(replica.ledger.level, nonce()) }
+    const asked = { installationId, serial, cluster, nonce: followerNonce(nonce()) }
     const report = config.sendUsage ? usage(view) : undefined
     const request: ValidationRequest =
       report === undefined ? asked : proven({ ...asked, usage: report.rows }, keySignature())
@@ -149,8 +148,6 @@ export class LicenseValidation {
       )
       ended(cause)
       const nextMs = calendarMs + retryMinutes * MINUTE_MS
-      // Record the failed validation in the ledger. The proposal is dropped while an older member keeps the cluster's
-      // feature level too low for this command.
       if (replica.isServing) replica.proposeDuty({ op: 'license.notValidated', cause, reason, nextMs })
       return
     }
@@ -160,13 +157,14 @@ export class LicenseValidation {
     // itself, and the response does not cover another key. The recorded date comes from the ledger's calendar, not from
     // this machine's wall clock.
     if (replica.isServing && serial === request.serial) {
-      const plain = { op: 'license.validated', wallMs: calendarMs } as const
       const { signedMs, successions } = result
-      const followed = successions && replica.ledger.level >= SUCCESSION_LEVEL && { successions }
-      const whole = { ...plain, signedMs, ...(sentDay !== undefined && { sentDay }), ...followed }
-      // Propose the command without its optional fields if the feature level is too low, because members of an older
-      // version can read only that form.
-      replica.proposeDuty(levelOf(whole) <= replica.ledger.level ? whole : plain)
+      replica.proposeDuty({
+        op: 'license.validated',
+        wallMs: calendarMs,
+        signedMs,
+        ...(sentDay !== undefined && { sentDay }),
+        ...(successions && { successions }),
+      })
     }
   }
 }

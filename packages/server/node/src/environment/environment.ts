@@ -4,7 +4,6 @@ import { type Disk, openNodeStorage, systemDisk } from '@tranca/storage'
 import { openAddressMachine } from './address-machine.ts'
 import { type Clock, systemClock } from './clock.ts'
 import type { Collector } from './collector.ts'
-import { convertEntry } from './convert-entry.ts'
 import { deliver } from './deliver-history.ts'
 import type { Evaluator } from './evaluator.ts'
 import type { Fetch } from './fetch.ts'
@@ -50,7 +49,7 @@ export interface Environment {
    */
   readonly dateShiftMs?: () => number
   /**
-   * The highest feature level that this software supports. A simulator may set a lower one to act as an older release.
+   * The highest feature level that this software supports. A simulator may set a lower one to act as the last release.
    */
   readonly featureLevel: number
   /**
@@ -63,8 +62,6 @@ export interface Environment {
    * ledger's data.
    */
   readonly collector?: Collector
-  /** @deprecated Use the option `probe` of `openNode`. */
-  readonly probe?: object
 }
 
 /** Returns `count` random bytes as a hexadecimal string. */
@@ -78,7 +75,7 @@ export const machine: Environment = {
   transport: tcpTransport,
   fetch: httpFetch,
   random: (n) => randomInt(n),
-  openStorage: (options) => openNodeStorage({ convertEntry, ...options }),
+  openStorage: openNodeStorage,
   openAddressMachine,
   disk: systemDisk(),
   openHardlock,

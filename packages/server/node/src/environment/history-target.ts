@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto'
-import { FRAMING_LEVEL } from '@tranca/ledger/internal'
 import { expect, expecting } from '@tranca/messages'
 import { type Address, isLoopback, parseAddress, type RequestOf } from '@tranca/protocol'
 import { formatAddress } from '@tranca/protocol/internal'
@@ -31,17 +30,6 @@ export function endpointOf(url: string): Endpoint | undefined {
   } catch {
     return undefined
   }
-}
-
-/**
- * Returns the refusal for a request to export the audit trail to a syslog server, if the request is invalid or needs a
- * higher feature level. Returns undefined if the leader may propose the request.
- */
-export function refusalOfTarget(request: RequestOf<'history.export'>, level: number) {
-  const detail = faultOfTarget(request)
-  if (detail !== undefined) return { cause: 'invalid', detail } as const
-  if (level >= FRAMING_LEVEL || endpointOf(request.target)?.framing === undefined) return undefined
-  return { cause: 'levelTooLow', detail: { needs: FRAMING_LEVEL, level } } as const
 }
 
 /**

@@ -45,7 +45,7 @@ export class HardlockDuties {
   tick(book: HardlockBook): void {
     const replica = this.#context.replica()!
     if (!replica.isServing) return
-    const { isMissing, isUnproved, needsProofs } = this.#context.ledger().hardlocks
+    const { isMissing, isUnproved } = this.#context.ledger().hardlocks
     if (book.consent === undefined || this.#own.held(book) !== undefined) {
       this.#lostMs = undefined
       const { clock } = this.#context.environment
@@ -56,7 +56,7 @@ export class HardlockDuties {
       if (isMissing || mustProve) this.#declareHeld(book, replica)
       // Commit a new challenge that later candidates must answer with their hardlock (USB or TPM key). Do not do this
       // at the very start of the Raft term (`isEarly`), when the clients are reconnecting.
-      if (book.consent !== undefined && needsProofs && !mustProve && !isEarly)
+      if (book.consent !== undefined && !mustProve && !isEarly)
         this.#commitEscrow(book, replica.leadership.term)
       return
     }
@@ -91,9 +91,7 @@ export class HardlockDuties {
    * or TPM key). The list is empty if no proof is required, or if the device has not answered its challenge yet.
    */
   first(book: HardlockBook, term: number): readonly DutyRequest[] {
-    // The new leader needs no proof of a hardlock (USB or TPM key) if the license requires none, or at older feature
-    // levels, where members trust the leader without a proof.
-    if (book.consent === undefined || !this.#context.ledger().hardlocks.needsProofs) return []
+    if (book.consent === undefined) return []
     const proof = this.#own.leading(book, term)
     return proof === undefined ? [] : [{ op: 'hardlock.led', isMissing: false, graceMs: 0, proof }]
   }
@@ -105,11 +103,10 @@ export class HardlockDuties {
   #declareHeld(book: HardlockBook, replica: Replica): void {
     const nowMs = this.#context.environment.clock.nowMs()
     if (nowMs - this.#declaredMs < limits.hardlockPauseMs) return
-    const { needsProofs } = this.#context.ledger().hardlocks
-    const needed = needsProofs && book.consent !== undefined
-    const [duty] = needed
-      ? this.first(book, replica.leadership.term)
-      : [{ op: 'hardlock.led', isMissing: false, graceMs: 0 } as const]
+    const [duty] =
+      book.consent !== undefined
+        ? this.first(book, replica.leadership.term)
+        : [{ op: 'hardlock.led', isMissing: false, graceMs: 0 } as const]
     if (duty === undefined) return
     this.#declaredMs = nowMs
     replica.proposeDuty(duty)
@@ -132,7 +129,6 @@ export class HardlockDuties {
     const replica = this.#context.replica()
     const { serial, signatures } = proof
     if (!replica?.isServing || book.consent === undefined || book.enrolled.get(serial) === member) return
-    if (!this.#context.ledger().hardlocks.needsProofs) return
     const device = book.consent.devices.find((each) => each.serial === serial)
     const challenge = device?.verifiers.find((each) => signatures[each.challenge] !== undefined)?.challenge
     if (challenge === undefined) return

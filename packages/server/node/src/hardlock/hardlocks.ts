@@ -50,10 +50,7 @@ export class Hardlocks implements Part {
    */
   #isDemanded = false
   #wasReady = false
-  /**
-   * The time since which all members exchange reports about their hardlocks (USB or TPM keys). It is infinite while the
-   * feature level is too low for these reports.
-   */
+  /** The time since which this member exchanges reports about hardlocks (USB or TPM keys) with the others. */
   #reportingSinceMs = Number.POSITIVE_INFINITY
 
   /**
@@ -116,7 +113,6 @@ export class Hardlocks implements Part {
     [
       FrameKind.hardlock,
       (from, bytes) => {
-        if (!this.#usesProofs) return
         const { term, ...shown } = Reports.decode(bytes)
         // A member's report proves its hardlock (USB or TPM key) for the next Raft term. Ignore a report for a term
         // that has already begun, because it may be a replay of an old message. The sender's next report follows
@@ -169,11 +165,7 @@ export class Hardlocks implements Part {
    * for every member if no such proof is required.
    */
   mayLead(member: number): boolean {
-    return (
-      !this.#usesProofs ||
-      this.#keeper.read().consent === undefined ||
-      this.#reports.of(member)?.isProved === true
-    )
+    return this.#keeper.read().consent === undefined || this.#reports.of(member)?.isProved === true
   }
 
   /**
@@ -206,8 +198,7 @@ export class Hardlocks implements Part {
     const { term } = replica.leadership
     const licensed = this.#keeper.licensed()
     const isPrepared = this.#own.prepare(licensed)
-    if (this.#usesProofs)
-      this.#reportingSinceMs = Math.min(this.#reportingSinceMs, this.#context.environment.clock.nowMs())
+    this.#reportingSinceMs = Math.min(this.#reportingSinceMs, this.#context.environment.clock.nowMs())
     if (this.#isDemanded && isPrepared) {
       this.#isDemanded = false
       if (replica.leadership.leader === 0 && replica.leadership.role === 'follower') replica.campaign()
@@ -215,7 +206,7 @@ export class Hardlocks implements Part {
     // A member reports its hardlocks (USB or TPM keys) even before a license key requires one. So an administrator who
     // installs such a key can see whether any member has a device that the key lists.
     const isReported = licensed.consent !== undefined || this.#own.all.length > 0
-    if (isReported && this.#usesProofs) this.#report(licensed, term + 1)
+    if (isReported) this.#report(licensed, term + 1)
     if (book.consent !== undefined) {
       this.#meetings.tick(book, term, this.#reports.withDevice(this.#context.config.id))
     }
@@ -362,20 +353,12 @@ export class Hardlocks implements Part {
   }
 
   /**
-   * True once the feature level guarantees that all members use signed hardlock proofs. Older releases send and expect
-   * other data, so no candidate is refused below that level.
-   */
-  get #usesProofs(): boolean {
-    return this.#context.ledger().hardlocks.needsProofs
-  }
-
-  /**
    * Verifies the hardlock proof in a vote request, using only this member's own ledger. Returns undefined to accept the
    * candidate, or else the encoded reason with the challenges that the candidate must answer.
    */
   #judge({ from, term, proof, index, logTerm }: VoteRequest): Uint8Array | undefined {
     const book = this.#keeper.read()
-    if (book.consent === undefined || !this.#usesProofs) return undefined
+    if (book.consent === undefined) return undefined
     const shown = proof && decodeProof(proof)
     const demand = judge(book, {
       member: from,

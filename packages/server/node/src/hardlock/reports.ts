@@ -121,7 +121,7 @@ export class Reports {
 
 /**
  * Extracts the serial numbers from a field of a received hardlock report. Returns an empty list if the field is
- * missing, as in reports from older releases.
+ * no list.
  */
 function serialsIn(list: unknown): readonly string[] {
   return Array.isArray(list)

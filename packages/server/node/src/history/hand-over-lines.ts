@@ -1,4 +1,4 @@
-import { type DutyRequest, decodeOperation, duties, type RequestOf } from '@tranca/protocol'
+import { type DutyRequest, decodeOperation, type RequestOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
@@ -27,14 +27,6 @@ export class HandOverLines implements Part {
   constructor(context: NodeContext, peers: Pick<PeerHub, 'send'>) {
     this.#context = context
     this.#peers = peers
-  }
-
-  /**
-   * True if the feature level guarantees that the next leader can write the audit trail line about a transfer of
-   * leadership. If false, the next leader may run an older release that does not write the line.
-   */
-  get isKnown(): boolean {
-    return this.#context.ledger().level >= duties['incident.changed'].level
   }
 
   offer(to: number, line: DutyRequest): void {

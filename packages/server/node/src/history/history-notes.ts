@@ -1,6 +1,5 @@
 import { isIP } from 'node:net'
 import type { Result } from '@tranca/ledger'
-import { FORBIDDEN_LEVEL } from '@tranca/ledger/internal'
 import {
   expect,
   expecting,
@@ -11,13 +10,7 @@ import {
   NoteQueue,
   parseActor,
 } from '@tranca/messages'
-import {
-  type AdminRequest,
-  type DutyRequest,
-  decodeOperation,
-  duties,
-  type RequestOf,
-} from '@tranca/protocol'
+import { type AdminRequest, type DutyRequest, decodeOperation, type RequestOf } from '@tranca/protocol'
 import { randomHex } from '../environment/environment.ts'
 import { PROBE_NAME } from '../environment/probe-endpoint.ts'
 import { DONE, refuse } from '../members/outcomes.ts'
@@ -42,7 +35,6 @@ export interface Reporter {
 
 type Batch = RequestOf<'history.noted'>
 
-const LEVEL = duties['history.noted'].level
 const NOTES_MAX = 64
 const RESEND_MS = 2_000
 const WAITING_MAX = 1_000
@@ -78,8 +70,6 @@ export class HistoryNotes implements Part {
    */
   async take(request: RequestOf<'history.note'>, reporter: Reporter): Promise<Result> {
     const { kind, name, value, reason, who, from, count, ageMs } = request
-    const { level } = this.#context.ledger()
-    if (level < LEVEL) return refuse('levelTooLow', { needs: LEVEL, level })
     if (from !== '' && isIP(from) === 0) {
       return refuse('invalid', { field: 'from', value: from, ...expecting(expect('ipAddress')) })
     }
@@ -115,7 +105,6 @@ export class HistoryNotes implements Part {
    * it.
    */
   forbade(who: string, op: string, forbidden: Forbidden): void {
-    if (this.#context.ledger().level < FORBIDDEN_LEVEL) return
     const { from, via, ...actor } = parseActor(who)
     // Describe the refused client for the audit trail, without the ports of its addresses. `from` may already be a
     // plain IP address (an HTTP gateway reports it that way), and then stays unchanged.
@@ -199,9 +188,9 @@ export class HistoryNotes implements Part {
 
   #offer(): void {
     if (this.#batch === undefined && this.#queue.size === 0) return
-    const { config, ledger, replica } = this.#context
+    const { config, replica } = this.#context
     const leader = replica()?.leadership.leader ?? 0
-    if (leader === 0 || ledger().level < LEVEL) return
+    if (leader === 0) return
     this.#batch ??= this.#nextBatch()
     if (this.#nowMs - this.#offeredMs < RESEND_MS) return
     const isOffered =

@@ -1,4 +1,4 @@
-import { type DutyRequest, levelOf } from '@tranca/protocol'
+import type { DutyRequest } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
@@ -40,7 +40,6 @@ export class LeaderHistory implements Part {
    * without a pre-vote.
    */
   #isHandedOver = false
-  #isWritten = false
 
   constructor(
     context: NodeContext,
@@ -83,23 +82,15 @@ export class LeaderHistory implements Part {
    * term. A separate entry would delay the first client requests.
    */
   firstDuties(): readonly DutyRequest[] {
-    const { level } = this.#context.ledger()
     const found = this.#outages.beforeElection()
     // A new leader assumes that the whole cluster was `stopped` if no member has reported when it last had a leader.
     // Members send these reports in response to pre-votes, and a transfer of leadership has no pre-vote. So do not
     // record this kind of outage after a transfer.
     const outage = this.#isHandedOver && found?.reason === 'stopped' ? undefined : found
-    const duty = this.#duty(outage)
-    this.#isWritten = levelOf(duty) <= level
-    return [...(outage ? [outageDuty(outage)] : []), duty].filter((one) => levelOf(one) <= level)
+    return [...(outage ? [outageDuty(outage)] : []), this.#duty(outage)]
   }
 
-  /**
-   * Records the change of leader in the history (audit trail), unless the first Raft entry of the term already did.
-   * That entry omits the record if the feature level is too low, but the level may have risen since.
-   */
   serving(): void {
-    if (!this.#isWritten) this.#context.replica()!.proposeDuty(this.#duty())
     this.#lostMs = undefined
   }
 
@@ -121,7 +112,7 @@ export class LeaderHistory implements Part {
     return silentMs >= (probeAfterMs(config) ?? Number.POSITIVE_INFINITY) ? silentMs : 0
   }
 
-  #duty(outage?: Outage): DutyRequest {
+  #duty(outage: Outage | undefined): DutyRequest {
     const { environment, name } = this.#context
     const lostMs = this.#lostMs
     const why = this.#isHandedOver ? 'handedOver' : 'silent'

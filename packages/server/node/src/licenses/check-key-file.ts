@@ -1,9 +1,8 @@
-import { SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { canonicalize, KEY_BODY_SIZE_MAX, type KeyCause, parseKeyFile, verifyKey } from '@tranca/license-key'
 import { newSuccessions } from '@tranca/license-key/internal'
 import { expect, expecting } from '@tranca/messages'
 import type { Cause, DutyRequest } from '@tranca/protocol'
-import { currentKeyIds, type Vendor } from './vendor-key.ts'
+import type { Vendor } from './vendor-key.ts'
 
 export type KeyInstallCommand = Extract<DutyRequest, { op: 'key.installed' }>
 
@@ -25,13 +24,11 @@ const causeOf: Readonly<Record<KeyCause, Cause>> = {
  *
  * @param pause yields to the event loop. With thousands of products the check takes long, and the other members must
  *   still get the leader's heartbeats meanwhile.
- * @param level the feature level of the cluster
  */
 export async function checkKeyFile(
   file: string,
   vendor: Vendor | undefined,
   pause: () => Promise<void> = async () => {},
-  level = SUCCESSION_LEVEL,
 ): Promise<CheckedKey> {
   if (vendor === undefined) return { ok: false, cause: 'noVendorKey', detail: {} }
   const read = parseKeyFile(file)
@@ -53,11 +50,5 @@ export async function checkKeyFile(
   }
   const command = { op: 'key.installed', body: text, signature, keyId } as const
   const successions = newSuccessions(vendor.successions ?? [], verified.key.successions)
-  if (successions.length === 0) return { ok: true, command }
-  if (level >= SUCCESSION_LEVEL) return { ok: true, command: { ...command, successions } }
-  // At this feature level, the ledger cannot store a change of the vendor's signing key. Accept the license key only if
-  // its signer is already trusted, because an older member that becomes the leader knows only the signing keys in its
-  // configuration.
-  if (currentKeyIds(vendor).includes(keyId)) return { ok: true, command }
-  return { ok: false, cause: 'levelTooLow', detail: { needs: SUCCESSION_LEVEL, level } }
+  return { ok: true, command: successions.length === 0 ? command : { ...command, successions } }
 }

@@ -33,19 +33,16 @@ interface ReportOptions {
  */
 export function usageReport(
   ledger: Pick<Ledger, 'usageOf' | 'hourlyUse'>,
-  since: Pick<ResultOf<'license.validity'>, 'validatedMs' | 'calendarMs' | 'sentDay' | 'usageTerms'>,
+  since: Pick<ResultOf<'license.validity'>, 'validatedMs' | 'calendarMs' | 'sentDay'>,
   options: ReportOptions = { isDetailed: false },
 ): UsageReport {
   const today = Math.floor(since.calendarMs / DAY_MS)
   const unsent = since.sentDay ?? Math.floor(since.validatedMs / DAY_MS)
   const rows: UsageDay[] = []
   let day = Math.max(unsent, today - USAGE_DAYS_SENT_MAX)
-  // Include the license use by feature only if the vendor's service has ever said whether it requires usage reports
-  // (`usageTerms`). A service that never has is an older release, which refuses reports with features.
-  const hasFeatures = options.isDetailed && since.usageTerms !== undefined
   for (; day < today; day += 1) {
     const plain = rowsOfDay(ledger, day * DAY_MS, options)
-    const more = hasFeatures ? withFeatures(plain, ledger, day * DAY_MS) : plain
+    const more = options.isDetailed ? withFeatures(plain, ledger, day * DAY_MS) : plain
     const isFull = sizeOf(rows) + sizeOf(more) > (options.isDetailed ? USAGE_HOURLY_ROWS : USAGE_ROWS_MAX)
     if (isFull && rows.length > 0) break
     rows.push(...more)

@@ -1,9 +1,8 @@
 import { X509Certificate } from 'node:crypto'
 import type { Ledger } from '@tranca/ledger'
-import { SUCCESSION_LEVEL } from '@tranca/ledger/internal'
 import { keyIdOf } from '@tranca/license-key'
 import { keyIdsOf, pemOfPublicKey } from '@tranca/license-key/activation'
-import { followerNonce, keyIdOfLine, type Succession, trustedKeysOf } from '@tranca/license-key/internal'
+import { keyIdOfLine, type Succession, trustedKeysOf } from '@tranca/license-key/internal'
 import { readPem, readSecret } from '@tranca/tool/saved-file'
 import { refuseFile } from '../config/refuse-file.ts'
 import type { Config } from '../config/schema.ts'
@@ -71,14 +70,6 @@ export function vendorInForce(
 /** Returns the ids of the vendor's signing keys that are trusted and not retired. */
 export function currentKeyIds({ publicKeyPem, successions }: Vendor): string[] {
   return trustedKeysOf(publicKeyPem, successions).current.map(keyIdOfLine)
-}
-
-/**
- * Returns the nonce for a request to the vendor. From `SUCCESSION_LEVEL` on, the random nonce gets a fixed prefix,
- * which signals that the cluster can accept a change of the vendor's signing key.
- */
-export function nonceAt(level: number, nonce: string): string {
-  return level >= SUCCESSION_LEVEL ? followerNonce(nonce) : nonce
 }
 
 /**

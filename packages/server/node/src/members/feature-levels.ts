@@ -1,6 +1,8 @@
-import type { RequestOf } from '@tranca/protocol'
+import { levelMin, type RequestOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import type { Hello, Refused } from '../peers/greeting.ts'
+import { conversionOf } from '../replica/conversion.ts'
 
 /**
  * Tracks the highest feature level that each member's software supports, as the member last reported it in a handshake.
@@ -8,17 +10,15 @@ import type { Part } from '../parts/part.ts'
  * "Versions").
  */
 export class FeatureLevels implements Part {
-  readonly #context: Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'members'>
+  readonly #context: Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'members' | 'name'>
   readonly #heard = new Map<number, number>()
 
-  constructor(context: Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'members' | 'metrics'>) {
+  constructor(
+    context: Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'members' | 'metrics' | 'name'>,
+  ) {
     this.#context = context
-    const { environment, ledger, metrics } = context
-    metrics.gauge(
-      'tranca_feature_level',
-      'What the cluster uses: all members can do it',
-      () => ledger().level,
-    )
+    const { environment, metrics } = context
+    metrics.gauge('tranca_feature_level', 'What the cluster uses: all members can do it', () => this.#used)
     metrics.gauge(
       'tranca_feature_level_known',
       "What this member's version can do",
@@ -41,18 +41,36 @@ export class FeatureLevels implements Part {
 
   /**
    * Returns the command that raises the cluster's feature level to the highest level that all members support, or
-   * undefined if the level cannot rise. A member that has not reported its level counts as supporting only level 1.
-   *
-   * @param optional the ids of members that are ignored if they have neither reported a level nor ever started in this
-   *   cluster
+   * undefined if the level cannot rise. It cannot while a member has not reported its level.
    */
-  due(optional: readonly number[] = []): RequestOf<'level.raised'> | undefined {
+  due(): RequestOf<'level.raised'> | undefined {
     const { ledger, members } = this.#context
-    const levels = members
-      .all()
-      .flatMap(({ id, starts }) => this.of(id) ?? (starts === 0 && optional.includes(id) ? [] : 1))
+    const levels = members.all().map(({ id }) => this.of(id) ?? 0)
     const level = Math.min(...levels)
     return levels.length > 0 && level > ledger().level ? { op: 'level.raised', level } : undefined
+  }
+
+  /**
+   * Returns the refusal for a member whose release cannot take part, or undefined if it can.
+   *
+   * @param isFounding true if neither that member nor this one belongs to a cluster yet
+   */
+  refusalOf({ name, level, foundingLevel }: Hello, isFounding: boolean): Refused | undefined {
+    const { name: own } = this.#context
+    // These two refusals have a code on which the other member keeps running, because its own cluster may still serve.
+    if (level < levelMin) {
+      const words = `'${name}' runs a release before 0.6.0, which cannot work with that of '${own}': stop all members, install the new release, and start all`
+      return { code: 'unproved', words }
+    }
+    // Each founder builds the first rows itself, and different releases build different rows.
+    if (isFounding && foundingLevel !== levelMin) {
+      const words = `'${name}' and '${own}' run different releases, which cannot found a cluster together: install the same release on all members`
+      return { code: 'unproved', words }
+    }
+    const used = this.#context.ledger().level
+    if (level >= used) return undefined
+    const words = `the cluster uses feature level ${used}, and the version of '${name}' knows levels up to ${level}: start a newer one there`
+    return { code: 'outdated', words }
   }
 
   memberRemoved(id: number): void {
@@ -60,6 +78,12 @@ export class FeatureLevels implements Part {
   }
 
   status(): object {
-    return { featureLevel: this.#context.ledger().level }
+    return { featureLevel: this.#used }
+  }
+
+  /** The feature level of this member's data. While old data is converted, it is below the level of the ledger's preview. */
+  get #used(): number {
+    const ledger = this.#context.ledger()
+    return (conversionOf(ledger) ?? ledger).level
   }
 }

@@ -32,7 +32,6 @@ export type HandOverReason =
 
 /** Passes the audit trail entry about a transfer of leadership to the next leader, which then writes the entry. */
 export interface SuccessorLines {
-  readonly isKnown: boolean
   offer(to: number, line: DutyRequest): void
 }
 
@@ -62,11 +61,6 @@ export class HandOvers {
    * first.
    */
   #refusers: { readonly term: number; readonly ids: readonly number[] } = { term: 0, ids: [] }
-  /**
-   * The time at which a transfer of leadership was last written to the audit trail in this term, by reason and target
-   * member.
-   */
-  #noted: { readonly term: number; readonly atMs: Map<string, number> } = { term: 0, atMs: new Map() }
   /** The transfers of leadership that administrators have requested and that are still in progress. */
   readonly #requested = new Set<Promise<Result>>()
 
@@ -235,44 +229,12 @@ export class HandOvers {
       value: '',
       ...why,
     }
-    const lines = this.#lines?.isKnown ? this.#lines : undefined
-    if (lines === undefined && replica.isServing && this.#shouldRecord(to, why.reason))
-      await this.#writeHandOver(to, line)
     await this.#successors?.leave()
-    lines?.offer(to, line)
+    this.#lines?.offer(to, line)
     const result = await this.#transferTo(to, term, wanted === undefined)
     if (!result.ok && this.#replica()!.leadership.term === term) this.#noteRefusal(to, term)
     this.#successors?.stay()
     return result
-  }
-
-  /**
-   * Returns true if this attempt to transfer leadership should be written to the audit trail. A leader repeats
-   * automatic attempts until one succeeds, and the audit trail has no space for each of them.
-   */
-  #shouldRecord(to: number, reason: HandOverReason): boolean {
-    const { term } = this.#replica()!.leadership
-    if (this.#noted.term !== term) this.#noted = { term, atMs: new Map() }
-    const { atMs } = this.#noted
-    const what = `${reason} ${to}`
-    const nowMs = this.#clock.nowMs()
-    const lastMs = atMs.get(what) ?? Number.NEGATIVE_INFINITY
-    if (reason !== 'asked' && nowMs - lastMs < limits.handOverNoteIntervalMs) return false
-    atMs.set(what, nowMs)
-    return true
-  }
-
-  /**
-   * Writes a transfer of leadership to the audit trail, and waits until the entry is applied. Used if the members'
-   * versions are too old for the next leader to write the entry. Call this before the transfer, because nothing can be
-   * proposed during one. The wait ends if the target disconnects, because all members may be stopping, and the entry
-   * would then never be committed.
-   */
-  async #writeHandOver(to: number, line: DutyRequest): Promise<void> {
-    if (!this.#replica()!.proposeDuty(line)) return
-    await this.#outcomes.until(() => {
-      return this.#outcomes.of(line) ?? (this.#isConnected(to) ? undefined : refuse('transferFailed', { to }))
-    })
   }
 
   async #transferTo(to: number, term: number, isAnyRight: boolean): Promise<Result> {

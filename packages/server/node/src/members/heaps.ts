@@ -1,4 +1,4 @@
-import { type DutyRequest, duties, type RequestOf } from '@tranca/protocol'
+import type { DutyRequest, RequestOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 
@@ -32,13 +32,8 @@ export class Heaps implements Part {
     return all.filter(({ id }) => this.#heard.get(id) === heapBytes).map(({ name }) => name)
   }
 
-  /**
-   * Returns the command that stores the members' smallest heap size in the ledger, or undefined if no update is due.
-   *
-   * @param level the feature level at which the command would be applied
-   */
-  due(level: number): RequestOf<'memory.measured'> | undefined {
-    if (level < duties['memory.measured'].level) return undefined
+  /** Returns the command that stores the members' smallest heap size in the ledger, or undefined if no update is due. */
+  due(): RequestOf<'memory.measured'> | undefined {
     const { ledger, members } = this.#context
     const all = members.all()
     const heapBytes = Math.min(...all.flatMap(({ id }) => this.#heard.get(id) ?? []))
@@ -56,10 +51,9 @@ export class Heaps implements Part {
   }
 
   tick(): void {
-    const { ledger, replica } = this.#context
-    const running = replica()
+    const running = this.#context.replica()
     if (this.#isProposed || !running?.isServing) return
-    const duty = this.due(ledger().level)
+    const duty = this.due()
     if (duty !== undefined) this.#isProposed = running.proposeFirst(duty)
   }
 

@@ -2,14 +2,13 @@ import type { Result } from '@tranca/ledger'
 import type { HardlockConsent, KeyBody, LicenseKey } from '@tranca/license-key'
 import { isInstallationId } from '@tranca/license-key/activation'
 import { expect, expecting } from '@tranca/messages'
-import { type AdminRequest, type DutyRequest, duties, type RequestOf, type ResultOf } from '@tranca/protocol'
+import { type AdminRequest, type DutyRequest, type RequestOf, type ResultOf } from '@tranca/protocol'
 import type { ActivationAdminRequest } from '../activation/activation-handler.ts'
 import { isAnswerFile } from '../activation/service.ts'
 import type { Clock } from '../environment/clock.ts'
 import type { BorrowKey } from '../licenses/borrow-key.ts'
 import { borrowToken } from '../licenses/borrow-token.ts'
 import { checkKeyFile, type KeyInstallCommand } from '../licenses/check-key-file.ts'
-import { earlyKeyRefusal } from '../licenses/early-key.ts'
 import { lentUnit } from '../licenses/lent-unit.ts'
 import { type PreviewSources, previewChange, previewKey } from '../licenses/preview.ts'
 import { PreviewQueue } from '../licenses/preview-queue.ts'
@@ -115,7 +114,7 @@ export class LicenseAdmin {
     }
     const pause = () => new Promise<void>((resolve) => this.#clock.endOfTurn(resolve))
     const { ledger } = this.#replica()!
-    const checked = await checkKeyFile(request.file, vendorInForce(this.#vendor, ledger), pause, ledger.level)
+    const checked = await checkKeyFile(request.file, vendorInForce(this.#vendor, ledger), pause)
     if (!checked.ok) return refuse(checked.cause, checked.detail)
     const { installationId } = JSON.parse(checked.command.body) as KeyBody
     // A license key for an activated installation works only on the cluster that has that installation id. Possession
@@ -123,8 +122,6 @@ export class LicenseAdmin {
     if (isInstallationId(installationId) && !this.#hasIdentity(installationId, request.dryRun)) {
       return refuse('notActivated', { installationId })
     }
-    const early = earlyKeyRefusal(ledger, checked.command)
-    if (early !== undefined) return early
     await pause()
     const command = { ...checked.command, by }
     const provers = this.#proversOf(command)
@@ -196,7 +193,7 @@ export class LicenseAdmin {
     if (!(await this.#isCurrent())) return refuse('uncertain')
     const { ledger } = this.#replica()!
     const signed = borrowToken(ledger, borrow, this.#borrowKey)
-    if (!signed.ok || duties['license.tokenIssued'].level > ledger.level) return signed
+    if (!signed.ok) return signed
     // Record in the ledger that the token for a borrowed license unit is issued, before any client gets the token. The
     // ledger also checks the client's ticket (the secret code that proves who borrowed the unit).
     const issued = await this.#propose({

@@ -1,4 +1,4 @@
-import { levelOf, type RequestOf } from '@tranca/protocol'
+import type { RequestOf } from '@tranca/protocol'
 import type { ConfChange, ConfState, ProgressStatus } from '@tranca/raft-ts'
 import type { Logger } from 'pino'
 import type { MemberEntry } from '../parts/address-book.ts'
@@ -32,7 +32,6 @@ export class MemberDuties {
   readonly #members: () => readonly MemberEntry[]
   readonly #moves: Moves
   readonly #levels: Pick<FeatureLevels, 'due'>
-  readonly #level: () => number
   /**
    * Returns this node's own greeting (handshake data), so that a change of its own address is recorded like that of any
    * other member.
@@ -59,8 +58,6 @@ export class MemberDuties {
     members: () => readonly MemberEntry[]
     moves: Moves
     levels: Pick<FeatureLevels, 'due'>
-    /** Returns the ledger's current feature level. */
-    level: () => number
     hello: () => Hello
     logger: Logger
   }) {
@@ -70,7 +67,6 @@ export class MemberDuties {
     this.#members = options.members
     this.#moves = options.moves
     this.#levels = options.levels
-    this.#level = options.level
     this.#hello = options.hello
     this.#logger = options.logger
   }
@@ -178,9 +174,7 @@ export class MemberDuties {
 
   #withGeneration(mark: Mark): Mark {
     const { generation } = mark.id === this.#self ? this.#hello() : (this.#hellos.get(mark.id) ?? {})
-    if (!generation) return mark
-    const whole = { ...mark, generation }
-    return levelOf({ op: 'member.seen', marks: [whole] }) <= this.#level() ? whole : mark
+    return generation ? { ...mark, generation } : mark
   }
 
   /**

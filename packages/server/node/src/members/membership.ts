@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Ledger, Sink } from '@tranca/ledger'
-import { type DutyRequest, isWildcard } from '@tranca/protocol'
+import { type DutyRequest, isWildcard, levelMin } from '@tranca/protocol'
 import type { ConfChange, ConfState } from '@tranca/raft-ts'
 import type { Sentence } from '@tranca/tool/sentences'
 import { listenAddresses } from '../config/load.ts'
@@ -121,7 +121,6 @@ export class Membership implements Part {
       members: () => members.all(),
       moves: new Moves({ clock, logger, ask: (address, answered) => peers.ask(address, answered) }),
       levels: this.levels,
-      level: () => ledger().level,
       hello,
       logger,
     })
@@ -140,7 +139,7 @@ export class Membership implements Part {
       superseded: (error, by) => this.#superseded(error, by),
       served: (wallMs) => this.#hold.served(wallMs),
     })
-    this.#hold = new SequenceHold(context, { levels: this.levels, greetAgain: () => peers.greetAgain() })
+    this.#hold = new SequenceHold(context, () => peers.greetAgain())
     const { index, confState } = storage.meta
     const isFresh = index === 0
     const electorates = isFresh
@@ -221,6 +220,7 @@ export class Membership implements Part {
       forks: this.histories.forks,
       doubts: this.histories.doubts,
       founders: this.#founders,
+      foundingLevel: levelMin,
       virtualAddress: config.virtualAddress?.address ?? '',
       wall: {
         nowMs: Math.floor(environment.clock.wallMs()),
@@ -277,14 +277,9 @@ export class Membership implements Part {
     return this.#strangers.judge(who)
   }
 
-  /**
-   * Returns an explanation if a member's software is too old for the cluster's feature level, or undefined if the
-   * member can take part.
-   */
-  outdated({ name, level }: Hello): string | undefined {
-    const used = this.#context.ledger().level
-    if (level >= used) return undefined
-    return `the cluster uses feature level ${used}, and the version of '${name}' knows levels up to ${level}: start a newer one there`
+  /** Returns the refusal for a member whose release cannot take part, or undefined if it can. */
+  otherRelease(who: Hello): Refused | undefined {
+    return this.levels.refusalOf(who, who.standing === 'new' && this.standing.standing === 'new')
   }
 
   /**
@@ -401,12 +396,11 @@ export class Membership implements Part {
    * may not have the full list of members, so it leaves these commands to {@link tick}.
    */
   firstDuties(): readonly DutyRequest[] {
-    const { applied, ledger, raft } = this.#context.replica()!
+    const { applied, raft } = this.#context.replica()!
     // Return no commands if earlier entries are still unapplied. The `+ 1` allows for the last entry, the empty one
     // with which the term began.
     if (applied + 1 < raft.lastIndex) return []
-    const raise = this.levels.due()
-    return [raise, this.heaps.due(raise?.level ?? ledger.level)].filter((duty) => duty !== undefined)
+    return [this.levels.due(), this.heaps.due()].filter((duty) => duty !== undefined)
   }
 
   serving(): void {

@@ -1,8 +1,6 @@
-import { duties } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import type { NodeContext } from '../parts/context.ts'
 import { say } from '../texts/reports.ts'
-import type { FeatureLevels } from './feature-levels.ts'
 
 /**
  * The minimum interval at which this node records that a member from before a restore is still serving. Such a member
@@ -23,14 +21,12 @@ const RETRY_MS = 1_000
  */
 export class SequenceHold {
   readonly #context: NodeContext
-  readonly #levels: Pick<FeatureLevels, 'due'>
   readonly #greetAgain: () => void
   #proposeMs = Number.NEGATIVE_INFINITY
 
-  constructor(context: NodeContext, ports: { levels: Pick<FeatureLevels, 'due'>; greetAgain: () => void }) {
+  constructor(context: NodeContext, greetAgain: () => void) {
     this.#context = context
-    this.#levels = ports.levels
-    this.#greetAgain = ports.greetAgain
+    this.#greetAgain = greetAgain
   }
 
   /**
@@ -64,23 +60,12 @@ export class SequenceHold {
     const { environment, replica } = this.#context
     const [running, servedMs, nowMs] = [replica(), this.pendingMs, environment.clock.nowMs()]
     if (servedMs === undefined || !running?.isServing || nowMs < this.#proposeMs) return
-    if (running.proposeDuty({ op: 'sequences.held', servedMs })) {
-      this.#proposeMs = nowMs + RETRY_MS
-      return
-    }
-    // The feature level is too low for the command that suspends the sequences, so raise the level. Normally the level
-    // rises only after all members have joined the restored cluster. The suspension cannot wait for that, so learners
-    // that have never started are ignored.
-    const raise = this.#levels.due(running.confState.learners)
-    if (raise !== undefined) running.proposeDuty(raise)
+    running.proposeDuty({ op: 'sequences.held', servedMs })
+    this.#proposeMs = nowMs + RETRY_MS
   }
 
   warnings(): Sentence[] {
-    const ledger = this.#context.ledger()
-    if (this.pendingMs !== undefined && ledger.level < duties['sequences.held'].level) {
-      return [say('servedAgain')]
-    }
-    const { held } = ledger.counts()
+    const { held } = this.#context.ledger().counts()
     return held === 0 ? [] : [say('countersHeld', { held })]
   }
 

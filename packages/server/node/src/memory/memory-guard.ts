@@ -1,5 +1,5 @@
 import type { Observed } from '@tranca/ledger/internal'
-import { type DutyRequest, duties } from '@tranca/protocol'
+import type { DutyRequest } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { Growth } from './growth.ts'
@@ -69,11 +69,10 @@ export class MemoryGuard implements Part {
 
   /**
    * Returns the memory budget that follows from the members' measured heaps, and the kinds of data that are growing,
-   * for the report of memory use. Returns undefined if no heap size is known, or below the feature level of
-   * `memory.limited`, where the ledger computes the budget itself.
+   * for the report of memory use. Returns undefined if no heap size is known.
    */
   observed(): (Observed & { readonly member: string | undefined }) | undefined {
-    const fullest = this.#fullest()
+    const fullest = this.#heaps.fullest()
     if (fullest === undefined) return undefined
     const { budgetBytes, stepBytes } = roomOf(fullest.heap)
     const limited = this.#context
@@ -87,12 +86,8 @@ export class MemoryGuard implements Part {
     }
   }
 
-  #fullest(): ReturnType<HeapReports['fullest']> {
-    return this.#context.ledger().level < duties['memory.limited'].level ? undefined : this.#heaps.fullest()
-  }
-
   #checkGrowth(): void {
-    const fullest = this.#fullest()
+    const fullest = this.#heaps.fullest()
     if (fullest === undefined) return
     const room = roomOf(fullest.heap)
     // Get the memory use of the ledger, listing only the namespaces that take at least about 0.2% of the memory budget.

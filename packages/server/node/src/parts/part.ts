@@ -103,7 +103,7 @@ export interface Part {
   lockMissed?(miss: LockMiss): void
   /** Called on every member after the ledger has applied a duty (a command that the leader itself proposed). */
   applied?(command: DutyRequest, result: Result): void
-  /** Called when a snapshot has replaced the ledger. */
+  /** Called when a snapshot, or a step in the conversion of old data, has replaced the ledger. */
   installed?(ledger: Ledger, index: number): void
   /** Called when the list of cluster members, or their addresses, may have changed. */
   membersChanged?(): void

@@ -22,7 +22,7 @@ export interface Probe extends ReplicaProbe {
   /** Called when the Raft entry that is being applied produces the result of a request that was waiting. */
   answered(session: number, id: number, result: Result): void
   event(event: LedgerEvent): void
-  /** Called when a snapshot has replaced the ledger. */
+  /** Called when a snapshot, or a step in the conversion of old data, has replaced the ledger. */
   installed(index: number, ledger: Ledger): void
 }
 

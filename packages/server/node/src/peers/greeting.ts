@@ -89,13 +89,18 @@ export const helloSchema = z.object({
    */
   founders: z.string().max(64),
   /**
+   * The feature level of the first rows that the sender would build for a new cluster. All founders must have the same.
+   * Release 0.6.0 builds rows of level 1, and does not send this field.
+   */
+  foundingLevel: z.int().min(1).optional(),
+  /**
    * The virtual IP address that ERP servers use, with its prefix length. Empty if the sender's configuration has none.
    */
   virtualAddress: z.string().max(64).default(''),
   /**
    * The sender's current wall-clock time, and the wall-clock time in the last entry of its log. A cluster that was
-   * restored from a backup uses both to detect whether the old cluster has served clients since the restore. Absent in
-   * greetings of feature level 3 and below.
+   * restored from a backup uses both to detect whether the old cluster has served clients since the restore.
+   * Members of early releases do not send it. They are refused, but only after their greeting has been read.
    */
   wall: z.object({ nowMs: z.int(), writtenMs: z.int() }).optional(),
   /**
@@ -103,7 +108,7 @@ export const helloSchema = z.object({
    * duplicate numbers, so the restored cluster suspends its sequences. Absent once it has done so.
    */
   oldServedMs: z.int().min(0).max(8.64e15).optional(),
-  /** The position in the cluster's history that the sender's ledger has reached. Absent below feature level 6. */
+  /** The position in the cluster's history that the sender's ledger has reached. Absent until a leader has begun to sign marks. */
   position: z
     .object({
       incarnation: z.int().min(0),
@@ -115,12 +120,10 @@ export const helloSchema = z.object({
     .optional(),
   /**
    * The time without a message from the sender, as leader, after which followers may probe its machine with TCP
-   * connects. Absent if the sender allows no probes, or if its version does not support them.
+   * connects. Absent if the sender allows no probes.
    */
   probeAfterMs: z.int().min(1).optional(),
-  /**
-   * The maximum size of the old generation of the sender's V8 heap. Absent in greetings of feature level 6 and below.
-   */
+  /** The maximum size of the old generation of the sender's V8 heap. Absent in a simulation. */
   heapBytes: z.int().min(1).optional(),
   /**
    * The list of voters as of the last entry that the sender has applied. Absent if the sender belongs to no cluster
@@ -193,7 +196,8 @@ export type Accepted = z.infer<typeof acceptedSchema>
  * - `removed`: the member was removed from the cluster and can never return.
  * - `outdated`: the member's version lacks features that the cluster already uses.
  * - `otherIncarnation`: one side has the state from before a restore of the cluster, and the other from after it.
- * - `unproved`: it is not yet known which process is this member, so the sender should retry.
+ * - `unproved`: it is not yet known which process is this member, so the sender should retry. A member of a release
+ *   that cannot work with this one gets this code too, because `outdated` would make it exit.
  * - `distrusted`: the member sent impossible data, and is accepted again after a delay.
  * - `otherAddress`: the member's configuration has another virtual IP address.
  */

@@ -43,11 +43,8 @@ export interface PeerHandlers {
    * replaced.
    */
   replaced(who: Hello): string | undefined
-  /**
-   * Returns the reason why the software version of the given member is too old for the cluster, or undefined if the
-   * version is sufficient.
-   */
-  outdated(who: Hello): string | undefined
+  /** Returns the refusal for a member whose release cannot take part, or undefined if it can. */
+  otherRelease(who: Hello): Refused | undefined
   /**
    * Returns the reason for refusing a process that belongs to another incarnation (the cluster before or after a
    * restore). Returns undefined if the incarnations do not conflict.
@@ -472,8 +469,8 @@ export class PeerHub {
     // Every software version stops permanently when it receives that code.
     const replaced = this.#handlers().replaced(who)
     if (replaced !== undefined) return { code: 'removed', words: replaced }
-    const outdated = this.#handlers().outdated(who)
-    if (outdated !== undefined) return { code: 'outdated', words: outdated }
+    const otherRelease = this.#handlers().otherRelease(who)
+    if (otherRelease !== undefined) return otherRelease
     const disagreement = this.#handlers().disagreement(who)
     return disagreement === undefined ? undefined : { code: 'otherAddress', words: disagreement }
   }

@@ -296,7 +296,7 @@ export function receiveSnapshot(options: {
    *
    * @throws if the rows are not a valid ledger
    */
-  restore: (rows: Iterable<Row>) => Ledger
+  restore: (rows: Row[]) => Ledger
   /**
    * Called with the complete snapshot. Returns true if Raft has taken over the snapshot, and false if it must be
    * discarded.
@@ -335,7 +335,7 @@ export function receiveSnapshot(options: {
       await incoming.write(body)
     } else if (kind === FrameKind.snapshotEnd && incoming) {
       // Validate the whole snapshot now, because its installation cannot be undone once Raft has received it.
-      const ledger = options.restore(drain(await incoming.verify()))
+      const ledger = options.restore(await incoming.verify())
       await end(
         options.onReceived({ from, term, meta: incoming.meta, incoming, ledger }) ? 'taken' : 'refused',
       )
@@ -385,13 +385,4 @@ export function receiveSnapshot(options: {
         stream.close()
       })
   }
-}
-
-/**
- * Yields the rows in order and removes each from the array, to free memory. The heap is too small for the old ledger,
- * the new ledger and all rows together.
- */
-function* drain<T>(rows: T[]): Generator<T> {
-  rows.reverse()
-  while (rows.length > 0) yield rows.pop()!
 }

@@ -14,9 +14,7 @@ export interface Mark extends Position, OtherHistory {
 // detected):
 // `incarnation epoch term index wallMs sum nonce [0 (stopMs startMs)...] signature`
 // The first six numbers are float64, and an unknown `sum` is NaN. The optional pairs are the periods in which the
-// cluster was stopped. Only members parse a mark, so clients never depend on this format. Release 0.3.0 reads the pairs
-// as a part of the nonce, so members that were reverted to that release can still verify a newer mark and detect their
-// loss of data.
+// cluster was stopped. Only members parse a mark, so clients never depend on this format.
 
 const NUMBERS_SIZE = 6 * 8
 const SIGNATURE_SIZE = 12

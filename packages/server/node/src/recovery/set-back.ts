@@ -1,5 +1,5 @@
 import { ENTRY_GAP_MS_MAX, type Result } from '@tranca/ledger'
-import { type DutyRequest, duties, limits, type RequestOf, type ResultOf } from '@tranca/protocol'
+import { type DutyRequest, limits, type RequestOf, type ResultOf } from '@tranca/protocol'
 import { randomHex } from '../environment/environment.ts'
 import type { Membership } from '../members/membership.ts'
 import type { NodeContext } from '../parts/context.ts'
@@ -31,11 +31,6 @@ export class SetBack implements Part {
    */
   readonly #reported = new Set<string>()
   /**
-   * The command that records a loss of data, kept for a later attempt. It is set if the loss was detected at the
-   * election, when the feature level did not allow the command yet.
-   */
-  #pending: Duty | undefined
-  /**
    * The last Raft term in which this member proposed a key for signing marks (records of how far the cluster has come).
    */
   #keyTerm = 0
@@ -55,7 +50,7 @@ export class SetBack implements Part {
 
   /**
    * Returns the mark (the signed record of how far the cluster has come) for the responses of the entry that is being
-   * applied. Returns undefined until the ledger has a key for signing marks, which requires feature level 6.
+   * applied. Returns undefined until the ledger has a key for signing marks.
    */
   mark(): Uint8Array | undefined {
     const ledger = this.#context.ledger()
@@ -96,33 +91,17 @@ export class SetBack implements Part {
 
   firstDuties(): readonly DutyRequest[] {
     const duty = this.#majorityWithLess()
-    const isAllowed = this.#context.ledger().level >= duties['cluster.setBack'].level
-    this.#pending = isAllowed ? undefined : duty
     this.#reported.clear()
-    return isAllowed && duty !== undefined ? [duty] : []
+    return duty === undefined ? [] : [duty]
   }
 
-  /**
-   * Proposes the command that records a loss of data, if that loss was detected at the election but the feature level
-   * was too low for the command. The level may have risen since, with the first Raft entry of the term.
-   */
   serving(): void {
-    const { logger, replica } = this.#context
-    const pending = this.#pending
-    this.#pending = undefined
-    if (pending !== undefined && !replica()!.proposeFirst(pending)) {
-      logger.error(
-        { members: pending.witness },
-        'a majority has less data than before, and the feature level is too low to hold the sequences: stop the ERP and restore',
-      )
-    }
     this.tick()
   }
 
   tick(): void {
-    const { ledger, replica } = this.#context
-    const running = replica()
-    if (!running?.isServing || ledger().level < duties['cluster.setBack'].level) return
+    const running = this.#context.replica()
+    if (!running?.isServing) return
     this.#beginMarks(running)
     this.#writeIfIdle(running)
     for (const { id, joined, name, run, wall } of this.#witnesses.ahead()) {

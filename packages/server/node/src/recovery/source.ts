@@ -14,6 +14,8 @@ import {
 } from '@tranca/storage'
 import { convertEntry } from '../environment/convert-entry.ts'
 import { NodeError } from '../errors.ts'
+import { batchTime } from '../replica/batch.ts'
+import { convert } from '../replica/conversion.ts'
 import { replay } from '../replica/entry-reader.ts'
 import { say } from '../texts/errors.ts'
 
@@ -113,15 +115,14 @@ function sourceOf(
   held: { checkpoint: LedgerMeta; rows: readonly RowEntry[]; entries: readonly Entry[] },
 ): Source {
   const { checkpoint, entries } = held
-  const ledger = Ledger.restore(held.rows, {
+  const converted = convert(held.rows, entries)
+  const ledger = Ledger.restore(converted.rows, {
     sink: { answer: () => {}, event: () => {} },
     levelMax: featureLevel,
   })
-  let { wallMs } = ledger
-  for (const entry of entries) {
-    replay(ledger, entry)
-    if (ledger.wallMs > 0) wallMs = ledger.wallMs
-  }
+  for (const entry of converted.entries) replay(ledger, entry)
+  const timed = entries.findLast(({ type, data }) => type === 'normal' && data.length > 0)
+  const { wallMs } = timed ? batchTime(timed.data, timed.index) : ledger
   ledger.checkInvariants()
   const rows = [...ledger.rows()]
   const key = ledger.query({ op: 'key.show' })

@@ -1,4 +1,4 @@
-import { type Change, isLedByFormat1, type Ledger } from '@tranca/ledger'
+import type { Change, Ledger } from '@tranca/ledger'
 import type { ConfState, Entry } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
 
@@ -11,6 +11,9 @@ export interface CheckpointPorts {
   checkpoint(changes: readonly Change[], at: { index: number; term: number; confState: ConfState }): void
 }
 
+/** The ledger as a checkpoint needs it. A conversion of old data has the same properties. */
+type Changing = Pick<Ledger, 'changedRows' | 'takeChanges' | 'timeMs'>
+
 /**
  * Decides when a checkpoint is due. All members make a checkpoint at the same log indexes, so that they can soon
  * compare the digests of their ledgers: at every multiple of `every.entries`, and at the first entry in each
@@ -20,7 +23,7 @@ export interface CheckpointPorts {
 export class Checkpointer {
   readonly #ports: CheckpointPorts
   readonly #every: { readonly entries: number; readonly size: number }
-  readonly #ledger: () => Ledger
+  readonly #ledger: () => Changing
   /** The total size in bytes of the entries applied since the last checkpoint. */
   #size = 0
   /**
@@ -28,16 +31,11 @@ export class Checkpointer {
    * from the ledger's time, so all members have the same value at the same log index.
    */
   #round: number
-  /**
-   * True if checkpoints were skipped while entries of format 1 (the first release) were applied. The first entry of a
-   * later version then triggers a checkpoint.
-   */
-  #isCheckpointOverdue = false
 
   constructor(options: {
     ports: CheckpointPorts
     every: { readonly entries: number; readonly size: number }
-    ledger: () => Ledger
+    ledger: () => Changing
     /** The ledger's cluster time before this member applies its first entry. */
     timeMs: number
   }) {
@@ -50,24 +48,18 @@ export class Checkpointer {
   /** Records that a Raft entry was applied, and starts a checkpoint if one is due. */
   applied(entry: Entry, confState: ConfState): void {
     this.#size += entry.data.length
-    // Every membership change also triggers a checkpoint, because a new member needs a snapshot that lists it.
     const ledger = this.#ledger()
-    // Make no checkpoint while the last leader is of the first release (format 1). The members' ledgers may differ in
-    // details until the first leader of a later version has removed those differences.
-    if (isLedByFormat1(ledger)) {
-      this.#isCheckpointOverdue = true
-      return
-    }
+    // Every membership change also triggers a checkpoint, because a new member needs a snapshot that lists it.
     const isDue =
-      this.#isCheckpointOverdue ||
-      entry.index % this.#every.entries === 0 ||
-      entry.type !== 'normal' ||
-      roundOf(ledger) !== this.#round
+      entry.index % this.#every.entries === 0 || entry.type !== 'normal' || roundOf(ledger) !== this.#round
     const isMuch = this.#size >= this.#every.size || ledger.changedRows >= limits.changedRowsMax
-    if (!isDue && !isMuch) return
+    if (isDue || isMuch) this.make(entry, confState)
+  }
+
+  /** Starts a checkpoint at this entry, which must be the last one that was applied. */
+  make({ index, term }: Entry, confState: ConfState): void {
     this.restart()
-    const { index, term } = entry
-    this.#ports.checkpoint(ledger.takeChanges(), { index, term, confState })
+    this.#ports.checkpoint(this.#ledger().takeChanges(), { index, term, confState })
   }
 
   /**
@@ -76,7 +68,6 @@ export class Checkpointer {
    */
   restart(): void {
     this.#size = 0
-    this.#isCheckpointOverdue = false
     this.#round = roundOf(this.#ledger())
   }
 }

@@ -1,11 +1,5 @@
-import {
-  type ClientCommand,
-  dutyOfInternal,
-  type InternalCommand,
-  type Ledger,
-  type Result,
-} from '@tranca/ledger'
-import { type DutyRequest, levelOf } from '@tranca/protocol'
+import type { ClientCommand, Ledger, Result } from '@tranca/ledger'
+import { type DutyRequest, levelMin, levelOf } from '@tranca/protocol'
 import {
   type ConfChange,
   type ConfState,
@@ -25,6 +19,7 @@ import { type BatchItem, batchTime, encodeBatch, itemSize } from './batch.ts'
 import { removedBy } from './changes.ts'
 import type { Checkpointer } from './checkpointer.ts'
 import { ClusterClock } from './cluster-clock.ts'
+import { type Conversion, conversionOf, RAISE } from './conversion.ts'
 import { dutyBytes } from './duty-bytes.ts'
 import { EntryReader, execute } from './entry-reader.ts'
 import { Gathering } from './gathering.ts'
@@ -101,6 +96,8 @@ export interface ReplicaPorts {
    * before the leader serves clients.
    */
   firstDuties(): readonly DutyRequest[]
+  /** Called when a snapshot, or a step in the conversion of old data, has replaced the ledger. */
+  ledgerReplaced(ledger: Ledger, index: number): void
   /** Called when this leader has applied the first entry of its term, and may serve clients. */
   serving(): void
   /** Called when all responses of the current event loop turn have been produced. */
@@ -164,10 +161,10 @@ export class Replica {
    * a disk write, which has priority, or this turn has no time left.
    */
   #postponedApplies: StorageApply[] = []
-  /**
-   * The log index of the `leader.start` entry with which this leader began its term. 0 until that entry is proposed.
-   */
+  /** The log index of the entry after which this leader serves. 0 until that entry is proposed. */
   #startIndex = 0
+  /** The log index of the entry with which this leader raises the level of old data, or 0. */
+  #raiseIndex = 0
   /**
    * The log index of the entry that removes this leader from the cluster, or 0. The leader proposes nothing after that
    * entry, so that its log does not grow beyond those of the others. They may still need its vote, and Raft denies a
@@ -255,6 +252,7 @@ export class Replica {
     this.confState = confState
     this.#applied = index
     this.#checkpointer.restart()
+    this.#ports.ledgerReplaced(ledger, index)
   }
 
   stop(): void {
@@ -279,7 +277,9 @@ export class Replica {
    * @throws an error that says why the entry could never be applied
    */
   check(entry: Entry): void {
-    this.#reader.check(entry)
+    // Today's decoder must not judge entries from before a conversion of old data: those that are applied already, and
+    // all while the conversion goes on.
+    if (entry.index > this.#applied && !conversionOf(this.ledger)) this.#reader.check(entry)
   }
 
   step(message: Message): void {
@@ -349,11 +349,6 @@ export class Replica {
     if (!this.proposeDuty(command)) return false
     this.#queue.unshift(this.#queue.pop()!)
     return true
-  }
-
-  /** @deprecated Use {@link proposeDuty}. */
-  proposeInternal(command: InternalCommand): void {
-    this.proposeDuty(dutyOfInternal(command))
   }
 
   /** Proposes an entry without commands, so that the ledger's time advances and the timers that are due fire. */
@@ -606,16 +601,39 @@ export class Replica {
       this.#inFlight -= proposed.proposals.length
       this.#appliedSinceProposal += proposed.proposals.length
     }
+    const conversion = conversionOf(this.ledger)
     let commands = 0
-    if (entry.type !== 'normal') this.#applyConfChange(entry)
+    if (conversion) this.#applyOld(entry, conversion)
+    else if (entry.type !== 'normal') this.#applyConfChange(entry)
     else if (entry.data.length > 0) {
       commands = proposed?.term === entry.term ? this.#applyOwn(entry, proposed) : this.#applyStored(entry)
     }
     this.#applied = entry.index
-    if (entry.index === this.#startIndex && entry.term === this.#leadership.term) this.#startServing()
+    if (entry.term === this.#leadership.term) {
+      if (entry.index === this.#startIndex) this.#startServing()
+      else if (entry.index === this.#raiseIndex)
+        this.#startIndex = this.#appendDuties(this.#ports.firstDuties())
+    }
+    if (conversion) return 0
     this.#probe?.applied(entry, this.ledger)
     this.#checkpointer.applied(entry, this.confState)
     return commands
+  }
+
+  /** Gives an entry to the conversion of old data. At the entry that raises the level, the live ledger takes over. */
+  #applyOld(entry: Entry, conversion: Conversion): void {
+    const change = entry.type === 'normal' ? undefined : decodeConfChange(entry)
+    if (change) this.confState = this.raft.applyConfChange(change)
+    conversion.apply(entry)
+    const isOver = conversion.level >= levelMin
+    // The live ledger takes its rows for stored, so the last changes of the conversion need their own checkpoint.
+    if (isOver) this.#checkpointer.make(entry, this.confState)
+    else if (conversion.mayCheckpoint) this.#checkpointer.applied(entry, this.confState)
+    if (isOver || conversion.isPreviewStale) {
+      this.ledger = isOver ? conversion.finish() : conversion.preview()
+      this.#ports.ledgerReplaced(this.ledger, entry.index)
+    }
+    if (change) this.#ports.membersChanged(change, this.confState)
   }
 
   /**
@@ -722,11 +740,22 @@ export class Replica {
       nonce: this.#nonce(),
       ...(this.#ports.isRestart?.() && { isRestart: true }),
     }
-    const proposals = [start, ...this.#ports.firstDuties()].map((command): Proposal => {
-      return { kind: 'duty', bytes: dutyBytes(command), command }
-    })
-    if (this.#append(proposals, { from: 0, to: proposals.length })) this.#startIndex = this.raft.lastIndex
+    // With old data, the first duties follow in a second entry, because they depend on the converted ledger.
+    if (conversionOf(this.ledger)) this.#raiseIndex = this.#appendDuties([start, RAISE])
+    else this.#startIndex = this.#appendDuties([start, ...this.#ports.firstDuties()])
     this.raft.probeAgain()
+  }
+
+  /**
+   * Proposes duties as one entry, ahead of the queue. Leaves out those that the cluster's feature level does not allow.
+   * Returns the entry's log index, or 0 if Raft has refused it.
+   */
+  #appendDuties(duties: readonly DutyRequest[]): number {
+    const commands = duties.filter((duty) => levelOf(duty) <= this.ledger.level)
+    const proposals = commands.map(
+      (command): Proposal => ({ kind: 'duty', bytes: dutyBytes(command), command }),
+    )
+    return this.#append(proposals, { from: 0, to: proposals.length }) ? this.raft.lastIndex : 0
   }
 
   #forgetProposed(): void {
@@ -740,6 +769,7 @@ export class Replica {
   #stopServing(): void {
     this.#serving = false
     this.#startIndex = 0
+    this.#raiseIndex = 0
     this.#leaveIndex = 0
     const dropped = [...[...this.#proposed.values()].flatMap((one) => one.proposals), ...this.#queue]
     this.#queue = []

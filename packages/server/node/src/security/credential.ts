@@ -7,8 +7,7 @@ import { createHash, type X509Certificate } from 'node:crypto'
 export interface Credential {
   readonly serial: string
   /**
-   * The id (hash) of the certificate's public key. Empty for a token, or if the key is not known, as when an HTTP
-   * gateway of an earlier version reported the certificate.
+   * The id (hash) of the certificate's public key. Empty for a token, or if the key is not known.
    */
   readonly keyId: string
   /** The expiry time of the certificate, in epoch milliseconds. It is 0 for a token, or if the time is not known. */

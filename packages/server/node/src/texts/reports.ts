@@ -2,8 +2,7 @@ import { catalog } from '@tranca/tool/sentences'
 
 /**
  * The English texts of the problems and warnings that a member reports about itself. Programs depend on the codes (the
- * keys) and on the names of the placeholders, so these must never change. The tools of release 93a27179 still parse the
- * English text too.
+ * keys) and on the names of the placeholders, so these must never change.
  */
 const en = {
   unsettled:
@@ -18,8 +17,6 @@ const en = {
   counter: '{name:word} in {namespace:word}',
   transactionLost:
     'numbers whose transactions ended early: {count}. A program went on after an error, so a document may have them or not: settle them, and have the program corrected (tranca sequence reconcile --settle)',
-  setAside:
-    'numbers set aside: {count}. A program died with them, and nobody could use them since: confirm those that are on a document, roll back the others (tranca sequence list --in-doubt)',
   failedNumbers:
     'numbers set aside: {count}. Documents may have them: confirm those that are on a document, roll back the others (tranca doctor has the commands)',
   inDoubt:
@@ -64,8 +61,6 @@ const en = {
   hardlockTrouble: 'hardlock: {message}. {advice}',
   otherCustomer: 'hardlock {serial} belongs to another customer',
   hardlockCopy: 'hardlock {serial} of {one} is at {other}, too: one of them is a copy',
-  servedAgain:
-    'members from before the restore have served again: stop the ERP and correct the numbers. The cluster holds its sequences once all members are upgraded',
   countersHeld:
     'counters held since a restore: {held}. Compare them with the ERP (tranca sequence list --held)',
   fork: "two histories: member '{name}' holds other entries from index {index} or earlier. The log of this node ends at {last}. Decide which side to keep, and run 'tranca node repair' on the other side",
@@ -133,8 +128,6 @@ const ptBr = {
   counter: '{name} em {namespace}',
   transactionLost:
     'números cujas transações terminaram antes da hora: {count}. Um programa continuou depois de um erro, e um documento pode ter ficado com eles ou não: acerte-os e peça a correção do programa (tranca sequence reconcile --settle)',
-  setAside:
-    'números postos de lado: {count}. Um programa morreu com eles, e ninguém conseguiu usá-los depois: confirme os que estão em um documento e devolva os outros (tranca sequence list --in-doubt)',
   failedNumbers:
     'números postos de lado: {count}. Eles podem estar em documentos: confirme os que estão em um documento e devolva os outros (tranca doctor mostra os comandos)',
   inDoubt:
@@ -181,8 +174,6 @@ const ptBr = {
   hardlockTrouble: 'hardlock: {message:said}. {advice:said}',
   otherCustomer: 'o hardlock {serial} é de outro cliente',
   hardlockCopy: 'o hardlock {serial} de {one} também está em {other}: um deles é uma cópia',
-  servedAgain:
-    'membros de antes da restauração voltaram a atender: pare o ERP e corrija os números. O cluster retém as sequências quando todos os membros forem atualizados',
   countersHeld:
     'contadores retidos desde uma restauração: {held}. Compare-os com o ERP (tranca sequence list --held)',
   fork: "duas histórias: o membro '{name}' tem outras entradas a partir do índice {index} ou antes. O log deste nó termina em {last}. Decida qual lado manter e execute 'tranca node repair' no outro",

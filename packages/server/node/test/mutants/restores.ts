@@ -37,14 +37,6 @@ export const mutants: readonly Mutant[] = [
     catchers: ['table:simulator/restores'],
   },
   {
-    id: 'hold-waits-for-lost-members',
-    bug: 'a state of an earlier release is not held, because the lost machines never report their level',
-    file: `${src}/members/sequence-hold.ts`,
-    find: 'this.#levels.due(running.confState.learners)',
-    replace: 'this.#levels.due()',
-    catchers: ['table:simulator/restores'],
-  },
-  {
     id: 'second-restore-repeats-tokens',
     bug: 'two restores of one backup give the same fencing tokens',
     file: `${src}/recovery/restore.ts`,

@@ -25,9 +25,8 @@ export class Loans implements Checker {
 
   #lent({ command, result }: Happening & { readonly kind: 'executed' }): void {
     if ('op' in command || command.operation.op !== 'license.borrow' || result?.ok !== true) return
-    const [id = '', secret] = (result.value as ResultOf<'license.borrow'>).borrow.split('-', 2)
-    // Below the level that knows secrets, loans end by the clock of a leader.
-    if (secret !== undefined) this.#ends.set(id, command.operation.untilWallMs)
+    const [id = ''] = (result.value as ResultOf<'license.borrow'>).borrow.split('-', 1)
+    this.#ends.set(id, command.operation.untilWallMs)
   }
 
   #returned({ index, ledger, log }: Step, reason: string): void {

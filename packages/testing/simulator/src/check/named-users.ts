@@ -23,13 +23,9 @@ export class NamedUsers implements Checker {
   happened(_who: Who, step: Step): void {
     let isTouched = false
     let isGiven = false
-    let isAnew = false
     for (const one of step.log) {
-      if (one.kind === 'executed') {
-        // From now on ANA and ana may be one user.
-        if ('op' in one.command) isAnew ||= one.command.op === 'level.raised'
-        else isTouched ||= one.command.operation.op === 'license.unassign'
-      }
+      if (one.kind === 'executed' && !('op' in one.command))
+        isTouched ||= one.command.operation.op === 'license.unassign'
       if (one.kind !== 'event') continue
       const { kind, name, value = '' } = one.event
       if (kind === 'license.key') this.#inForce = this.#contract(Number(value)).get(this.#product) ?? 0
@@ -40,18 +36,14 @@ export class NamedUsers implements Checker {
       isGiven ||= kind === 'license.assigned'
       isTouched = true
     }
-    if (isTouched || isAnew) this.#compare(step, { isGiven, isAnew })
+    if (isTouched) this.#compare(step, isGiven)
   }
 
-  #compare(step: Step, { isGiven, isAnew }: { isGiven: boolean; isAnew: boolean }): void {
+  #compare(step: Step, isGiven: boolean): void {
     const { index, ledger } = step
     const got = ledger.query({ op: 'license.named', product: this.#product, limit: 1_000 })
     const { named } = got.ok ? (got.value as ResultOf<'license.named'>) : { named: [] }
     const users = named.filter(({ assigned }) => assigned).map(({ user }) => user)
-    if (isAnew) {
-      this.#users.clear()
-      for (const user of users) this.#users.add(user)
-    }
     const reported = [...this.#users].sort().join(' ')
     const real = users.sort().join(' ')
     if (reported !== real)

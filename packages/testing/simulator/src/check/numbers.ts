@@ -2,7 +2,6 @@ import type { LedgerEvent } from '@tranca/ledger'
 import type { ResultOf } from '@tranca/protocol'
 import type { Checker, Complain, Step, Who } from './checker.ts'
 
-const TRIAL_AFTER = 5
 const PASSED_OVER_AFTER = 2
 
 type Fate = 'issued' | 'reserved' | 'inDoubt' | 'confirmed' | 'free' | 'gap'
@@ -67,9 +66,6 @@ export class Numbers implements Checker {
     const rollbacks = this.#rollbacks.get(fates) ?? new Map<number, number>()
     this.#rollbacks.set(fates, rollbacks)
     if (kind === 'sequence.returned') rollbacks.set(from, (rollbacks.get(from) ?? 0) + 1)
-    // At level 6, the trial of a number that is set aside passes to its successor.
-    if (kind === 'sequence.departed' && (rollbacks.get(from) ?? 0) >= TRIAL_AFTER && rollbacks.has(from + 1))
-      rollbacks.set(from + 1, TRIAL_AFTER)
     if (kind === 'sequence.confirmed' || kind === 'sequence.gap') {
       for (const number of rollbacks.keys()) if (from <= number && number <= to) rollbacks.delete(number)
     }

@@ -29,6 +29,8 @@ export interface Address {
 
 /** The common settings of all nodes of a run. */
 export interface Settings {
+  /** The name of the cluster. Default: `simulated`. */
+  readonly cluster?: string
   readonly founders: readonly Address[]
   readonly timing: { readonly heartbeatMs: number; readonly electionMs: number }
   readonly checkpoint: { readonly entries: number; readonly size: number; readonly keepSize: number }
@@ -223,7 +225,7 @@ export class Member {
     this.status = 'starting'
     try {
       const owner = {
-        clusterId,
+        clusterId: this.#settings.cluster ?? clusterId,
         nodeId: String(this.id),
         directoryId: `repaired at ${this.#world.schedule.nowMs}`,
       }
@@ -268,7 +270,7 @@ export class Member {
     const { timing, checkpoint, validation } = this.#settings
     const { id, peer, client } = this.address
     return configSchema.parse({
-      cluster: clusterId,
+      cluster: this.#settings.cluster ?? clusterId,
       id,
       data: directory,
       members: this.founders,

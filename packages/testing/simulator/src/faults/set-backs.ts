@@ -113,7 +113,7 @@ class SetBacks {
     const { members } = this.#cluster
     this.#cluster.keepUp()
     await this.#whenWhole()
-    // Copies from before feature level 6 cannot verify a mark.
+    // A copy from before the key of the marks cannot verify one.
     await this.#until(
       'the cluster gives marks',
       () => this.#cluster.leader?.replica?.ledger.markKey !== undefined,

@@ -57,13 +57,9 @@ export const carry: Action = {
     const { value, id } = await caller.call({ ...reserve, ttlMs: random.pick([300, 5_000]) }, {})
     saw('sequence.issued', name, value)
     await pause(random.exponential(80))
-    const second = await caller
-      .call({ ...reserve, ttlMs: 300, confirm: [{ value, id }] }, {})
-      .catch((error: unknown) => {
-        if (!(error instanceof RefusedError && error.code === 'levelTooLow')) throw error
-      })
-    if (second !== undefined) saw('sequence.issued', name, second.value)
-    if (second?.confirmed !== 1)
+    const second = await caller.call({ ...reserve, ttlMs: 300, confirm: [{ value, id }] }, {})
+    saw('sequence.issued', name, second.value)
+    if (second.confirmed !== 1)
       await caller.call({ op: 'sequence.confirm', owner: owner.name, name, scope, value, id }, {})
     saw('sequence.confirmed', name, value)
   },

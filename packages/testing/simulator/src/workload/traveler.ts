@@ -152,8 +152,6 @@ export class Traveler {
         const session = this.#currentSession()
         await session.request({ op: 'license.recall', borrow }).catch((error: unknown) => {
           if (!(error instanceof TrancaError)) throw error
-          // Below that level ids are no secret.
-          if (error.code === 'levelTooLow') return session.request({ op: 'license.returnBorrowed', borrow })
           if (error.code !== 'unknownBorrow') throw error
         })
       }

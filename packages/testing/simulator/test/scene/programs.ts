@@ -84,7 +84,6 @@ class ProgramScene extends Outage {
 interface Search {
   readonly seed: number
   readonly runs: number
-  readonly level?: number
   readonly shrinkMs?: number
 }
 
@@ -113,7 +112,7 @@ export function searchFixedOrderOnSimulator(folder: string, options: Search): Pr
  * Returns a function that runs one generated test program on a simulated cluster. The function reuses the cluster of an
  * earlier program if that cluster is still usable.
  */
-function scenePlayer(folder: string, { seed, level }: Search) {
+function scenePlayer(folder: string, { seed }: Search) {
   /** By the number of members. */
   const scenes = new Map<number, ProgramScene>()
   let clusters = 0
@@ -125,8 +124,6 @@ function scenePlayer(folder: string, { seed, level }: Search) {
         size,
         new ProgramScene(seed + clusters++, folder, {
           size,
-          keepsLevel: true,
-          ...(level !== undefined && { level }),
         }),
       )
       await scenes.get(size)!.start()
