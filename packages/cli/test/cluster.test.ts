@@ -528,7 +528,7 @@ with connect(sys.argv[1], namespace='production', client='py') as tranca:
                 other.owner('u2').lock('python.job', wait_ms=0)
                 refused = None
             except Refused as refusal:
-                refused = refusal.cause
+                refused = refusal.code
         print(json.dumps({'values': values, 'refused': refused, 'token': lock.token}))
 `
 const hasPython = spawnSync('python3', ['--version']).status === 0

@@ -67,7 +67,7 @@ def wait():
                 try:
                     second.owner('u').lock('L', wait_ms=10000)
                 except tranca.Refused as refused:
-                    said['waited'] = refused.cause
+                    said['waited'] = refused.code
             said['token'] = second.owner('u').lock('L').token
 def tried(options):
     try:

@@ -1,5 +1,5 @@
 // Needs: kit
-// Which counter a call means: shared tables, keys, letters, imports, and the counters of library 0.1.0.
+// Which counter a call means: shared tables, keys, letters, imports, and the stored counters of library 0.1.0.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'

@@ -82,7 +82,7 @@ namespace Tranca
             return isSettled;
         }
 
-        /// <summary>False: each companion needs its own request, as with an older cluster.</summary>
+        /// <summary>False: each companion needs its own request.</summary>
         private async Task<bool> SettleCompanionsAsync(string action, JObject why)
         {
             if (Companions.Count == 0) return true;

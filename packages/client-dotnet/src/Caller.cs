@@ -171,10 +171,6 @@ namespace Tranca
                         }
                     }
                 }
-                catch (RefusedException refusal) when (request.DropHint(refusal))
-                {
-                    continue;
-                }
                 catch (Exception error) when (IsBreak(error))
                 {
                     cancellation.ThrowIfCancellationRequested();
@@ -315,7 +311,10 @@ namespace Tranca
                 if ((int)answer.StatusCode / 100 != 4) return null;
                 throw new TrancaException("badAnswer", "An answer with status " + (int)answer.StatusCode + " that is no JSON");
             }
-            return answer.IsSuccessStatusCode ? said : throw new RefusedException(said);
+            if (answer.IsSuccessStatusCode) return said;
+            var refusal = new RefusedException(said);
+            if (!request.IsTooNewFor(refusal)) throw refusal;
+            throw RefusedException.Local("levelTooLow", "The gateway is older than 0.6.0: upgrade the members and their gateways first.");
         }
 
         internal SessionLostException LoseBySilence()

@@ -109,10 +109,7 @@ namespace Tranca
             await caller.SendAsync(undo(await answer.ConfigureAwait(false))).ConfigureAwait(false);
         }
 
-        /// <summary>
-        /// It asks until the request has its answer, because it may overtake the request. An older gateway refuses: then the
-        /// request stays in the queue until its turn.
-        /// </summary>
+        /// <summary>It asks until the request has its answer, because it may overtake the request.</summary>
         private async Task LeaveQueueAsync(Request request, Task answer)
         {
             var cancel = new Request(HttpMethod.Delete, "/v1/requests/" + request.Key);

@@ -19,8 +19,6 @@ namespace Tranca
         private const int PauseMs = 1000;
         /// <summary>Then the list is made anew.</summary>
         private const int PatienceMs = 12000;
-        /// <summary>An older gateway has no such path. It may be upgraded, or another one may be asked.</summary>
-        private const int UnknownPauseMs = 10000;
 
         private readonly Caller caller;
         private readonly Holdings holdings;
@@ -51,9 +49,9 @@ namespace Tranca
                         Apply(page, caller.Send(QuestionOf(page, at + Page < open.Count ? 0 : WaitMs)));
                     }
                 }
-                catch (TrancaException error)
+                catch (TrancaException)
                 {
-                    pauseMs = (int?)(error as RefusedException)?.Problem["status"] == 404 ? UnknownPauseMs : PauseMs;
+                    pauseMs = PauseMs;
                 }
             }
         }

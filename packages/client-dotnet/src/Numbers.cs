@@ -44,9 +44,6 @@ namespace Tranca
 
         internal Task WaitForFirstRoundAsync() => settler.WaitForFirstRoundAsync();
 
-        /// <summary>The id of the database, as the cluster's list of numbers in doubt shows it.</summary>
-        public long Database => table.Id;
-
         /// <summary>
         /// Opens a connection, begins a transaction, runs <paramref name="work"/> and commits, or rolls back if it throws. Then
         /// it settles the numbers that were drawn. If the COMMIT throws, <see cref="DrawnNumber.SettleAsync()"/> says whether it
@@ -122,18 +119,10 @@ namespace Tranca
         /// Draws a number in a transaction that the application, or its framework, begins and ends. Call
         /// <see cref="DrawnNumber.VerifyAsync"/> before the COMMIT, and <see cref="DrawnNumber.SettleLater(bool)"/> after the end.
         /// If this call throws, roll the transaction back. A rollback to a savepoint voids the numbers that were drawn after it.
+        /// It also draws in the transaction of <c>TransactionAsync</c>, which then settles the number. After a cancellation the number
+        /// returns.
         /// </summary>
         /// <exception cref="ArgumentException">The transaction is null, or has ended.</exception>
-        public Task<DrawnNumber> DrawAsync(
-            DbTransaction transaction, Owner owner, string sequence, int width, string company = "", string branch = "")
-        {
-            return DrawAsync(transaction, owner, Sequence.Of(sequence, width, company, branch));
-        }
-
-        /// <summary>
-        /// The same, for any counter and any definition. It also draws in the transaction of <c>TransactionAsync</c>, which then
-        /// settles the number. After a cancellation the number returns.
-        /// </summary>
         public Task<DrawnNumber> DrawAsync(
             DbTransaction transaction, Owner owner, Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
         {

@@ -89,8 +89,8 @@ namespace Tranca
         /// <summary>
         /// Runs the work while holding the lock. Several tasks may share this owner, so the request tells the cluster which task
         /// holds the lock. If another task of this owner then waits for a lock, the cluster does not mistake that wait for a
-        /// deadlock. For a re-entrant lock, this needs a cluster at feature level 9 or later. The waiting task may still be
-        /// refused with <c>deadlock</c> after 10 seconds or at its time limit, because the holder might be waiting for that task.
+        /// deadlock. The waiting task may still be refused with <c>deadlock</c> after 10 seconds or at its time limit, because the
+        /// holder might be waiting for that task.
         /// </summary>
         public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {

@@ -154,21 +154,7 @@ namespace Tranca
         {
             var terms = new JObject { ["ttlMs"] = DrawTtlMs + DrawTtlEachMs * (total - 1), ["database"] = table.Id };
             if (count > 1) terms["count"] = count;
-            JObject result;
-            try
-            {
-                result = await NumberAsync("reserve", "gapless", sequence, terms, cancellation).ConfigureAwait(false);
-            }
-            catch (RefusedException refusal) when (count > 1 && (refusal.Code == "levelTooLow" || (string)refusal.Problem["field"] == "count"))
-            {
-                // An older cluster or gateway gives one number at a time.
-                return await ReserveForAsync(settler, table, sequence, 1, total, cancellation).ConfigureAwait(false);
-            }
-            if (result["row"] == null)
-            {
-                await new ReservedNumber(AnySession, Name, result).RollbackAsync().ConfigureAwait(false);
-                throw Mistake.LevelTooLow();
-            }
+            var result = await NumberAsync("reserve", "gapless", sequence, terms, cancellation).ConfigureAwait(false);
             var scope = new { company = sequence.Company ?? "", branch = sequence.Branch ?? "", period = (string)result["period"] };
             var counter = Json.From(new { name = sequence.Name, scope });
             var more = (result["more"] ?? new JArray()).Cast<JObject>().ToList();

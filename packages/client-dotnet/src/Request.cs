@@ -5,12 +5,12 @@ using Newtonsoft.Json;
 
 namespace Tranca
 {
-    /// <summary>A request to a gateway. It has the same key however often it is sent, and the same bytes until one is refused.</summary>
+    /// <summary>A request to a gateway. It has the same key and the same bytes however often it is sent.</summary>
     internal sealed class Request
     {
         internal HttpMethod Method { get; }
         internal string Path { get; }
-        internal byte[] Body { get; private set; }
+        internal byte[] Body { get; }
         internal string Owner { get; private set; }
 
         /// <summary>Only a command has one. With it the cluster executes the command once.</summary>
@@ -44,19 +44,14 @@ namespace Tranca
         }
 
         /// <summary>
-        /// An older gateway refuses a field that it does not know. True: the command is also right without that field, and has it no
-        /// more.
+        /// Returns true if the refusal shows that the gateway is older than 0.6.0: it has no seats, or does not know the field
+        /// <c>inside</c> of a lock request.
         /// </summary>
-        internal bool DropHint(RefusedException refusal)
+        internal bool IsTooNewFor(RefusedException refusal)
         {
-            var field = (string)refusal.Problem["field"];
-            var isHint = Path == "/v1/ops/lock.acquire" ? field == "scoped" || field == "inside" || field == "unsure"
-                : Path.EndsWith("/rollback", StringComparison.Ordinal) ? field == "cause"
-                : field == "mode" && (Path == "/v1/ops/lock.release" || Path == "/v1/ops/lock.downgrade");
-            var fields = isHint ? Json.Parse(Encoding.UTF8.GetString(Body)) : null;
-            if (fields == null || !fields.Remove(field)) return false;
-            Body = Encoding.UTF8.GetBytes(fields.ToString(Formatting.None));
-            return true;
+            if (Path == "/v1/ops/seat.acquire" || Path == "/v1/ops/seat.release") return refusal.Code == "notFound";
+            return Path == "/v1/ops/lock.acquire" && (string)refusal.Problem["field"] == "inside"
+                && (string)refusal.Problem["expectation"]?["code"] == "field";
         }
 
         /// <summary>Null: it opens that session.</summary>

@@ -75,7 +75,10 @@ namespace Tranca
             if (cause == null && violation != null) cause = await OfErrorAsync(new Sql(sql.Connection) { TimeoutS = LookS }).ConfigureAwait(false);
         }
 
-        /// <summary>Completes the fields of a rollback. A cluster below feature level 8 knows only the evidence.</summary>
+        /// <summary>
+        /// Completes the fields of a rollback. The protocol has no cause <c>numberKey</c>, so only the evidence <c>duplicateKey</c>
+        /// reports it.
+        /// </summary>
         internal JObject AddTo(JObject why)
         {
             var fields = new JObject(why);

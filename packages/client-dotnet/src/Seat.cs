@@ -28,7 +28,7 @@ namespace Tranca
         /// Takes the seat, or keeps the grant that the seat already has. The seat then ends after <paramref name="duration"/>, which
         /// is 1 s to 7 days. The call never waits for a free unit. After a cancellation, the seat may be held until its time ends.
         /// </summary>
-        /// <exception cref="RefusedException">As for any license, such as <c>exhausted</c>; <c>levelTooLow</c> below feature level 9.</exception>
+        /// <exception cref="RefusedException">As for any license, such as <c>exhausted</c>.</exception>
         public async Task<SeatGrant> AcquireAsync(TimeSpan duration, CancellationToken cancellationToken = default(CancellationToken))
         {
             if (duration < TimeSpan.FromSeconds(1) || duration > TimeSpan.FromDays(7))
@@ -55,14 +55,7 @@ namespace Tranca
             // Use any open session, even one at a gateway in emergency mode (without the cluster), because such a gateway
             // grants seats too.
             var client = await sessions.LiveAsync(cancellation).ConfigureAwait(false);
-            try
-            {
-                return await client.Caller.SendUnlessDownAsync(Request.Operation(operation, null, asked), cancellation).ConfigureAwait(false);
-            }
-            catch (RefusedException refusal) when (refusal.Code == "notFound")
-            {
-                throw RefusedException.Local("levelTooLow", "The gateway has no " + operation + ": seats need feature level 9.");
-            }
+            return await client.Caller.SendUnlessDownAsync(Request.Operation(operation, null, asked), cancellation).ConfigureAwait(false);
         }
     }
 

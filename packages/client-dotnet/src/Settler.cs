@@ -336,8 +336,7 @@ namespace Tranca
                 {
                     var after = page == null ? "" : Invariant($"&after={(long)page["next"]}");
                     page = await caller.SendAsync(new Request(HttpMethod.Get, path + after)).ConfigureAwait(false);
-                    // A cluster before level 4 ignores the filter.
-                    foreach (var doubt in page["numbers"].Where(one => (long?)one["database"] == table.Id))
+                    foreach (var doubt in page["numbers"])
                     {
                         doubts.Add(new Job(new BoundReservation(caller, Owner, doubt), doubt["session"] + " " + doubt["owner"]));
                     }

@@ -2,11 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
-using System.Net.Http;
 using System.Text;
 using System.Threading.Tasks;
 using Newtonsoft.Json.Linq;
-using static System.FormattableString;
 
 namespace Tranca
 {
@@ -14,8 +12,6 @@ namespace Tranca
     {
         Checked,
         Copy,
-        /// <summary>The feature level of the cluster is too low.</summary>
-        NotOffered,
     }
 
     /// <summary>
@@ -38,11 +34,6 @@ namespace Tranca
         private readonly ICaller caller;
         private readonly DatabaseServer.Timeline timeline = new DatabaseServer.Timeline();
         private readonly Action<Exception> onError;
-        /// <summary>Whether the last list of doubts had <c>checkDue</c>.</summary>
-        private volatile bool isOffered;
-        private volatile bool isOfferKnown;
-        /// <summary>Whether it had <c>checkLevel</c>.</summary>
-        private volatile bool takesDetails;
         private volatile bool hasPassed;
         private volatile Stopwatch sinceFailure;
         /// <summary>The last restore after which the cluster was told the committed numbers.</summary>
@@ -57,14 +48,10 @@ namespace Tranca
         /// <summary>Takes note of an answer to <c>sequence.inDoubt</c>, and returns whether it asks for a check.</summary>
         internal async Task<bool> NoteAsync(long database, Dialect dialect, JObject page)
         {
-            var isDue = (bool?)page["checkDue"];
-            isOffered = isDue != null;
-            takesDetails = (int?)page["checkLevel"] != null;
-            isOfferKnown = true;
             var lastRestoreMs = (string)page["restoredMs"];
             if (lastRestoreMs != null && lastRestoreMs != restoredMs) await SendCommittedAsync(database).ConfigureAwait(false);
             restoredMs = lastRestoreMs;
-            return isDue == true && !IsFinal(dialect) && !WouldLock(dialect);
+            return (bool?)page["checkDue"] == true && !IsFinal(dialect);
         }
 
         /// <summary>Lets <c>tranca doctor</c> name the error.</summary>
@@ -102,18 +89,11 @@ namespace Tranca
         internal async Task<CheckResult> RunAsync(long database, Dialect dialect, Sql sql, string start = null)
         {
             if (IsFinal(dialect)) return CheckResult.Checked;
-            if (!isOfferKnown)
-            {
-                var read = new Request(HttpMethod.Get, Invariant($"/v1/ops/sequence.inDoubt?database={database}&limit=1"));
-                await NoteAsync(database, dialect, await SendAsync(read).ConfigureAwait(false)).ConfigureAwait(false);
-            }
-            if (!isOffered || (start != null && WouldLock(dialect))) return CheckResult.NotOffered;
             sql.TimeoutS = StatementTimeoutS;
-            var fields = new JObject { ["database"] = database };
-            if (start != null) fields["start"] = start;
             var server = await DatabaseServer.MustBeWritableAsync(sql, dialect).ConfigureAwait(false);
-            var readsOnly = takesDetails && DatabaseServer.IsFile(dialect);
-            if (takesDetails) fields.Merge(Json.From(new { address = Cut(server.Address), catalog = Cut(server.Catalog), readsOnly }));
+            var readsOnly = DatabaseServer.IsFile(dialect);
+            var fields = Json.From(new { database, address = Cut(server.Address), catalog = Cut(server.Catalog), readsOnly });
+            if (start != null) fields["start"] = start;
             string inserted = null;
             while (true)
             {
@@ -189,7 +169,7 @@ namespace Tranca
         {
             try
             {
-                if (takesDetails) await SendAsync(Request.Operation("sequence.checkTable", null, fields)).ConfigureAwait(false);
+                await SendAsync(Request.Operation("sequence.checkTable", null, fields)).ConfigureAwait(false);
             }
             catch (TrancaException)
             {
@@ -207,12 +187,6 @@ namespace Tranca
         private bool IsFinal(Dialect dialect)
         {
             return DatabaseServer.IsFile(dialect) && hasPassed;
-        }
-
-        /// <summary>Below feature level 7 each check writes a mark. So a file is checked only before a number in doubt returns.</summary>
-        private bool WouldLock(Dialect dialect)
-        {
-            return DatabaseServer.IsFile(dialect) && !takesDetails;
         }
     }
 }

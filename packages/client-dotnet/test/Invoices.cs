@@ -33,7 +33,7 @@ internal static class Invoices
         {
             Execute(null, "CREATE TABLE invoice (number text, buyer int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
             var all = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => tranca.NumbersAsync(Open)));
-            Console.WriteLine("ids of the database: " + all.Select(one => one.Database).Distinct().Count());
+            Console.WriteLine("ids of the database: " + all.Select(one => Hidden(Hidden(one, "table"), "Id")).Distinct().Count());
             foreach (var other in all.Skip(1)) other.Dispose();
             numbers = all[0];
             await EndsAsync();
@@ -44,6 +44,13 @@ internal static class Invoices
             await PruneAsync();
             Console.WriteLine("invoices: " + Scalar("SELECT string_agg(number, ' ' ORDER BY number) FROM invoice"));
         }
+    }
+
+    /// <summary>Reads a field or property that the library does not make public.</summary>
+    private static object Hidden(object owner, string name)
+    {
+        const BindingFlags flags = BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.GetField | BindingFlags.GetProperty;
+        return owner.GetType().InvokeMember(name, flags, null, owner, null);
     }
 
     private static async Task EndsAsync()
@@ -64,7 +71,7 @@ internal static class Invoices
         });
         await SayAsync("savepoint", last);
         await FailsAsync<ArgumentException>(() => late(tranca.Owner("ana"), "nf", 6, "01"));
-        await FailsAsync<ArgumentException>(() => numbers.DrawAsync(null, tranca.Owner("ana"), "nf", 6, "01"));
+        await FailsAsync<ArgumentException>(() => numbers.DrawAsync(null, tranca.Owner("ana"), new Sequence("nf") { Width = 6, Company = "01" }));
         // As emergency mode leaves it.
         Execute(null, "INSERT INTO tranca_numbers SELECT counter, '000002', -1, 0, 0 FROM tranca_numbers WHERE serial_no = '000001'");
         await SayAsync("passed over", await numbers.TransactionAsync(connection, PostAsync));
@@ -75,7 +82,7 @@ internal static class Invoices
         using (var transaction = connection.BeginTransaction())
         {
             // ERPs fill their fields up with blanks.
-            last = await numbers.DrawAsync(transaction, tranca.Owner("ana"), "nf", 6, "01  ", " ");
+            last = await numbers.DrawAsync(transaction, tranca.Owner("ana"), new Sequence("nf") { Width = 6, Company = "01  ", Branch = " " });
             Console.WriteLine("still open: " + await last.SettleAsync());
             transaction.Commit();
         }
@@ -101,7 +108,7 @@ internal static class Invoices
             {
                 using (var holder = await Client.ConnectAsync(gateway, space))
                 {
-                    last = await (await holder.NumbersAsync(Open)).DrawAsync(transaction, holder.Owner("ana"), "nf", 6, "01");
+                    last = await (await holder.NumbersAsync(Open)).DrawAsync(transaction, holder.Owner("ana"), new Sequence("nf") { Width = 6, Company = "01" });
                 }
                 Console.WriteLine("in doubt while it is open: " + await numbers.SettleDoubtsAsync());
                 if (commits) transaction.Commit();

@@ -48,7 +48,7 @@ internal static class Mistakes
             using (var holder = await Client.ConnectAsync(gateway, space))
             {
                 var own = await holder.NumbersAsync(OdbcFactory.Instance, settings);
-                last = await own.DrawAsync(transaction, holder.Owner("ana"), "nf", 6);
+                last = await own.DrawAsync(transaction, holder.Owner("ana"), new Sequence("nf") { Width = 6 });
             }
             await SayAsync("still open", numbers.SettleDoubtsAsync);
             Console.WriteLine("shared: " + await CodeAsync(() => tranca.NumbersAsync(() => connection)) + ", " + connection.State);
@@ -73,7 +73,7 @@ internal static class Mistakes
             using (var connection = take())
             using (var transaction = connection.BeginTransaction())
             {
-                last = await narrow.DrawAsync(transaction, tranca.Owner("ana"), "nf", 6);
+                last = await narrow.DrawAsync(transaction, tranca.Owner("ana"), new Sequence("nf") { Width = 6 });
                 transaction.Commit();
                 Console.WriteLine("without a connection: " + await last.SettleAsync());
             }
@@ -110,7 +110,7 @@ internal static class Mistakes
 
     private static async Task DrawAsync(DbTransaction transaction)
     {
-        last = await numbers.DrawAsync(transaction, tranca.Owner("maria"), "nf", 6);
+        last = await numbers.DrawAsync(transaction, tranca.Owner("maria"), new Sequence("nf") { Width = 6 });
     }
 
     private static async Task SayAsync(string what, Func<Task> work)

@@ -182,7 +182,7 @@ internal sealed class OwnTransactions
         {
             foreach (var step in steps.Split(','))
             {
-                if (step == "draw") drawn.Add(await numbers.DrawAsync(transaction, tranca.Owner("ana"), counter, 2));
+                if (step == "draw") drawn.Add(await numbers.DrawAsync(transaction, tranca.Owner("ana"), new Sequence(counter) { Width = 2 }));
                 else if (step == "verify") await drawn.Last().VerifyAsync();
                 else Run(connection, transaction, step);
             }

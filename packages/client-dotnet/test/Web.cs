@@ -242,9 +242,14 @@ internal static class Web
 
             // Imitate an older gateway, which knows neither license seats nor the field `inside` of a lock request.
             between.Answer = (path, body) =>
-                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"inside\"") ? Problem(400, "invalid", "inside") : null;
+                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"inside\"") ? Problem(400, "invalid", "inside", "field") : null;
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
             Print("an older gateway", await CodeAsync(fast.WithLockAsync("e", Nothing)), await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)));
+            between.Answer = null;
+            var locks = new[] { new { name = "e" } };
+            Print("the program's own mistakes", await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, inside = 7 })),
+                await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, insid = 7 })),
+                await CodeAsync(fast.Owner("ana").RequestAsync("seat.take", new { })));
 
             between.Answer = (path, body) => path != "/v1/sessions" ? null : Problem(503, "busy", body.Contains("\"lease\"") ? "leases" : "sessions");
             using (var refused = open(new ClientOptions { Handler = between, Patience = TimeSpan.FromSeconds(1) }))
@@ -294,9 +299,10 @@ internal static class Web
         }
     }
 
-    private static HttpResponseMessage Problem(int status, string type, string field = "")
+    private static HttpResponseMessage Problem(int status, string type, string field = "", string expected = "")
     {
-        return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent("{\"type\":\"" + type + "\",\"field\":\"" + field + "\",\"max\":7}") };
+        var problem = Newtonsoft.Json.JsonConvert.SerializeObject(new { type, field, max = 7, expectation = new { code = expected } });
+        return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(problem) };
     }
 
     private static async Task<RefusedException> RefusalAsync(string name)

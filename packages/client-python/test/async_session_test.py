@@ -84,7 +84,7 @@ class Numbers(unittest.IsolatedAsyncioTestCase):
         """Waits until no number is open, and gives the documents and the count of returned numbers."""
         until = time.monotonic() + PATIENCE_S
         while True:
-            state = await self.tranca.request("sequence.get", name="nf", scope=self.nf.fields["scope"])
+            state = await self.tranca.request("sequence.get", name="nf", scope=self.nf._fields["scope"])
             if not state.get("reserved") and state.get("inDoubt", 0) == in_doubt and state.get("free", 0) >= free:
                 break
             self.assertLess(time.monotonic(), until, state)

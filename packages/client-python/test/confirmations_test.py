@@ -63,7 +63,7 @@ class Session(unittest.TestCase):
             return str(tx.draw(self.busy.owner("maria").sequence(name, spec=tranca.spec(width=6))).value)
 
     def state(self, client: tranca.Client, value: str) -> str:
-        scope = client.owner("maria").sequence("nf").fields["scope"]
+        scope = client.owner("maria").sequence("nf")._fields["scope"]
         return str(client.request("sequence.lookup", name="nf", scope=scope, value=value)["state"])
 
     def test_a_document_costs_one_request(self) -> None:
@@ -72,7 +72,7 @@ class Session(unittest.TestCase):
         sent = dict.fromkeys(call.args[0] for call in frame.call_args_list)
         self.assertEqual([one.operation for one in sent if one.operation.startswith("sequence.")], [RESERVE] * 10)
         self.assertEqual([self.state(self.other, value) for value in values], ["confirmed"] * 9 + ["reserved"])
-        self.assertEqual(list(committed_numbers.of(self.numbers.database).values()), values[-1:])
+        self.assertEqual(list(committed_numbers.of(self.numbers._table.database).values()), values[-1:])
 
     def test_the_session_reads_its_own_confirmations(self) -> None:
         self.assertEqual(self.state(self.busy, self.post()), "confirmed")
@@ -118,30 +118,20 @@ class Answers(unittest.TestCase):
         self.assertFalse(self.confirmations.keeps(draw))
         return draw
 
-    def must_leave_alone(self, is_paused: bool) -> None:
+    def must_leave_alone(self) -> None:
         self.confirmations.advance()
         self.assertEqual([one.operation for one in self.entered], [CONFIRM])
         following = self.confirmations.admit(self.number)
-        self.assertEqual(following is None, is_paused)
-        if following is not None:
-            following.settle()
+        self.assertIsNotNone(following, "the next draw carries a confirmation again")
+        following.settle()
 
     def test_a_refused_draw(self) -> None:
         self.carrier.settle(error=tranca.Refused(RESERVE, "exhausted", {}))
-        self.must_leave_alone(is_paused=False)
+        self.must_leave_alone()
 
     def test_a_draw_that_confirms_too_few(self) -> None:
         self.carrier.settle({"confirmed": 0})
-        self.must_leave_alone(is_paused=False)
-
-    def test_a_cluster_that_does_not_know_the_field(self) -> None:
-        self.carrier.settle({})
-        self.must_leave_alone(is_paused=True)
-
-    def test_a_cluster_below_the_level(self) -> None:
-        self.assertTrue(self.confirmations.unload(self.carrier))
-        self.assertIsNone(self.carrier.fields["confirm"])
-        self.must_leave_alone(is_paused=True)
+        self.must_leave_alone()
 
 
 if __name__ == "__main__":

@@ -80,6 +80,35 @@ class Outage(Case):
             client._session._lose("the test has ended it")
             self.assertTrue(self.waits(fast), "the next outage begins with a full wait")
 
+    def with_members_of(self, version: str) -> Any:
+        learn = Line._learn
+        return mock.patch.object(Line, "_learn", lambda line, welcome: learn(line, {**welcome, "software": version}))
+
+    def test_an_old_member_is_refused_and_is_no_outage(self) -> None:
+        advice = "is older than 0.6.0: upgrade the members first"
+        fast = self.blocking(fail_fast=True, patience_ms=PATIENCE_S * 1000)
+        with self.with_members_of("0.5.0"):
+            for call in (lambda: tranca.connect(ADDRESSES, self.namespace), fast.client, fast.client):
+                with self.assertRaisesRegex(tranca.Refused, advice) as caught:
+                    call()
+                self.assertEqual(caught.exception.code, "levelTooLow")
+                self.assertFalse(fast._link().sessions.current()._session.outage.is_down)
+        while not fast.is_connected:
+            time.sleep(0.01)
+        with fast.lock("a") as lock:
+            self.assertTrue(lock.is_held, "the connector goes on after the upgrade")
+
+    def test_members_of_later_versions_are_accepted(self) -> None:
+        for version in ("0.6.0", "0.10.0", "1.0.0", "10.5.0"):
+            with self.with_members_of(version), tranca.connect(ADDRESSES, self.namespace) as client:
+                self.assertTrue(client.owner("ana").lock("a").is_held, version)
+
+    def test_a_session_does_not_move_to_an_old_member(self) -> None:
+        with tranca.connect(ADDRESSES, self.namespace) as client, self.with_members_of("0.5.0"):
+            client._session._post(client._session._drop, "the test has cut it")
+            with self.assertRaisesRegex(tranca.SessionLost, "upgrade the members first"):
+                client.owner("ana").lock("a")
+
     @mock.patch("tranca._outage.PROBE_WAIT_MIN_S", 1.0)
     async def test_an_outage_ends_all_waits_while_the_session_lives_and_a_busy_lock_ends_none(self) -> None:
         connector = self.awaited(patience_ms=0, fail_fast=True, ttl_ms=120_000)

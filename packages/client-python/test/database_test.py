@@ -140,7 +140,7 @@ class Cases(unittest.TestCase):
 
     def must_count_with(self, connect: Callable[[], Any]) -> None:
         numbers = self.client.numbers(connect)
-        self.assertEqual(numbers.database, self.numbers.database)
+        self.assertEqual(numbers._table.database, self.numbers._table.database)
         with self.assertRaises(LookupError), numbers.transaction() as tx:
             tx.draw_many(self.nf, 2)
             raise LookupError("no stock")
@@ -158,14 +158,14 @@ class Cases(unittest.TestCase):
         return [self.state(f"{value:06}") for value in range(1, count + 1)]
 
     def post(self, after: str | None = None) -> str:
-        with self.numbers.transaction(self.db) as draw:
-            number = draw(self.nf, after)
+        with self.numbers.transaction(self.db) as tx:
+            number = tx.draw(self.nf, after)
             query(self.db, f"INSERT INTO invoice VALUES ('{number.text}')")
         self.assertIs(number.committed, True)
         return number.text
 
     def state(self, value: str) -> str:
-        return str(self.client.request("sequence.lookup", name="nf", scope=self.nf.fields["scope"], value=value)["state"])
+        return str(self.client.request("sequence.lookup", name="nf", scope=self.nf._fields["scope"], value=value)["state"])
 
     def column(self, sql: str) -> list[Any]:
         with closing(self.connect()) as connection:
@@ -179,7 +179,7 @@ class Cases(unittest.TestCase):
 
     def evidence(self, value: str) -> str:
         self.until(lambda: self.state(value) == "free")
-        return str(self.client.request("sequence.lookup", name="nf", scope=self.nf.fields["scope"], value=value)["reason"])
+        return str(self.client.request("sequence.lookup", name="nf", scope=self.nf._fields["scope"], value=value)["reason"])
 
     def until(self, is_done: Callable[[], bool]) -> None:
         deadline = time.monotonic() + PATIENCE_S
@@ -234,8 +234,8 @@ class Cases(unittest.TestCase):
         self.db.commit()
 
     def test_a_rollback_returns_its_number_although_a_migration_takes_the_table_at_once(self) -> None:
-        with self.assertRaises(KeyError), self.numbers.transaction(MigratedAfterRollback(self.db)) as draw:
-            draw(self.nf)
+        with self.assertRaises(KeyError), self.numbers.transaction(MigratedAfterRollback(self.db)) as tx:
+            tx.draw(self.nf)
             raise KeyError("the user gives up")
         query(self.db, "ALTER TABLE dropped RENAME TO tranca_numbers")
         self.db.commit()
@@ -243,10 +243,10 @@ class Cases(unittest.TestCase):
         self.assertEqual(self.evidence("000001"), "writeRefused")
 
     def test_only_the_owner_of_a_connection_may_commit_inside_the_block(self) -> None:
-        with self.numbers.transaction(self.db) as draw:
-            draw(self.nf)
+        with self.numbers.transaction(self.db) as tx:
+            tx.draw(self.nf)
             self.db.commit()
-            draw(self.nf)
+            tx.draw(self.nf)
         with self.fails("transactionLost"), self.numbers.transaction() as tx:
             tx.draw(self.nf)
             tx.connection.commit()
@@ -264,7 +264,7 @@ class Cases(unittest.TestCase):
             self.client.numbers(self.db)
 
     def test_a_driver_that_hides_its_autocommit_is_found_out(self) -> None:
-        with closing(self.connect(autocommit=True)) as connection, mock.patch("tranca.database.is_autocommit", return_value=False):
+        with closing(self.connect(autocommit=True)) as connection, mock.patch("tranca._numbers.is_autocommit", return_value=False):
             with self.fails("notInTransaction"):
                 self.numbers.draw(connection, self.nf)
         self.until(lambda: self.state("000001") == "free")
@@ -274,12 +274,12 @@ class Cases(unittest.TestCase):
         with self.fails("databaseCopied"):
             self.client.numbers(connect)
         with closing(connect()) as copy:
-            with self.fails("wrongDatabase"), self.numbers.transaction(copy) as draw:
-                draw(self.nf)
+            with self.fails("wrongDatabase"), self.numbers.transaction(copy) as tx:
+                tx.draw(self.nf)
             self.until(lambda: self.state("000001") == "free")
             query(copy, "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema', '#database')")
             copy.commit()
-        self.assertNotEqual(self.client.numbers(connect).database, self.numbers.database)
+        self.assertNotEqual(self.client.numbers(connect)._table.database, self.numbers._table.database)
 
     def test_settle_does_not_hang_while_its_caller_has_the_last_connection(self) -> None:
         pool = Pool(self.connect, 1)
@@ -298,8 +298,8 @@ class Cases(unittest.TestCase):
         connector.client().numbers(pool)
         connector.close()
         connection = pool.getconn()
-        with connector.client().numbers(pool).transaction(connection) as draw:
-            number = draw(self.nf)
+        with connector.client().numbers(pool).transaction(connection) as tx:
+            number = tx.draw(self.nf)
         pool.putconn(connection)
         self.assertIs(number.committed, True)
 
@@ -491,8 +491,8 @@ class Cases(unittest.TestCase):
         pool = Pool(self.connect, 1)
         self.numbers = self.client.numbers(pool)
         self.addCleanup(pool.putconn, pool.getconn())
-        with self.assertRaises(KeyError), self.numbers.transaction(self.db) as draw:
-            draw(self.nf)
+        with self.assertRaises(KeyError), self.numbers.transaction(self.db) as tx:
+            tx.draw(self.nf)
             raise KeyError("the order is wrong")
         self.assertEqual(self.post(), "000001")
 
@@ -527,8 +527,8 @@ class Cases(unittest.TestCase):
             return use(table, connection, row)
 
         frozen = mock.patch.object(_table.Table, "use_quickly", use_late)
-        with frozen, self.fails("closed"), numbers.transaction(self.db) as draw:
-            draw(self.nf)
+        with frozen, self.fails("closed"), numbers.transaction(self.db) as tx:
+            tx.draw(self.nf)
         self.assertEqual(self.post(), "000001")
 
     def test_a_number_that_the_table_has_is_skipped(self) -> None:
@@ -573,8 +573,8 @@ class Cases(unittest.TestCase):
 
     def test_a_backdated_document_has_the_counter_of_its_period(self) -> None:
         maria, yearly = self.client.owner("maria"), tranca.spec(width=6, reset="year", prefix="A")
-        with self.numbers.transaction(self.db) as draw:
-            drawn = [draw(maria.sequence("yearly", spec=yearly, period=period)) for period in ("2020", None, "2020")]
+        with self.numbers.transaction(self.db) as tx:
+            drawn = [tx.draw(maria.sequence("yearly", spec=yearly, period=period)) for period in ("2020", None, "2020")]
         self.assertEqual([number.text for number in drawn], ["A000001", "A000001", "A000002"])
         with maria.reserve("yearly", period="2020") as number:
             self.assertEqual(number.text, "A000003")
@@ -609,7 +609,7 @@ class Cases(unittest.TestCase):
         query(self.db, "DROP TABLE tranca_numbers")
         self.db.commit()
         ids: list[int] = []
-        threads = [threading.Thread(target=lambda: ids.append(self.open()[1].database)) for _ in range(4)]
+        threads = [threading.Thread(target=lambda: ids.append(self.open()[1]._table.database)) for _ in range(4)]
         for thread in threads:
             thread.start()
         for thread in threads:
@@ -744,14 +744,14 @@ class SQLite(Cases):
 
     def test_a_commit_confirms_and_an_error_gives_the_number_back(self) -> None:
         self.assertEqual(self.post(), "000001")
-        with self.assertRaises(KeyError), self.numbers.transaction(self.db) as draw:
-            number = draw(self.nf)
+        with self.assertRaises(KeyError), self.numbers.transaction(self.db) as tx:
+            number = tx.draw(self.nf)
             query(self.db, f"INSERT INTO invoice VALUES ('{number.text}')")
             raise KeyError("the order is wrong")
         self.assertEqual((number.committed, self.state("000001"), self.state("000002")), (False, "confirmed", "free"))
         self.assertEqual(self.post(), "000002")
         with self.assertRaisesRegex(ValueError, "its transaction has ended"):
-            draw(self.nf)
+            tx.draw(self.nf)
 
     def test_a_nested_transaction_is_refused_and_commits_nothing(self) -> None:
         with self.assertRaises(KeyError), self.numbers.transaction() as tx:
@@ -796,18 +796,18 @@ class SQLite(Cases):
             self.assertEqual([int(number.value) for number in tx.draw_many(self.nf, 4)], [2, 3, 4, 5])
 
     def test_a_number_that_a_savepoint_undid_goes_back(self) -> None:
-        with self.numbers.transaction(self.db) as draw:
-            kept = draw(self.nf)
+        with self.numbers.transaction(self.db) as tx:
+            kept = tx.draw(self.nf)
             query(self.db, "SAVEPOINT line")
-            undone = draw(self.nf)
+            undone = tx.draw(self.nf)
             query(self.db, "ROLLBACK TO SAVEPOINT line")
         self.assertEqual((kept.committed, undone.committed), (True, False))
         self.assertEqual(self.post(), "000002")
 
     def test_the_table_decides_when_commit_fails(self) -> None:
         for arrives, state in ((False, "free"), (True, "confirmed")):
-            with self.assertRaises(ConnectionError), self.numbers.transaction(FailingCommit(self.db, arrives)) as draw:
-                number = draw(self.nf)
+            with self.assertRaises(ConnectionError), self.numbers.transaction(FailingCommit(self.db, arrives)) as tx:
+                number = tx.draw(self.nf)
             self.assertEqual((number.text, number.committed, self.state("000001")), ("000001", arrives, state))
 
     def test_values_are_bound_in_the_style_of_the_driver(self) -> None:

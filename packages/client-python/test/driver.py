@@ -120,7 +120,7 @@ def answer(request):
     try:
         outcome = {"ok": perform(request.pop("op"), identity, **request)}
     except tranca.Refused as error:
-        outcome = {"failed": error.cause} if error.cause == "compacted" else {"refused": error.cause, "detail": error.detail}
+        outcome = {"failed": error.code} if error.code == "compacted" else {"refused": error.code, "detail": error.detail}
     except TimeLimit as error:
         outcome = {"ok": error.tranca_result} if hasattr(error, "tranca_result") else {"failed": "canceled"}
     except Exception as error:

@@ -161,7 +161,7 @@ class Blocking(unittest.TestCase):
         with self.assertRaises(tranca.SessionLost) as caught:
             client.owner("one").lock("b")
         self.assertIs(lost.get(timeout=PATIENCE_S), caught.exception)
-        self.assertEqual((lock.loss_reason, list(caught.exception.detail["addresses"])), ("sessionLost", [client.leader]))
+        self.assertEqual((lock.loss_reason, list(caught.exception.detail["addresses"])), ("sessionLost", [ADDRESSES]))
 
     def test_a_clock_that_is_set_forward_loses_nothing(self) -> None:
         lock, wall = self.one.lock("a"), time.time

@@ -10,19 +10,20 @@ Python 3.9 or newer, standard library only. Any number of threads may use one cl
 """
 
 from ._blocks import DrawnNumbers
+from ._connector import Connector
+from ._held import Code, Grant, Lock, Number, Permits
 from ._identity import table_statements
+from ._lock_lease import LockLease
+from ._numbers import Numbers, Transaction
+from ._seat import Seat, SeatGrant
+from ._sequence import Sequence
 from ._settler import DrawnNumber
-from .client import Client, connect, tls
-from .connector import Connector
+from ._task_locker import HeldLock, TaskLock
+from ._tls import tls
+from .client import Client, connect
 from .cores import count_cores, processor_feature
-from .database import Numbers, Transaction
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
-from .held import Code, Grant, Lock, Number, Permits
-from .lock_lease import LockLease
 from .owner import Owner, spec
-from .seat import Seat, SeatGrant
-from .sequence import Sequence
-from .task_lock import HeldLock, TaskLock
 from .watch import Watch
 
 __all__ = [

@@ -20,8 +20,6 @@ from ._real_time import time
 
 # How long a confirmation waits for the next draw of its counter.
 WAIT_S = 0.1
-# How long draws carry nothing, after a cluster below feature level 5 could not use it.
-PAUSE_S = 60.0
 # How long a program that ends without `close` waits for its confirmations.
 EXIT_S = 2.0
 OPEN_MAX = _contract.LIMITS["confirmationsMax"]
@@ -53,7 +51,7 @@ class Confirmations:
         self._carried: dict[Pending, list[Pending]] = {}
         # Each read with the confirmations that came before it.
         self._reads: deque[tuple[Pending, list[Pending]]] = deque()
-        self._committed_at = self._paused_until = -math.inf
+        self._committed_at = -math.inf
         # The last draw came soon after a commit, so the next one is worth a wait.
         self._is_busy = False
 
@@ -64,8 +62,8 @@ class Confirmations:
 
     def admit(self, fields: dict[str, Any]) -> Pending | None:
         """The request for the session. None: no draw is expected, or too many are open, so the caller confirms the number."""
-        now = self._committed_at = self._now()
-        if not self._is_busy or now < self._paused_until or len(self._open) >= OPEN_MAX:
+        self._committed_at = self._now()
+        if not self._is_busy or len(self._open) >= OPEN_MAX:
             return None
         confirmation = Pending("sequence.confirm", fields, is_known_valid=True)
 
@@ -95,15 +93,6 @@ class Confirmations:
             self._reads.append((pending, earlier))
         return bool(earlier)
 
-    def unload(self, draw: Pending) -> bool:
-        """The draw was refused with `levelTooLow`. True: it carries nothing now, and must be entered again."""
-        if draw not in self._carried:
-            return False
-        self._paused_until = self._now() + PAUSE_S
-        self._send(self._carried.pop(draw))
-        draw.write({**draw.fields, "confirm": None})
-        return True
-
     def advance(self) -> None:
         """After the answers of a turn."""
         now = self._now()
@@ -127,14 +116,11 @@ class Confirmations:
         draw.write({**draw.fields, "confirm": [{"value": one.fields["value"], "id": one.fields["id"]} for one in carried]})
 
     def _land(self, draw: Pending, carried: list[Pending]) -> None:
-        confirmed = None if draw.result is None else draw.result.get("confirmed")
-        if confirmed == len(carried):
+        if draw.result is not None and draw.result.get("confirmed") == len(carried):
             for one in carried:
                 one.settle({"value": one.fields["value"]})
-            return
-        if draw.result is not None and confirmed is None:
-            self._paused_until = self._now() + PAUSE_S
-        self._send(carried)
+        else:
+            self._send(carried)
 
     def _send(self, confirmations: list[Pending]) -> None:
         for one in confirmations:

@@ -6,6 +6,7 @@ import threading
 from typing import Any
 
 from ._caller import Caller
+from ._numbers import Numbers
 from ._real_time import time
 from ._server import is_file
 from ._source import Source, is_async_engine
@@ -13,7 +14,6 @@ from ._steps import Future, Steps
 from ._table import Table
 from ._table_check import TableCheck
 from ._threads import call_back, cannot_wait
-from .database import Numbers
 from .errors import TrancaError
 
 DATABASES_MAX = 64

@@ -9,8 +9,6 @@ from ._clock import Moment
 from ._steps import Future
 
 CHECK_SIZE_MAX = 500
-# The fields of `session.get` that count each kind.
-_COUNTS = {"lock": "locks", "code": "codes", "semaphore": "permits", "license": "grants", "reservation": "reservations"}
 
 
 class Key(NamedTuple):
@@ -125,10 +123,9 @@ class Holdings:
         return question
 
     def learn(self, question: Question, answer: dict[str, Any]) -> None:
-        """An older member does not name what is lost, and only counts."""
-        lost = set(answer.get("lost", ()))
+        lost = set(answer["lost"])
         for index, (key, holdings) in enumerate(question):
-            if index in lost or answer.get(_COUNTS[key.kind]) == 0:
+            if index in lost:
                 self._lose(key, holdings, "unknown")
 
     def _lose(self, key: Key, holdings: list[Holding], reason: str) -> None:

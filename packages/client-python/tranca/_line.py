@@ -118,8 +118,8 @@ class Line:
             self.members = event["members"]
 
     def compare_terms(self, other: "Line") -> int:
-        """Positive: this node names the later leader. 0 also where nothing can be said: earlier releases name no term, and a
-        restore begins another history of terms."""
+        """Positive: this node names the later leader. 0 also where nothing can be said: a node that knows no leader names
+        no term, and a restore begins another history of terms."""
         if self.term is None or other.term is None or self.welcome.get("incarnation") != other.welcome.get("incarnation"):
             return 0
         return self.term - other.term

@@ -23,6 +23,6 @@ def keep_mark(addresses: "Iterable[str]", mark: bytes) -> None:
 def show_mark(addresses: "Iterable[str]", line: Line) -> None:
     """Nobody waits for the answer, so the request needs no number of its own."""
     mark = _marks.get(frozenset(addresses))
-    if mark is not None and "marks" in line.welcome.get("features", ()):
+    if mark is not None:
         operation = _contract.OPERATIONS["mark.show"]
         line.send(frame([operation.code, 0, [], *operation.request.write({"mark": mark})]))

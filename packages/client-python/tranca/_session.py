@@ -8,6 +8,7 @@ and these requests are sent again, in order, under their ids and with the same b
 """
 
 import os
+import re
 import selectors
 import socket
 from collections import deque
@@ -58,6 +59,8 @@ GRANTS = ("lock.acquire", "semaphore.acquire", "code.reserve", "license.checkout
 # After these, only the cluster knows which objects of the owner still hold something.
 RELEASES = {"lock.release": "lock", "semaphore.release": "semaphore", "license.checkin": "license"}
 REVOKED = "an administrator has revoked this client's certificate or token"
+# Matches the versions before 0.6.0. Such a member ignores fields that this client relies on.
+OLD_VERSION = re.compile(r"0\.[0-5]\.")
 
 
 class Session:
@@ -65,8 +68,7 @@ class Session:
         """`terms`: the fields of session.open without its key; `patience`: seconds for the first leader to be found; `before`: a
         lost session that is ended before this one opens."""
         self.number = 0
-        self.leader = None
-        # That of the first leader: the others must belong to it too.
+        # The cluster of the first leader: the others must belong to it too.
         self.cluster = None
         # The addresses that were given, and those of the members that the leader named last.
         self.members = list(addresses)
@@ -650,7 +652,6 @@ class Session:
         self._stop_search()
         self._seek_at = None
         self._use(line)
-        self.leader = line.address
         self.cluster = line.welcome.get("cluster")
         self._learn(line.members)
         self._bind()
@@ -663,6 +664,9 @@ class Session:
             self._standbys.follow(self._line, self.members)
 
     def _bind(self):
+        if OLD_VERSION.match(self._line.welcome.get("software", "")):
+            self._refuse_old_leader()
+            return
         show_mark(self._given, self._line)
         self._last_id += 1
         identity = self._last_id
@@ -678,6 +682,13 @@ class Session:
             self._acks = []
         self._binding = (identity, request, moment())
         self._send(request.frame(identity, []))
+
+    def _refuse_old_leader(self) -> None:
+        reason = f"the member at {self._line.address} is older than 0.6.0: upgrade the members first"
+        if self.number == 0:
+            self._end(Refused("session.open", "levelTooLow", {}, f": {reason}"))
+        else:
+            self._lose(reason)
 
     def _send_farewell(self) -> None:
         if self._farewell_at is None or time.monotonic() < self._farewell_at:
@@ -935,8 +946,6 @@ class Session:
             self._busy.append((time.monotonic() + BUSY_PAUSE_S, identity))
         elif cause == "staleRequest" and pending.reissues < REISSUES_MAX:
             self._reissue(identity, pending)
-        elif cause == "levelTooLow" and self._confirmations.unload(pending):
-            self._enter(self._answered(identity))
         elif self._has_met_rival(pending, cause):
             self._turns.add(self._answered(identity))
         else:

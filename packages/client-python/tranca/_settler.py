@@ -23,13 +23,13 @@ from ._held_connection import HeldConnection
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
 from ._real_time import time
 from ._rollback_cause import Cause, Failure, ask
+from ._sequence import Sequence
 from ._source import Source
 from ._steps import Future, Steps
 from ._table import BLOCK_MAX, KEEP_MS, Outcome, Row, Table
 from ._table_check import TableCheck
 from ._threads import call_back, cannot_wait, log
 from .errors import Closed, TrancaError
-from .sequence import Sequence
 
 POLL_S = 2.0
 FIRST_PRUNE_S = 3_600.0
@@ -401,7 +401,7 @@ class Settler:
     def wait_for_returns(self, sequence: Sequence) -> None:
         """Before a draw: the numbers that this process has just rolled back get a moment to become free."""
         for job in () if not self._returning or cannot_wait() else self._returning.copy():
-            while job.attempts == 0 and sequence.includes(job.number._counter) and not job.tried.is_done:
+            while job.attempts == 0 and sequence._includes(job.number._counter) and not job.tried.is_done:
                 # The caller may hold the connection for which the settler waits.
                 is_waiting = self._step_since is not None and self._connection is None
                 if time.monotonic() >= job.due + (LEASE_S if is_waiting else RETURN_S):
@@ -468,7 +468,7 @@ class Settler:
             number._is_lost = True
             answer = self._session.send("sequence.depart", {**fields, "document": _document_of(number)})
         elif outcome == "aborted":
-            # A cluster below feature level 8 knows only the evidence.
+            # The protocol has no cause `numberKey`. The evidence `duplicateKey` says that the number has violated a unique key.
             evidence = "duplicateKey" if number._cause in ("numberStored", "numberKey") else number._evidence
             cause = None if number._cause == "numberKey" else number._cause
             why = {"evidence": evidence if number._is_uncommitted else None, "cause": cause}
@@ -500,7 +500,7 @@ class Settler:
         return _all_of([handled, self._report_companions(number, outcome)])
 
     def _report_companions(self, number: DrawnNumber, outcome: Outcome | None) -> Future:
-        """They share one request. Unless that settles them all, as with an older cluster, each one gets its own."""
+        """They share one request. Unless that settles them all, each one gets its own."""
         handled, companions, database = Future(), number._companions, self.table.database
         action = {None: "depart", "used": "confirm", "aborted": "rollback"}[outcome]
         for companion in companions:
@@ -542,9 +542,7 @@ class Settler:
             if page.get("unproven"):
                 self._unproven = [self._number_of(entry) for entry in page["unproven"]]
             for entry in page["numbers"]:
-                # An earlier version of the cluster ignores the filter.
-                if entry.get("database") == database:
-                    yield entry, self._number_of(entry)
+                yield entry, self._number_of(entry)
             after = page.get("next")
             if after is None:
                 return
@@ -759,7 +757,7 @@ class Settler:
             job.due = now + RETRY_S[attempts]
             left.append(job)
         elif (job.number._is_uncommitted or job is job.number._commit) and not self._session.has_ended:
-            # After a failover, an older cluster lets only this process return the number. All such jobs share one batch.
+            # Only this process is sure to know how the transaction ended, so it keeps trying. All such jobs share one batch.
             job.due = (now // POLL_S + 1) * POLL_S
             left.append(job)
             if attempts == len(RETRY_S):

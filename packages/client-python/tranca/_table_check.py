@@ -28,8 +28,7 @@ TEXT_BYTES_MAX = 200
 # A check that writes no mark looks for this row instead.
 ID_ROW = {"counter": "#database", "mark": "#"}
 
-# `notOffered`: the feature level of the cluster is too low.
-CheckResult = Literal["checked", "copy", "notOffered"]
+CheckResult = Literal["checked", "copy"]
 
 
 class TableCheck:
@@ -37,10 +36,6 @@ class TableCheck:
 
     def __init__(self, session: Caller) -> None:
         self._session = session
-        # Whether the last list of doubts had `checkDue`.
-        self._is_offered: bool | None = None
-        # Whether it had `checkLevel`.
-        self._takes_details = False
         self._has_passed = False
         self._timeline = Timeline()
         self._failed_at = -math.inf
@@ -61,14 +56,12 @@ class TableCheck:
 
     def note(self, dialect: Dialect, database: int, page: dict[str, Any]) -> bool:
         """Takes note of an answer to `sequence.inDoubt`, and returns whether it asks for a check."""
-        self._takes_details = "checkLevel" in page
-        self._is_offered = "checkDue" in page
         if page.get("restoredMs") not in (None, self._restored_ms):
             numbers = [{"counter": counter, "value": value} for counter, value in committed_numbers.of(database).items()]
             for at in range(0, len(numbers), COMMITTED_MAX):
                 self._ask("sequence.checkTable", {"database": database, "committed": numbers[at : at + COMMITTED_MAX]})
             self._restored_ms = page["restoredMs"]
-        return bool(page.get("checkDue")) and not self._is_final(dialect) and not self._would_lock(dialect)
+        return bool(page.get("checkDue")) and not self._is_final(dialect)
 
     def report_failure(self, database: int, error: Exception) -> None:
         """Lets `tranca doctor` name the error."""
@@ -84,14 +77,9 @@ class TableCheck:
         """The connection must have no open transaction. After an error of the database or the cluster, nothing was checked."""
         if self._is_final(dialect):
             return "checked"
-        if self._is_offered is None:
-            self.note(dialect, database, self._ask("sequence.inDoubt", {"database": database, "limit": 1}))
-        if not self._is_offered or (start is not None and self._would_lock(dialect)):
-            return "notOffered"
-        server, reads_only = must_be_writable(connection, dialect), self._takes_details and is_file(dialect)
-        request: dict[str, Any] = {"database": database, "start": start}
-        if self._takes_details:
-            request.update(address=_cut(server.address), catalog=_cut(server.catalog), readsOnly=reads_only)
+        server, reads_only = must_be_writable(connection, dialect), is_file(dialect)
+        place = {"address": _cut(server.address), "catalog": _cut(server.catalog)}
+        request = {"database": database, "start": start, "readsOnly": reads_only, **place}
         answer, inserted = self._ask("sequence.checkTable", request), ""
         while (task := answer.get("task")) is not None:
             standard_time.sleep(task["waitMs"] / 1000)
@@ -114,14 +102,9 @@ class TableCheck:
         """A file does not go back while it is open."""
         return is_file(dialect) and self._has_passed
 
-    def _would_lock(self, dialect: Dialect) -> bool:
-        """Below feature level 7 each check writes a mark. So a file is checked only before a number in doubt returns."""
-        return is_file(dialect) and not self._takes_details
-
     def _tell(self, fields: dict[str, Any]) -> None:
         """The cluster is safe without these reports, so nobody waits for the answer."""
-        if self._takes_details:
-            self._session.send("sequence.checkTable", fields)
+        self._session.send("sequence.checkTable", fields)
 
     def _ask(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]:
         answer = self._session.send(operation, self._session.with_namespace(operation, fields))

@@ -18,12 +18,12 @@ from collections.abc import Callable, Coroutine, Generator, Iterable
 from contextlib import suppress
 from typing import Any
 
+from ._connector import BaseConnector
 from ._loop_wait import wait_in_loop
 from ._steps import Steps
 from ._task_locks import is_entering
 from ._threads import log
 from .client import Client
-from .connector import BaseConnector
 
 __all__ = ["Connector", "connect"]
 

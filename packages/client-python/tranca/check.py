@@ -20,6 +20,9 @@ from ._table import Outcome, Row, Table
 from ._transaction import Attempt
 from .errors import TrancaError
 
+# This module is a command, and has no public names.
+__all__: list[str] = []
+
 CASE_S = 15.0
 ANSWER_S = 5.0
 

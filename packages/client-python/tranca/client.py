@@ -8,16 +8,16 @@ from typing import Any, Optional, Union
 
 from ._databases import Databases
 from ._line import DialOptions, host_and_port
+from ._lock_lease import LockLease
+from ._numbers import Numbers
 from ._session import Session
 from ._steps import BLOCKING, Block, Future, Steps, call
 from ._threads import warn_of_green_threads
-from ._tls import tls
-from .database import Numbers
-from .lock_lease import LockLease
 from .owner import Owner
 from .watch import Feed, Watch
 
-__all__ = ["Client", "connect", "tls"]
+# The package `tranca` exports the public names of this module.
+__all__: "list[str]" = []
 
 
 def connect(addresses, namespace, **options):
@@ -86,11 +86,6 @@ class Client(Block):
     def session(self):
         """The session's number at the cluster."""
         return self._session.number
-
-    @property
-    def leader(self):
-        """Address of the leader that was met last."""
-        return self._session.leader
 
     @property
     def remaining_ms(self):

@@ -6,6 +6,9 @@ import re
 
 from .errors import TrancaError
 
+# The package `tranca` exports the public names of this module.
+__all__: "list[str]" = []
+
 # What containers leave behind. Such a process sees the whole machine, whatever share of it is its own.
 _CONTAINER_MARKS = (".dockerenv", "run/.containerenv", "run/systemd/container")
 _X86 = re.compile(r"x86([-_]64)?|x64|amd64|ia32|i[3-6]86|i86pc", re.IGNORECASE)

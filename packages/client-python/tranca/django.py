@@ -19,14 +19,16 @@ from typing import Any, TypeVar
 from django.db import DEFAULT_DB_ALIAS, connections
 
 from ._blocks import DrawnNumbers
+from ._connector import BaseConnector
 from ._hooks import OpenNumbers
+from ._numbers import Numbers
+from ._sequence import Sequence
 from ._settler import DrawnNumber
 from ._source import PoolOpener
 from .check import check_database
 from .client import Client
-from .connector import BaseConnector
-from .database import Numbers
-from .sequence import Sequence
+
+__all__ = ["check", "draw", "draw_many", "open_numbers"]
 
 _T = TypeVar("_T")
 

@@ -1,5 +1,8 @@
 """What can go wrong. Every error has a `code` that stays the same."""
 
+# The package `tranca` exports the public names of this module.
+__all__: "list[str]" = []
+
 # A message shows only the first item of a list whose text is longer than this.
 LIST_TEXT_MAX = 300
 
@@ -42,7 +45,6 @@ class Refused(TrancaError):
         if isinstance(feature, str) and feature.isdecimal():
             message += f": a text names a feature; for the product {feature}, pass an int"
         super().__init__(cause, message + hint)
-        self.cause = cause
         self.detail = detail
 
 

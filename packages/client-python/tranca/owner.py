@@ -6,16 +6,17 @@ With a client of `tranca.aio`, each call is awaited.
 from collections.abc import Callable, Iterable
 from typing import Any, Optional, Union
 
+from ._held import Chain, Code, EmptyLock, Grant, Lock, Number, Permits
 from ._holdings import Holding
 from ._real_time import time
+from ._sequence import Sequence
 from ._steps import BLOCKING, Block, Steps, call
 from ._task_locks import has_lock_without_block, inside_of, is_entering, remember, within_of
 from ._turns import ALONE, CHAIN, REENTRANT
 from .errors import Closed
-from .held import Chain, Code, EmptyLock, Grant, Held, Lock, Number, Permits
-from .sequence import Sequence
 
-__all__ = ["WAIT_FOREVER", "Grant", "Held", "Lock", "Number", "Owner", "Permits", "spec"]
+# The package `tranca` exports the public names of this module.
+__all__: "list[str]" = []
 
 WAIT_FOREVER = -1
 
@@ -176,8 +177,8 @@ class Owner(Block):
 
     def _reserve(self, sequence: Sequence, ttl_ms: Optional[int]) -> Steps[Number]:
         terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed}
-        session, holding, result = yield from self._hold("sequence.reserve", {**sequence.fields, **terms})
-        return Number(session, self._runner, holding, sequence.fields, result)
+        session, holding, result = yield from self._hold("sequence.reserve", {**sequence._fields, **terms})
+        return Number(session, self._runner, holding, sequence._fields, result)
 
     def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None):
         """The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
@@ -206,7 +207,7 @@ class Owner(Block):
         while True:
             page = yield from session.ask("sequence.inDoubt", {"prefix": name, "limit": 1000, "after": after})
             for one in page["numbers"]:
-                if sequence.includes(one):
+                if sequence._includes(one):
                     holding, counter = Holding(), {"owner": self.name, "name": name, "scope": one["scope"]}
                     holding.end.settle(None)
                     found.append(Number(session, self._runner, holding, counter, {**one, "period": one["scope"]["period"]}))

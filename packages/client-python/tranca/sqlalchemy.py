@@ -20,13 +20,15 @@ from sqlalchemy import event
 from sqlalchemy.engine import Connection
 
 from ._blocks import DrawnNumbers
+from ._connector import BaseConnector
 from ._hooks import OpenNumbers
 from ._mistakes import NotInTransaction
+from ._numbers import Numbers
+from ._sequence import Sequence
 from ._settler import DrawnNumber
 from .client import Client
-from .connector import BaseConnector
-from .database import Numbers
-from .sequence import Sequence
+
+__all__ = ["draw", "draw_async", "draw_many", "draw_many_async"]
 
 _Drawn = TypeVar("_Drawn", DrawnNumber, DrawnNumbers)
 

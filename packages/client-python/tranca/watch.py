@@ -14,6 +14,9 @@ from ._steps import Block, Future, Runner, Steps
 from ._threads import start_own
 from .errors import Refused, TrancaError, Unreachable
 
+# The package `tranca` exports the public names of this module.
+__all__: "list[str]" = []
+
 SILENCE_PING_S = 10.0
 SILENCE_MAX_S = 12.0
 LOOK_S = 0.5

@@ -1,9 +1,8 @@
 package tranca;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotNull;
 import static org.junit.Assert.assertNull;
-import static org.junit.Assert.assertTrue;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -81,13 +79,11 @@ public final class ConfirmationsTest {
 
   @Test
   public void whatADrawDoesNotConfirmLeavesAlone() {
-    assertFalse(pausesAfter((all, draw) -> draw.answer.completeExceptionally(new TrancaException("exhausted", "no number"))));
-    assertFalse(pausesAfter((all, draw) -> draw.answer.complete(Map.of("confirmed", 0L))));
-    assertTrue(pausesAfter((all, draw) -> draw.answer.complete(Map.of())));
-    assertTrue(pausesAfter((all, draw) -> assertTrue(all.unload(draw))));
+    mustLeaveAlone(draw -> draw.answer.completeExceptionally(new TrancaException("exhausted", "no number")));
+    mustLeaveAlone(draw -> draw.answer.complete(Map.of("confirmed", 0L)));
   }
 
-  private boolean pausesAfter(BiConsumer<Confirmations, Pending> answer) {
+  private void mustLeaveAlone(Consumer<Pending> answer) {
     Confirmations all = new Confirmations(entered::add, nowNs::get);
     Map<String, Object> number = Map.of("owner", "maria", "name", "nf", "scope", Map.of(), "value", "1", "id", 1L);
     Map<String, Object> asked = Map.of("owner", "maria", "name", "nf", "database", 7L);
@@ -97,12 +93,11 @@ public final class ConfirmationsTest {
     Pending draw = new Pending(RESERVE, asked);
     all.accept(draw);
     entered.clear();
-    answer.accept(all, draw);
+    answer.accept(draw);
     all.advance();
     assertEquals(List.of("sequence.confirm"), operations());
-    boolean isPaused = all.admit(number) == null;
+    assertNotNull(all.admit(number));
     all.end(new ClosedException());
-    return isPaused;
   }
 
   @SuppressWarnings("unchecked")

@@ -95,6 +95,19 @@ public final class ConnectorTest {
   }
 
   @Test
+  public void anOldMemberIsRefusedAndIsNoOutage() throws Exception {
+    try (ServerSocket old = listen()) {
+      Threads.start("test", () -> greetAsOldLeader(old));
+      Tranca.Builder at = Tranca.at("127.0.0.1:" + old.getLocalPort()).namespace("old").patience(HOUR);
+      mustNameUpgrade(at::connect);
+      try (Connector fast = at.failFast(true).connector()) {
+        mustNameUpgrade(() -> fast.withLock("a", lock -> null));
+        mustNameUpgrade(() -> fast.seat(4000, Map.of("user", "ana")).acquire(HOUR));
+      }
+    }
+  }
+
+  @Test
   public void aFrozenClusterEndsTheWaitsWhileTheSessionLivesAndABusyLockDoesNot() throws Exception {
     try (Connector fast = ClientTest.at(ADDRESS).patience(Duration.ofMillis(100)).failFast(true).connector()) {
       while (!fast.isConnected()) Thread.yield();
@@ -190,6 +203,25 @@ public final class ConnectorTest {
 
   private static Tranca.Builder through(ServerSocket server) throws Exception {
     return ClientTest.at("127.0.0.1:" + server.getLocalPort()).patience(Duration.ofMillis(100));
+  }
+
+  private static void mustNameUpgrade(ThrowingRunnable call) {
+    RefusedException refusal = assertThrows(RefusedException.class, call);
+    assertEquals("levelTooLow", refusal.code());
+    assertTrue(refusal.getMessage(), refusal.getMessage().endsWith("is older than 0.6.0: upgrade the members first"));
+  }
+
+  /** Answers each hello as a leader of 0.5.0 does, and answers nothing else. */
+  private static void greetAsOldLeader(ServerSocket server) {
+    Map<String, Object> welcome = Map.of("version", 1, "software", "0.5.0", "cluster", "old", "node", 1, "name", "n1", "role", "leader");
+    while (!server.isClosed()) {
+      try (Socket client = server.accept()) {
+        client.getOutputStream().write(Line.frame(List.of(Line.OK, 0, welcome)));
+        client.getInputStream().readAllBytes();
+      } catch (IOException error) {
+        // The client has left, or the test has closed the server socket.
+      }
+    }
   }
 
   private static void forwardToMember(ServerSocket server) {

@@ -136,7 +136,7 @@ final class BoundReservation {
     return session.start("sequence." + action, asked);
   }
 
-  /** They share one request. Unless that settles them all, as with an older cluster, each one gets its own: the result has those. */
+  /** They share one request. Unless that settles them all, each one gets its own: the result has those. */
   private Supplier<List<Pending>> startTogether(String action, Map<String, Object> why, List<BoundReservation> others) {
     if (others.isEmpty()) return List::of;
     List<Map<String, Object>> numbers = new ArrayList<>();

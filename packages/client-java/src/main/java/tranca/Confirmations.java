@@ -26,8 +26,6 @@ import java.util.function.LongSupplier;
 final class Confirmations {
   /** How long a confirmation waits for the next draw of its counter. */
   static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-  /** How long draws carry nothing, after a cluster below feature level 5 could not use it. */
-  static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(60);
   /** How long a program that ends without `close` waits for its confirmations. */
   private static final long EXIT_MS = 2_000;
   private static final int OPEN_MAX = Contract.PROTOCOL.limit("confirmationsMax");
@@ -44,7 +42,6 @@ final class Confirmations {
   /** Each read with the answers to the confirmations that came before it. */
   private final Deque<Map.Entry<Pending, CompletableFuture<Void>>> reads = new ArrayDeque<>();
   private volatile long committedNs;
-  private volatile long pausedUntilNs;
   /** The last draw came soon after a commit, so the next one is worth a wait. */
   private volatile boolean isBusy;
   private final ExitHook exitHook =
@@ -54,15 +51,13 @@ final class Confirmations {
   Confirmations(Consumer<Pending> enter, LongSupplier clock) {
     this.enter = enter;
     this.clock = clock;
-    pausedUntilNs = clock.getAsLong();
-    committedNs = pausedUntilNs - WAIT_NS;
+    committedNs = clock.getAsLong() - WAIT_NS;
   }
 
   /** The request for the session. Null: no draw is expected, or too many are open, so the caller confirms the number. */
   Pending admit(Map<String, Object> fields) {
-    long nowNs = clock.getAsLong();
-    committedNs = nowNs;
-    if (!isBusy || nowNs - pausedUntilNs < 0 || open.size() >= OPEN_MAX) return null;
+    committedNs = clock.getAsLong();
+    if (!isBusy || open.size() >= OPEN_MAX) return null;
     Pending confirmation = new Pending("sequence.confirm", fields);
     open.add(confirmation);
     confirmation.answer.whenComplete((result, error) -> open.remove(confirmation));
@@ -85,15 +80,6 @@ final class Confirmations {
     if (!waiting.isEmpty()) send(new ArrayList<>(waiting.keySet()));
     if (pending.operation.isCommand || sent.isEmpty()) enter.accept(pending);
     else reads.add(Map.entry(pending, answersOf(sent)));
-  }
-
-  /** The draw was refused with `levelTooLow`. True: it carries nothing now, and must be entered again. */
-  boolean unload(Pending draw) {
-    if (!carried.containsKey(draw)) return false;
-    pausedUntilNs = clock.getAsLong() + PAUSE_NS;
-    send(carried.remove(draw));
-    draw.write(draw.fields);
-    return true;
   }
 
   /** After the answers of a turn. */
@@ -140,7 +126,6 @@ final class Confirmations {
     if (!draw.answer.isDone()) return false;
     boolean isGranted = !draw.answer.isCompletedExceptionally();
     Long confirmed = isGranted ? (Long) draw.answer.join().get("confirmed") : null;
-    if (isGranted && confirmed == null) pausedUntilNs = clock.getAsLong() + PAUSE_NS;
     if (confirmed == null || confirmed != taken.size()) send(taken);
     else for (Pending one : taken) one.answer.complete(Map.of("value", one.fields.get("value")));
     return true;

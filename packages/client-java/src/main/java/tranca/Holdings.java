@@ -21,9 +21,6 @@ import java.util.concurrent.TimeUnit;
 final class Holdings {
   private static final int CHECKED_MAX = 500;
   private static final Set<String> NOT_HELD = Set.of("notHolder", "unknownGrant", "reservationLost");
-  /** The field of session.get that counts each kind. */
-  private static final Map<String, String> COUNTS =
-      Map.of("lock", "locks", "code", "codes", "semaphore", "permits", "license", "grants", "reservation", "reservations");
 
   final Turns turns = new Turns((owner, name) -> find("lock", owner, name));
   /** By owner, and then by kind and name. */
@@ -191,12 +188,9 @@ final class Holdings {
 
   private void onChecked(Map<String, Object> result) {
     check = null;
-    Set<?> lost = result.get("lost") == null ? null : Set.copyOf((List<?>) result.get("lost"));
+    Set<?> lost = Set.copyOf((List<?>) result.get("lost"));
     for (int at = 0; at < checked.size(); at++) {
-      Holding one = checked.get(at).getKey();
-      // An older member only counts.
-      boolean isLost = lost == null ? Long.valueOf(0).equals(result.get(COUNTS.get(one.kind))) : lost.contains((long) at);
-      if (isLost) lose(one, checked.get(at).getValue(), "unknown");
+      if (lost.contains((long) at)) lose(checked.get(at).getKey(), checked.get(at).getValue(), "unknown");
     }
   }
 

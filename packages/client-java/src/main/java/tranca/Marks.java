@@ -28,7 +28,7 @@ final class Marks {
   /** Nobody waits for the answer, so the request needs no number of its own. */
   static void show(Collection<String> addresses, Line line) {
     byte[] mark = LAST.get(Set.copyOf(addresses));
-    if (mark == null || !((List<?>) line.welcome.getOrDefault("features", List.of())).contains("marks")) return;
+    if (mark == null) return;
     Contract.Operation operation = Contract.PROTOCOL.operation("mark.show");
     List<Object> request = new ArrayList<>(List.of(operation.code, 0, List.of()));
     request.addAll(operation.request.write(Map.of("mark", mark)));

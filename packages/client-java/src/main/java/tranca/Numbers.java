@@ -68,12 +68,8 @@ public final class Numbers implements AutoCloseable {
       return many(DEFAULT_OWNER, sequence, count);
     }
 
-    /** Up to 10,000 numbers. The library draws all or none, and much faster than this loop. */
-    default DrawnNumbers many(Owner owner, Sequence sequence, int count) throws SQLException {
-      List<DrawnNumber> numbers = new ArrayList<>();
-      while (numbers.size() < count) numbers.add(next(owner, sequence));
-      return new DrawnNumbers(numbers, numbers);
-    }
+    /** Draws up to 10,000 numbers, all or none, for an owner. */
+    DrawnNumbers many(Owner owner, Sequence sequence, int count) throws SQLException;
   }
 
   /** The statements of one transaction. It neither commits nor rolls back, except to a savepoint. */
@@ -119,7 +115,7 @@ public final class Numbers implements AutoCloseable {
   }
 
   /** The id of the database, as the cluster's list of numbers in doubt shows it. */
-  public long database() {
+  long database() {
     return table.id;
   }
 
@@ -370,20 +366,14 @@ public final class Numbers implements AutoCloseable {
     }
   }
 
-  /** From one to `count` numbers. A cluster below feature level 6 gives one. */
+  /** From one to `count` numbers. */
   private List<DrawnNumber> reserve(Connection connection, Owner owner, Sequence sequence, int count, long ttlMs) {
     Map<String, Object> asked = owner.fields(sequence);
     asked.putAll(Map.of("ttlMs", ttlMs, "database", table.id));
     if (count > 1) asked.put("count", count);
     Caller caller = owner == DEFAULT_OWNER ? session : owner.session;
     boolean mayCreate = owner == DEFAULT_OWNER && !asked.containsKey("spec");
-    Map<String, Object> result;
-    try {
-      result = mayCreate ? reserveOrCreate(sequence, asked) : caller.request("sequence.reserve", asked);
-    } catch (RefusedException refusal) {
-      if (count == 1 || !refusal.code().equals("levelTooLow")) throw refusal;
-      return reserve(connection, owner, sequence, 1, ttlMs);
-    }
+    Map<String, Object> result = mayCreate ? reserveOrCreate(sequence, asked) : caller.request("sequence.reserve", asked);
     List<Map<String, Object>> all = new ArrayList<>(List.of(result));
     for (Object one : (List<?>) result.getOrDefault("more", List.of())) {
       Map<String, Object> next = new HashMap<>(Fields.of(one));
@@ -394,10 +384,6 @@ public final class Numbers implements AutoCloseable {
     for (Map<String, Object> one : all) {
       Map<String, Object> fields = new HashMap<>(Map.of("owner", owner.name(), "scope", sequence.scopeIn(result.get("period"))));
       fields.putAll(Map.of("name", asked.get("name"), "value", one.get("value"), "id", one.get("id")));
-      if (result.get("row") == null) {
-        caller.request("sequence.rollback", fields);
-        throw Mistake.of("levelTooLow");
-      }
       numbers.add(new DrawnNumber(this, connection, new BoundReservation(caller, fields, Fields.of(result.get("row"))), one));
     }
     for (DrawnNumber number : numbers) number.reservation.cause = new RollbackCause(number, sequence);

@@ -25,7 +25,6 @@ public final class RefusedException extends TrancaException {
 
   /** More about the cause, with the fields of docs/protocol.md: the holders, the rule, the field that is wrong. */
   public Map<String, Object> detail() {
-    // Version 0.1.0 did not serialize it.
-    return detail == null ? Map.of() : detail;
+    return detail;
   }
 }

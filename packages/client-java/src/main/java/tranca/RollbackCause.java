@@ -89,7 +89,7 @@ final class RollbackCause {
     if (cause == null && violation != null) cause = ofError(sql.within(LOOK_S));
   }
 
-  /** Completes the fields of a rollback. A cluster below feature level 8 knows only the evidence. */
+  /** Completes the fields of a rollback. The protocol has no cause `numberKey`, so only the evidence `duplicateKey` reports it. */
   Map<String, Object> addTo(Map<String, Object> why) {
     Map<String, Object> fields = new HashMap<>(why);
     if (STORED.equals(cause) || NUMBER_KEY.equals(cause)) fields.replace("evidence", "duplicateKey");

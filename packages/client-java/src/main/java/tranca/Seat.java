@@ -74,7 +74,7 @@ public final class Seat {
    * Takes the seat, or renews the seat that the user has. One call is one request to the cluster, and never waits for a free unit.
    *
    * @param duration the time from now until the seat ends: 1 s to 7 days
-   * @throws RefusedException with the causes of {@link Owner#license(long, Map)}, such as `exhausted`; `levelTooLow` below feature level 9
+   * @throws RefusedException with the causes of {@link Owner#license(long, Map)}, such as `exhausted`
    */
   public Grant acquire(Duration duration) {
     Map<String, Object> asked = new HashMap<>(fields);

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * One session at the cluster: exactly once, over any number of broken connections and leaders.
@@ -52,6 +53,8 @@ final class Session implements Caller, Line.Receiver {
   private static final long CLOCKS_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSE_TIMEOUT_MS = 5_000;
   private static final String REVOKED = "an administrator has revoked this client's certificate or token";
+  /** Matches the versions before 0.6.0. Such a member ignores fields that this client relies on. */
+  private static final Pattern OLD_VERSION = Pattern.compile("0\\.[0-5]\\.");
   /**
    * Lock calls of one owner wait in a local queue. At this interval, a waiting thread that already holds locks tries to move
    * its call ahead of the others.
@@ -91,8 +94,7 @@ final class Session implements Caller, Line.Receiver {
 
   // Written by the session's thread, and read by all.
   private volatile long number;
-  private volatile String leader;
-  /** That of the first leader: the others must belong to it too. */
+  /** The cluster of the first leader: the others must belong to it too. */
   private volatile String cluster;
   /** Makes the error for each caller; null: the session lives. */
   private volatile Supplier<TrancaException> end;
@@ -394,10 +396,6 @@ final class Session implements Caller, Line.Receiver {
     return number;
   }
 
-  String leader() {
-    return leader;
-  }
-
   String cluster() {
     return cluster;
   }
@@ -664,7 +662,6 @@ final class Session implements Caller, Line.Receiver {
     stopSearch();
     seekAtNs = null;
     use(found);
-    leader = found.address;
     cluster = (String) found.welcome.get("cluster");
     bind();
     learn(found.view.members);
@@ -693,6 +690,10 @@ final class Session implements Caller, Line.Receiver {
   }
 
   private void bind() {
+    if (OLD_VERSION.matcher((String) line.welcome.getOrDefault("software", "")).lookingAt()) {
+      refuseOldLeader();
+      return;
+    }
     Marks.show(given, line);
     if (number == 0) {
       binding = unended == null ? opened : unended.resume();
@@ -709,6 +710,12 @@ final class Session implements Caller, Line.Receiver {
     }
     bindingId = ++lastId;
     send(binding, bindingId, List.of());
+  }
+
+  private void refuseOldLeader() {
+    String reason = "the member at " + line.label + " is older than 0.6.0: upgrade the members first";
+    if (number == 0) finish(() -> new RefusedException("session.open", "levelTooLow", Map.of(), ": " + reason));
+    else lose(reason);
   }
 
   private void sendFarewell() {
@@ -947,9 +954,6 @@ final class Session implements Caller, Line.Receiver {
         return;
       }
       enqueue(pending);
-    } else if (cause.equals("levelTooLow") && confirmations.unload(pending)) {
-      answered(id, pending);
-      add(pending);
     } else {
       answered(id, pending);
       holdings.onRefusal(pending, cause, detail);

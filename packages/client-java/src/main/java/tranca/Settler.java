@@ -356,11 +356,7 @@ final class Settler {
     Map<String, Object> page;
     do {
       page = session.request("sequence.inDoubt", asked);
-      for (Object one : (List<?>) page.get("numbers")) {
-        Map<String, Object> doubt = Fields.of(one);
-        // A cluster before level 4 ignores the filter.
-        if (Long.valueOf(table.id).equals(doubt.get("database"))) doubts.add(attemptOf(doubt));
-      }
+      for (Object one : (List<?>) page.get("numbers")) doubts.add(attemptOf(Fields.of(one)));
       for (Object one : (List<?>) page.getOrDefault("unproven", List.of())) unproven.add(attemptOf(Fields.of(one)).number);
       asked.put("after", page.get("next"));
     } while (asked.get("after") != null);

@@ -26,17 +26,11 @@ final class TableCheck {
 
   enum Result {
     CHECKED,
-    COPY,
-    /** The feature level of the cluster is too low. */
-    NOT_OFFERED
+    COPY
   }
 
   private final Caller session;
   private final DatabaseServer.Timeline timeline = new DatabaseServer.Timeline();
-  /** Whether the last list of doubts had `checkDue`; null: there was none yet. */
-  private volatile Boolean isOffered;
-  /** Whether it had `checkLevel`. */
-  private volatile boolean takesDetails;
   private volatile boolean hasPassed;
   private volatile long failedNs = System.nanoTime() - FAILURE_NS;
   /** The last restore after which the cluster was told the committed numbers. */
@@ -60,12 +54,10 @@ final class TableCheck {
 
   /** Takes note of an answer to sequence.inDoubt, and returns whether it asks for a check. */
   boolean note(Dialect dialect, long database, Map<String, Object> page) {
-    takesDetails = page.containsKey("checkLevel");
-    isOffered = page.containsKey("checkDue");
     Object lastRestoreMs = page.get("restoredMs");
     if (lastRestoreMs != null && !lastRestoreMs.equals(restoredMs)) sendCommitted(database);
     restoredMs = lastRestoreMs;
-    return Boolean.TRUE.equals(page.get("checkDue")) && !isFinal(dialect) && !wouldLock(dialect);
+    return Boolean.TRUE.equals(page.get("checkDue")) && !isFinal(dialect);
   }
 
   /** Lets `tranca doctor` name the error. */
@@ -88,13 +80,11 @@ final class TableCheck {
    */
   Result run(Statements sql, long database, String start) throws SQLException {
     if (isFinal(sql.dialect)) return Result.CHECKED;
-    if (isOffered == null) note(sql.dialect, database, ask("sequence.inDoubt", Map.of("database", database, "limit", 1)));
-    if (!isOffered || (start != null && wouldLock(sql.dialect))) return Result.NOT_OFFERED;
     DatabaseServer server = DatabaseServer.mustBeWritable(sql);
-    boolean readsOnly = takesDetails && sql.dialect.isFile();
-    Map<String, Object> request = new HashMap<>(Map.of("database", database));
+    boolean readsOnly = sql.dialect.isFile();
+    Map<String, Object> request =
+        new HashMap<>(Map.of("database", database, "address", cut(server.address), "catalog", cut(server.catalog), "readsOnly", readsOnly));
     if (start != null) request.put("start", start);
-    if (takesDetails) request.putAll(Map.of("address", cut(server.address), "catalog", cut(server.catalog), "readsOnly", readsOnly));
     Map<String, Object> answer = ask("sequence.checkTable", request);
     for (Object inserted = ""; answer.get("task") != null; ) {
       Map<String, Object> task = Fields.of(answer.get("task"));
@@ -132,14 +122,9 @@ final class TableCheck {
     return dialect.isFile() && hasPassed;
   }
 
-  /** Below feature level 7 each check writes a mark. So a file is checked only before a number in doubt returns. */
-  private boolean wouldLock(Dialect dialect) {
-    return dialect.isFile() && !takesDetails;
-  }
-
   /** The cluster is safe without these reports, so nobody waits for the answer. */
   private void tell(Map<String, ?> fields) {
-    if (takesDetails) session.start("sequence.checkTable", fields);
+    session.start("sequence.checkTable", fields);
   }
 
   private Map<String, Object> ask(String operation, Map<String, ?> fields) {

@@ -103,8 +103,8 @@ public final class Tranca implements AutoCloseable {
     }
 
     /**
-     * Limits how many codes (record keys, such as a new customer's id) the session may have reserved at a time. Default: 20. In a
-     * cluster at feature level 9 or later, the value 20 applies to each owner, and any other value to the whole session.
+     * Limits how many codes (record keys, such as a new customer's id) the session may have reserved at a time. Default: 20. The
+     * value 20 applies to each owner, and any other value to the whole session.
      */
     public Builder codesMax(int codes) {
       return set("codesMax", codes);
@@ -279,11 +279,6 @@ public final class Tranca implements AutoCloseable {
   /** The number of the session at the cluster. */
   public long session() {
     return session.number();
-  }
-
-  /** The address of the leader that was met last. */
-  public String leader() {
-    return session.leader();
   }
 
   /** For how long everything that is held is guaranteed if nothing more is heard of the cluster. */

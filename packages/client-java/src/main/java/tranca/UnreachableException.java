@@ -16,7 +16,6 @@ public final class UnreachableException extends TrancaException {
 
   /** What each address answered last. */
   public Map<String, String> addresses() {
-    // Version 0.1.0 did not serialize it.
-    return addresses == null ? Map.of() : addresses;
+    return addresses;
   }
 }

@@ -46,8 +46,8 @@ final class View {
   }
 
   /**
-   * Positive: this node names the later leader. 0 also where nothing can be said: earlier releases name no term, and a restore
-   * begins another history of terms.
+   * Positive: this node names the later leader. 0 also where nothing can be said: a node that knows no leader names no term,
+   * and a restore begins another history of terms.
    */
   int compareTerms(View other) {
     return term == null || other.term == null || !Objects.equals(incarnation, other.incarnation) ? 0 : term.compareTo(other.term);

@@ -162,16 +162,16 @@ internal sealed class ErpDriver
     private async Task StepAsync(string kind, JToken given, DbConnection connection, DbTransaction transaction)
     {
         var counter = act["sequence"];
+        Func<Sequence> sequence = () => new Sequence((string)counter["name"]) { Width = (int)counter["width"], Company = (string)counter["company"] };
         var owner = tranca?.Owner("u" + act["id"]) ?? connector.Owner("u" + act["id"]);
         switch (kind)
         {
             case "draw":
-                drawn.Add(await numbers.DrawAsync(transaction, owner, (string)counter["name"], (int)counter["width"], (string)counter["company"]));
+                drawn.Add(await numbers.DrawAsync(transaction, owner, sequence()));
                 texts.Add(drawn.Last().Text);
                 break;
             case "many":
-                var sequence = new Sequence((string)counter["name"]) { Width = (int)counter["width"], Company = (string)counter["company"] };
-                drawnMany.Add(await numbers.DrawManyAsync(transaction, owner, sequence, (int)given));
+                drawnMany.Add(await numbers.DrawManyAsync(transaction, owner, sequence(), (int)given));
                 texts.AddRange(drawnMany.Last().Select(number => number.Text));
                 rows = string.Join(", ", drawnMany.Last().Select(number => $"('{number.Text}', {act["id"]})"));
                 break;

@@ -100,7 +100,7 @@ export class Installation {
   async takeFixOut(): Promise<void> {
     const file = await this.run(this.python, [
       '-c',
-      'import tranca.database as it; print(it.__file__, end="")',
+      'import tranca._numbers as it; print(it.__file__, end="")',
     ])
     writeFileSync(file, readFileSync(join(scriptFolder, 'without_fix.py')), { flag: 'a' })
   }

@@ -1,4 +1,4 @@
-"""For `--without-fix`: the drill appends this to its installed copy of tranca/database.py.
+"""For `--without-fix`: the drill appends this to its installed copy of tranca/_numbers.py.
 
 A number is then reserved, and confirmed after the COMMIT. The database records nothing. If the server dies between the two
 steps, the number returns although an invoice has it.
@@ -13,10 +13,10 @@ from trytond.transaction import Transaction
 class _ConfirmedAfterCommit:
     def __init__(self, session: Any, sequence: Any, seed: str) -> None:
         terms = {"ttlMs": 10_000, "spec": sequence.spec, "seedIfAbsent": seed or None}
-        result = session.request("sequence.reserve", {**sequence.fields, **terms})
+        result = session.request("sequence.reserve", {**sequence._fields, **terms})
         self.value = result["value"]
         self._session = session
-        self._fields = {**sequence.fields, "value": self.value, "id": result["id"]}
+        self._fields = {**sequence._fields, "value": self.value, "id": result["id"]}
         self._operation = "sequence.rollback"
         self._is_aborted = False
         Transaction().join(self)

@@ -12,17 +12,17 @@ from typing import Any
 
 from ._databases import Databases
 from ._gateway import EmergencyGateway, Endpoint
+from ._lock_lease import LockLease
+from ._numbers import Numbers
 from ._real_time import time
+from ._seat import Seat
 from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table
+from ._task_locker import TaskLock
 from .client import Client
-from .database import Numbers
 from .errors import SessionLost
-from .lock_lease import LockLease
 from .owner import WAIT_FOREVER, Owner, full_names
-from .seat import Seat
-from .task_lock import TaskLock
 
 # A call that waits for a session looks this often whether the gateway grants licenses.
 LOOK_S = 0.05

@@ -25,15 +25,15 @@ class Sequence:
     seed: str | None = None
     has_document: Callable[[Any, Any], bool] | None = None
     # True if a draw without `spec` creates a missing sequence with the default definition.
-    has_default_spec: bool = False
+    _has_default_spec: bool = False
 
     @property
-    def fields(self) -> dict[str, Any]:
+    def _fields(self) -> dict[str, Any]:
         """The fields with which a request names this counter."""
         scope = {"company": self.company, "branch": self.branch, "period": self.period}
         return {"owner": self.owner, "name": self.name, "scope": scope}
 
-    def includes(self, entry: dict[str, Any]) -> bool:
+    def _includes(self, entry: dict[str, Any]) -> bool:
         """Whether an entry of `sequence.inDoubt` belongs here. Without a period, all periods do.
 
         Blanks at the ends of company and branch do not count, as in the cluster.
@@ -58,4 +58,4 @@ def sequence_of(given: Sequence | str, options: dict[str, Any]) -> Sequence:
         raise TypeError(f"sequence: {given!r}, expected a name, or the result of owner.sequence")
     if unknown := [name for name in options if name not in _OPTIONS]:
         raise TypeError(f"{unknown[0]}: no such option of a draw, expected one of {', '.join(_OPTIONS)}")
-    return Sequence(NUMBERS_OWNER, given, **options, has_default_spec=options.get("spec") is None)
+    return Sequence(NUMBERS_OWNER, given, **options, _has_default_spec=options.get("spec") is None)

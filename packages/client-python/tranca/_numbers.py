@@ -16,6 +16,7 @@ from ._driver_errors import is_write_refused
 from ._epoch import Epoch
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
+from ._sequence import Sequence, sequence_of
 from ._server import is_file
 from ._settler import DrawnNumber, Settler
 from ._source import Source
@@ -26,7 +27,6 @@ from ._threads import log
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .owner import spec
-from .sequence import Sequence, sequence_of
 
 # After this time the number is in doubt. That does no harm to a transaction that has it and is still running.
 RESERVATION_TTL_MS = 10_000
@@ -40,7 +40,7 @@ _inside: dict[int, tuple[int, int]] = {}
 
 
 class Transaction:
-    """What the block of `Numbers.transaction` gets. To call it is the same as `draw`."""
+    """What the block of `Numbers.transaction` gets."""
 
     def __init__(self, numbers: Numbers, attempt: Attempt, is_borrowed: bool) -> None:
         self._numbers = numbers
@@ -62,8 +62,6 @@ class Transaction:
             raise TransactionEnded("draw")
         return self._numbers._draw(self.connection, self._attempt.use, sequence_of(sequence, options), after, self._drawn)
 
-    __call__ = draw
-
     def draw_many(self, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
         """Up to 10,000 numbers: all or none."""
         if not self._is_open:
@@ -81,11 +79,6 @@ class Numbers:
         self._settler = Settler(session, table, source, check or TableCheck(session))
         # The latest result of `draw` on each connection, by its `id`.
         self._latest: WeakValueDictionary[int, DrawnNumber] = WeakValueDictionary()
-
-    @property
-    def database(self) -> int:
-        """The id by which the cluster knows this database."""
-        return self._table.database
 
     @contextmanager
     def transaction(self, connection: Connection | None = None) -> Iterator[Transaction]:
@@ -180,7 +173,7 @@ class Numbers:
             number._epoch, number._held = epochs[number._row], held
 
     def _enter(self, stack: ExitStack, connection: Connection | None) -> Attempt:
-        me, is_borrowed = (threading.get_ident(), self.database), connection is not None
+        me, is_borrowed = (threading.get_ident(), self._table.database), connection is not None
         if connection is None:
             # It would wait for a second connection while it holds one.
             if me in _inside.copy().values():
@@ -290,7 +283,7 @@ class Numbers:
             self._table.delete_row(connection, number._row)
             drawn.pop()
             self._declare_gap(number, f"out of order: the application has counted up to {after}")
-        # Programs know this client's own code.
+        # The shared text has the code `database`, but this client documents `counterBehind`.
         raise TrancaError("counterBehind", describe("counterBehind", sequence.name)[1])
 
     def _draw_many(
@@ -342,19 +335,11 @@ class Numbers:
         return DrawnNumbers(self._settler, list(blocks))
 
     def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = RESERVATION_TTL_MS) -> list[DrawnNumber]:
-        """From one to `count` numbers. A cluster below feature level 6 gives one."""
-        terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed or after or None, "database": self.database}
-        try:
-            result = self._request_numbers(sequence, {**sequence.fields, **terms, "count": count if count > 1 else None})
-        except Refused as error:
-            if count == 1 or error.code != "levelTooLow":
-                raise
-            return self._reserve(sequence, after, 1, ttl_ms)
-        counter: dict[str, Any] = sequence.fields
+        """From one to `count` numbers."""
+        terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed or after or None, "database": self._table.database}
+        result = self._request_numbers(sequence, {**sequence._fields, **terms, "count": count if count > 1 else None})
+        counter: dict[str, Any] = sequence._fields
         counter["scope"]["period"] = result["period"]
-        if "row" not in result:
-            self._session.request("sequence.rollback", {**counter, "value": result["value"], "id": result["id"]})
-            raise TrancaError(*describe("levelTooLow"))
         numbers = [DrawnNumber(self._settler, counter, {**one, "row": result["row"]}) for one in [result, *result.get("more", ())]]
         for number in numbers:
             number._has_document = sequence.has_document
@@ -366,7 +351,7 @@ class Numbers:
         try:
             return self._session.request("sequence.reserve", fields)
         except Refused as error:
-            if not sequence.has_default_spec or error.code != "unknownSequence":
+            if not sequence._has_default_spec or error.code != "unknownSequence":
                 raise
         try:
             return self._session.request("sequence.reserve", {**fields, "spec": spec()})
@@ -379,7 +364,7 @@ class Numbers:
     def _settle_after(self, sequence: Sequence, after: str) -> None:
         """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""
         found = self._settler.open_numbers(prefix=sequence.name, reserved=True)
-        numbers = [number for entry, number in found if sequence.includes(entry) and number.value > after]
+        numbers = [number for entry, number in found if sequence._includes(entry) and number.value > after]
         if is_file(self._table.dialect):
             # The caller's lock covers the whole file, so further attempts would fail as the first one.
             self._settler.wait_for(numbers)

@@ -11,11 +11,11 @@ from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Any
 
+from ._held import Lock
 from ._steps import Block, Future, Runner, Steps, call
 from ._task_locks import WITHIN_MAX, enter_block
 from ._threads import call_back
 from .errors import Refused
-from .held import Lock
 
 USER_BYTES_MAX = 200
 
