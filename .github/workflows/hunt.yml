@@ -25,7 +25,7 @@ jobs:
       - run: npm run hunt -- --minutes 45
 
   releases:
-    name: Generated programs on the last two releases
+    name: Generated programs on the last release
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The drill installs packages of Debian 12.
@@ -33,7 +33,7 @@ jobs:
       image: node:26-bookworm
       options: --init
     steps:
-      # The releases are built from the history.
+      # The release is built from the history.
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0

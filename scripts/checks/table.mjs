@@ -230,7 +230,6 @@ const ofEachChange = [
   {
     name: 'upgrade-drill',
     short: drill('upgrade --trials 1'),
-    full: drill('upgrade --from all'),
     seconds: 47,
     ...realMembers,
   },

@@ -33,7 +33,7 @@ export interface DrillArguments {
   /** Members may lead only while they prove a simulated hardlock. */
   readonly hardlocks: boolean
   readonly hardlockMs: number | undefined
-  /** A checkout with an earlier build, for `upgrade`; undefined: this one with a lower feature level. */
+  /** A checkout with an earlier build, for `upgrade`; undefined: the last release. */
   readonly from: string | undefined
   readonly json: string | undefined
   readonly histories: string | undefined
@@ -74,8 +74,7 @@ Options:
   --election MS  election time-out of Tranca's members, with ten heartbeats in it (default: the normal setting);
                  etcd uses 1000, etcd-tuned 200
   --cut S        duration of the cut in silent-partition, in seconds (default: 16)
-  --from DIR     an earlier version for upgrade: a checkout that is built (default: the last release, from git);
-                 'all': each release but the first, one after the other
+  --from DIR     an earlier version for upgrade: a checkout that is built (default: the last release, from git)
   --no-tls       no TLS between members and for clients, nor for peers
   --no-hardlocks every member may lead without a hardlock
   --this-node    use the Node that runs this command
@@ -146,10 +145,8 @@ export function parseArguments(args: readonly string[]): DrillArguments {
       '--minutes: not with --peer; all go through as many faults, and --trials says how many',
     )
   }
-  if (from !== undefined && from !== 'all' && !existsSync(binOf(from))) {
-    throw new UsageError(
-      `--from: ${JSON.stringify(from)}, expected a checkout of Tranca that is built, or all`,
-    )
+  if (from !== undefined && !existsSync(binOf(from))) {
+    throw new UsageError(`--from: ${JSON.stringify(from)}, expected a checkout of Tranca that is built`)
   }
   const cutS = wholeNumber('--cut', values.cut, 1, limits.cutSecondsMax)
   return {

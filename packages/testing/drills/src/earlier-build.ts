@@ -16,10 +16,6 @@ export const releases = {
   first: table[0]!.commit,
   /** The last one below this build's feature level. A release is in the table before it is checked, and is not its own baseline. */
   last: table.findLast(({ level }) => level < featureLevel)!.commit,
-  /** The rows of the last two releases below this build's feature level. */
-  lastTwo: table.filter(({ level }) => level < featureLevel).slice(-2),
-  /** Their members can be upgraded one at a time. */
-  rolling: table.slice(1).map(({ commit }) => commit),
 } as const
 
 interface Manifest {

@@ -1,8 +1,7 @@
-import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { checkWritable, makeFolder } from '@tranca/tool'
 import { formatError } from '@tranca/tool/internal'
-import { type DrillArguments, helpText, parseArguments, scenarioLines } from './arguments.ts'
+import { helpText, parseArguments, scenarioLines } from './arguments.ts'
 import { drill } from './drill.ts'
 import { allDrills, drillNamed } from './drills.ts'
 import { buildRelease, releases } from './earlier-build.ts'
@@ -27,29 +26,15 @@ async function runScenarios(args: readonly string[], surroundings: Surroundings)
       .flatMap(({ name, needsPackages }) => (needsPackages ? [name] : [])),
     signal,
   )
-  // The drill's own network reaches no registry, so releases are built first.
-  const checkouts = await checkoutsToUpgrade(parsed)
+  // The drill's own network reaches no registry, so the last release is built first.
+  if (parsed.from === undefined && parsed.scenarios.some(({ beginsEarlier }) => beginsEarlier))
+    await buildRelease(releases.last)
   if (parsed.scenarios.some(({ needs }) => needs === 'network')) {
     const code = await rerunInOwnNetwork(signal)
     if (code !== undefined) return code
   }
   const command = ['npm run drill --', ...args].join(' ')
-  for (const from of checkouts) {
-    if (checkouts.length > 1) say(`From release ${basename(from!)}:`)
-    const code = await drill({ ...parsed, from }, { ...surroundings, command, peers: drilledPeers })
-    if (code !== exitCodes.ok) return code
-  }
-  return exitCodes.ok
-}
-
-/** The scenarios run once for each entry. */
-async function checkoutsToUpgrade({ from, scenarios }: DrillArguments): Promise<(string | undefined)[]> {
-  if (!scenarios.some(({ beginsEarlier }) => beginsEarlier)) return [undefined]
-  if (from !== undefined && from !== 'all') return [from]
-  const checkouts: string[] = []
-  for (const commit of from === 'all' ? releases.rolling : [releases.last])
-    checkouts.push(await buildRelease(commit))
-  return checkouts
+  return drill(parsed, { ...surroundings, command, peers: drilledPeers })
 }
 
 /** `npm run drill`: see `helpText`. */

@@ -2,7 +2,6 @@
 import t from 'tap'
 import type { DriverAnswer } from '../src/erp/drivers/protocol.ts'
 import { generate, SHORT_SEEDS } from '../src/erp/releases/generate.ts'
-import { reasonFor } from '../src/erp/releases/intended.ts'
 import { differences, newWaits } from '../src/erp/releases/judge.ts'
 import type { Document, Outcome } from '../src/erp/releases/outcome.ts'
 import { describe, type Program } from '../src/erp/releases/program.ts'
@@ -79,28 +78,6 @@ t.test('one fast try shows that there is no timer', async (t) => {
   t.strictSame(rules({ documents: [...slow.documents.slice(0, 2), calm.documents[2]!] }), [])
   t.equal(newWaits([calm, calm], [slow, calm]).length, 0)
   t.equal(newWaits([calm, calm], [slow, slow]).length, 1)
-})
-
-t.test('an intended difference excuses only its own numbers and its own release', async (t) => {
-  const excused = (version: string, ...outcomes: Parameters<typeof found>) =>
-    found(...outcomes).map((one) => reasonFor(version, one, program) !== undefined)
-  const setAside = { inDoubt: ['000002'], ...doctor('warn', 'numberSetAside') }
-  t.strictSame(excused('0.4.0', { ...setAside, typedIn: ['000002'] }), [true, true])
-  t.strictSame(excused('0.5.0', { ...setAside, typedIn: ['000002'] }), [false, false])
-  t.strictSame(excused('0.4.0', { ...setAside, typedIn: ['000003'] }), [false, false])
-  t.strictSame(excused('0.5.0', doctor('warn', 'tableBehind'), { gaps: ['000002'] }), [true])
-  t.strictSame(excused('0.5.0', doctor('warn', 'tableBehind')), [false])
-  const retried = (length: number): Partial<Outcome> => ({
-    documents: [{ name: 'the document of the end', kind: 'faulty', tries: Array(length).fill(duplicate) }],
-  })
-  t.strictSame(excused('0.4.0', { ...retried(40), ...doctor('warn') }, retried(40)), [true])
-  t.strictSame(excused('0.4.0', { ...retried(40), ...doctor('bad') }, retried(40)), [false])
-  t.strictSame(excused('0.4.0', { ...retried(3), ...doctor('warn') }, retried(3)), [false])
-  const undoing = (...settled: string[]) => ({ documents: documentsOf([{ ms: 5, settled }], 'undoesFirst') })
-  t.strictSame(excused('0.4.0', undoing('returned', 'pending'), undoing('confirmed', 'confirmed')), [
-    true,
-    false,
-  ])
 })
 
 const textOf = (seed: number): string => describe(generate(seed)).join('\n')

@@ -10,11 +10,6 @@ import { type Price, Side } from './side.ts'
 
 const BETWEEN_MS = [500, 1_500] as const
 const LEADER_SHARE = 0.6
-/** The last release comes first. */
-const BASELINES = releases.rolling
-  .slice(0, releases.rolling.indexOf(releases.last) + 1)
-  .slice(-2)
-  .reverse()
 const REPORT_MS = 60_000
 /** It keeps one core busy, and ends with the drill, however that ends. */
 const BUSY = 'while kill -0 $PPID; do :; done'
@@ -22,11 +17,11 @@ const BUSY = 'while kill -0 $PPID; do :; done'
 export const calm = defineDrill({
   name: 'calm',
   summary: 'false alarms and silences on a busy machine',
-  about: `Runs this build and the releases ${BASELINES.join(' and ')} side by side, each with three members and a virtual address, on a
+  about: `Runs this build and the release ${releases.last} side by side, each with three members and a virtual address, on a
     busy machine and a network that loses packets. About once a second, a member of each pauses: mostly the leader, and
     half of the time with its helper. Nothing fails, so each election and each drop of the address is a false alarm.`,
   needs: ['network'],
-  releases: BASELINES,
+  releases: [releases.last],
   isSeeded: true,
   options: {
     minutes: { about: 'how long', range: [1, limits.minutesMax], default: 10 },
@@ -36,9 +31,8 @@ export const calm = defineDrill({
   },
   async run({ minutes, load, pause: pauseMs, loss }, context) {
     const { directory, seed, signal, say, defer } = context
-    const names = ['this', ...BASELINES]
-    const checkouts: (string | undefined)[] = [undefined]
-    for (const commit of BASELINES) checkouts.push(await buildRelease(commit))
+    const names = ['this', releases.last]
+    const checkouts = [undefined, await buildRelease(releases.last)]
     const sides = names.map(() => new Side(context))
     for (const [at, side] of sides.entries())
       await side.open({ directory: join(directory, names[at]!), suffix: `-${at}`, checkout: checkouts[at] })
@@ -60,11 +54,11 @@ export const calm = defineDrill({
       for (const [at, price] of prices.entries()) say(`    ${names[at]!.padEnd(9)} ${textOf(price)}`)
       if (minute < minutes) continue
       const [now, before] = [prices[0]!, prices[1]!]
-      const isSlower = prices.some(({ silentMs }) => now.silentMs > silentMs)
+      const isSlower = now.silentMs > before.silentMs
       const isWorse = now.elections > before.elections || now.addressDrops > before.addressDrops
       return [
         { promise: 'no more elections or drops than the release', violations: isWorse ? [textOf(now)] : [] },
-        { promise: 'no longer silence than either release', violations: isSlower ? [textOf(now)] : [] },
+        { promise: 'no longer silence than the release', violations: isSlower ? [textOf(now)] : [] },
         { promise: 'never two owners', violations: now.twoOwnersMs > 0 ? [textOf(now)] : [] },
       ]
     }

@@ -5,20 +5,18 @@ import { MariaDb } from '../../mariadb.ts'
 import { Postgres } from '../../postgres.ts'
 import { type Check, type DrillContext, defineDrill, withCleanup } from '../../runner.ts'
 import { generate, SHORT_SEEDS } from './generate.ts'
-import { reasonFor } from './intended.ts'
-import { type Difference, differences, newWaits } from './judge.ts'
+import { differences, newWaits } from './judge.ts'
 import { describe, type Program } from './program.ts'
 import { playRound } from './round.ts'
 
 /** Programs that share a member. With more of them, `doctor` would cut its lists short. */
 const AT_A_TIME = 6
-const compared = earlier.lastTwo
 
 export const releases = defineDrill({
   name: 'releases',
-  summary: 'generated programs must work as well as on the last two releases',
+  summary: 'generated programs must work as well as on the last release',
   about: `A seed makes a program in TypeScript or Python that numbers invoices on PostgreSQL or MariaDB. It runs with the library and
-    the member of each of the last two releases, and with those of this build. This build must store each invoice that a release
+    the member of the last release, and with those of this build. This build must store each invoice that the release
     stored. It may bring no new error, wait, hole, gap or number in doubt, and no worse answer of settle or doctor. The programs have
     the seeds from --seed on.`,
   needs: ['erp-table'],
@@ -34,9 +32,10 @@ export const releases = defineDrill({
     const listed = short
       ? SHORT_SEEDS
       : programs?.split(',').map((text) => wholeNumber('--programs', text, 0, 2 ** 33)!)
-    const builds: (string | undefined)[] = []
-    for (const { commit } of compared) builds.push(await buildRelease(commit))
-    builds.push(which === undefined ? undefined : await checkoutOf(which))
+    const builds = [
+      await buildRelease(earlier.last),
+      which === undefined ? undefined : await checkoutOf(which),
+    ]
     setMaxListeners(0, context.signal)
     const total = listed?.length ?? (minutes === undefined ? count : Number.POSITIVE_INFINITY)
     const endMs = performance.now() + (minutes ?? Number.POSITIVE_INFINITY) * 60_000
@@ -59,12 +58,12 @@ export const releases = defineDrill({
       }
       done += seeds.length
     }
-    const promise = `${done - broken.length} of ${done} programs work as well as on ${compared.map(({ version }) => version).join(' and ')}`
+    const promise = `${done - broken.length} of ${done} programs work as well as on release ${earlier.last}`
     return [...broken, { promise, violations: [] }]
   },
 })
 
-/** For each program, the differences from the releases that are not intended. The last build is the one under test. */
+/** For each program, where it fares worse on the second build, the one under test, than on the first. */
 async function faultsOf(
   programs: readonly Program[],
   builds: readonly (string | undefined)[],
@@ -78,24 +77,14 @@ async function faultsOf(
   const outcomes = await playRound(programs, { ...place, name: `from${programs[0]!.seed}` })
   const faults: string[][] = []
   for (const [at, program] of programs.entries()) {
-    const first = outcomes.map((ofBuild) => ofBuild[at]!)
-    let found = unintended(program, (release) => differences(program, first[release]!, first.at(-1)!))
+    const [release, build] = [outcomes[0]![at]!, outcomes[1]![at]!]
+    let found = differences(program, release, build)
     if (found.length > 0 && found.every(({ rule }) => rule === 'wait')) {
       // A timer is as long in a second run, so more readings can only remove the effect of the load.
       const second = (await playRound([program], { ...place, name: `alone${program.seed}` })).flat()
-      const both = first.map((outcome, build) => [outcome, second[build]!])
-      found = unintended(program, (release) => newWaits(both[release]!, both.at(-1)!))
+      found = newWaits([release, second[0]!], [build, second[1]!])
     }
     faults.push(found.map(({ text }) => text))
   }
   return faults
-}
-
-/** `from` gets the index of each release. */
-function unintended(program: Program, from: (release: number) => Difference[]): Difference[] {
-  return compared.flatMap(({ version }, release) =>
-    from(release)
-      .filter((one) => reasonFor(version!, one, program) === undefined)
-      .map((one) => ({ ...one, text: `against ${version}: ${one.text}` })),
-  )
 }

@@ -5,7 +5,7 @@ import type { Event, Program, Style, Tables } from './program.ts'
 /** The programs of the short form. A test says what they must contain, because a change of the generator changes them. */
 export const SHORT_SEEDS: readonly number[] = [8, 278, 341, 740, 886]
 /** Enough tries for the cluster to call a counter failing. */
-export const MANY_TRIES = 40
+const MANY_TRIES = 40
 
 /** The same seed always gives the same program. */
 export function generate(seed: number): Program {

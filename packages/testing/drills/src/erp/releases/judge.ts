@@ -1,7 +1,6 @@
 // Where a program fares worse on the build under test than on a release.
 import { median } from '../../median.ts'
 import type { DriverAnswer } from '../drivers/protocol.ts'
-import { MANY_TRIES } from './generate.ts'
 import type { Document, Outcome } from './outcome.ts'
 import type { Program } from './program.ts'
 import { numberText } from './statements.ts'
@@ -26,24 +25,6 @@ type Trouble = keyof typeof TROUBLES
 export interface Difference {
   readonly rule: 'stored' | 'error' | 'tries' | 'wait' | 'settle' | 'doctor' | Trouble
   readonly text: string
-  /**
-   * The only thing that the difference is about:
-   *
-   * - `undone`: a draw that a savepoint has undone
-   * - `typedIn`: a number that was typed in
-   * - `unclearRow`: a typed-in row whose order has the form of an invoice's number
-   * - `unreportedError`: a job that fails on a typed-in number, and does not pass its error on, or closes its pool first
-   * - `oldTable`: an old table whose missing numbers the release has made gaps
-   * - `manyRollbacks`: the warning after many rollbacks in a row
-   */
-  readonly about?:
-    | 'undone'
-    | 'typedIn'
-    | 'unclearRow'
-    | 'unreportedError'
-    | 'oldTable'
-    | 'manyRollbacks'
-    | undefined
 }
 
 export function differences(program: Program, release: Outcome, build: Outcome): Difference[] {
@@ -52,14 +33,10 @@ export function differences(program: Program, release: Outcome, build: Outcome):
   // If both stand at the same typed-in number for good, only the order of returned numbers decides which invoice meets it.
   const standsAlike = stopOf(build) >= 0 && stopOf(build) === stopOf(release)
   if (lacking.length > 0 && !standsAlike) {
-    const failed = build.documents.findLast((one) => !isStored(one))
-    const failure = failed?.tries.at(-1)
-    const isUnreported =
-      program.style.form === 'hook' && (program.style.passesError === false || program.closesPoolFirst)
+    const failure = build.documents.findLast((one) => !isStored(one))?.tries.at(-1)
     stored.push({
       rule: 'stored',
       text: `invoices ${lacking.map(({ id }) => id).join(' ')} are not stored: ${failure?.message ?? failure?.error}`,
-      about: failed?.isJob && isUnreported && stopOf(build) >= 0 ? 'unreportedError' : undefined,
     })
   }
   const always = [
@@ -75,7 +52,7 @@ export function differences(program: Program, release: Outcome, build: Outcome):
     ...always,
     ...newErrors(release, build),
     // Without a pause, chance decides whether a returned number is back before the next try.
-    ...(program.retriesAtOnce ? [] : moreTries(program, release, build)),
+    ...(program.retriesAtOnce ? [] : moreTries(release, build)),
     ...worseNumbers(release, build, ['doubt', 'setAside', 'hole']),
   ]
 }
@@ -155,7 +132,7 @@ function errorsOf(
   return new Map([...ofDocuments, ...processErrors.map((text) => [text, text] as const)])
 }
 
-function moreTries({ tables, events }: Program, release: Outcome, build: Outcome): Difference[] {
+function moreTries(release: Outcome, build: Outcome): Difference[] {
   const failuresIn = (documents: readonly Document[]): number =>
     documents.flatMap(({ kind, tries }) => (kind === 'faulty' ? [] : tries.filter(isFailure))).length
   // A typed-in number can fail each later document too. So the build counts only as many of them as the release had.
@@ -163,12 +140,8 @@ function moreTries({ tables, events }: Program, release: Outcome, build: Outcome
   const [was, is] = [failuresIn(release.documents), failuresIn(build.documents.slice(0, compared))]
   // Users who work at the same time meet a taken number more or less often.
   if (is <= 2 * was + 2) return []
-  const isUnclear =
-    tables.ordersAhead !== undefined &&
-    events.some((event) => event.kind === 'typedIn' && event.hasOrder) &&
-    troublesOf(release).setAside.length > troublesOf(build).setAside.length
   const text = `sound invoices fail ${is} times, and failed ${was} times`
-  return [{ rule: 'tries', text, about: isUnclear ? 'unclearRow' : undefined }]
+  return [{ rule: 'tries', text }]
 }
 
 /** Counts the documents before the first one that drew a typed-in number. */
@@ -189,9 +162,8 @@ function otherSettlements(release: Outcome, build: Outcome): Difference[] {
     const hasWaited = ofKind.some((one) => settlementsOf(one).includes('pending'))
     return settlementsOf(document).flatMap((is, at): Difference[] => {
       if ([undefined, 'pending', is].includes(was[at]) || (is === 'pending' && hasWaited)) return []
-      const isUndone = document.kind === (at === 0 ? 'undoesFirst' : 'undoesLast')
       const text = `settle answers ${is}, and answered ${was[at]} (${document.kind}, draw ${at + 1})`
-      return [{ rule: 'settle', text, about: isUndone ? 'undone' : undefined }]
+      return [{ rule: 'settle', text }]
     })
   })
   return [...new Map(found.map((one) => [one.text, one])).values()]
@@ -209,7 +181,6 @@ function worseNumbers(release: Outcome, build: Outcome, rules: readonly Trouble[
     .map((rule) => ({
       rule,
       text: `${TROUBLES[rule]}: ${after[rule].join(' ')}; before: ${before[rule].join(' ') || 'none'}`,
-      about: rule === 'setAside' ? 'typedIn' : undefined,
     }))
 }
 
@@ -226,16 +197,6 @@ function troublesOf({ invoices, typedIn, last, inDoubt, gaps }: Outcome): Record
 }
 
 function worseVerdicts(release: Outcome, build: Outcome): Difference[] {
-  const aboutOf = (
-    { severity, code, values }: Outcome['doctor'][string][number],
-    moment: string,
-  ): Difference['about'] => {
-    if (severity !== 'warn') return undefined
-    if (code === 'numberSetAside' && build.typedIn.includes(String(values.value))) return 'typedIn'
-    const faulty = build.documents.find(({ name }) => name === `the document of ${moment}`)
-    if (code === 'counterFailing' && faulty?.tries.length === MANY_TRIES) return 'manyRollbacks'
-    return code === 'tableBehind' && troublesOf(release).gap.length > 0 ? 'oldTable' : undefined
-  }
   return Object.entries(release.doctor).flatMap(([moment, before]) => {
     const was = Math.max(0, ...before.map(({ severity }) => SEVERITIES.indexOf(severity)))
     return (build.doctor[moment] ?? [])
@@ -243,7 +204,6 @@ function worseVerdicts(release: Outcome, build: Outcome): Difference[] {
       .map((finding) => ({
         rule: 'doctor',
         text: `after ${moment}, doctor says ${finding.severity} ${finding.code}, and said ${SEVERITIES[was]}: ${finding.text}`,
-        about: aboutOf(finding, moment),
       }))
   })
 }

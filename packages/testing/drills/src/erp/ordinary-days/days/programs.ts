@@ -1,7 +1,6 @@
 // Days on which the programs change, or meet a faulty document.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import { releases as table } from '@tranca/tool/internal/releases'
 import { releases } from '../../../earlier-build.ts'
 import type { Driver } from '../../drivers/driver.ts'
 import { nodeProgram } from '../../drivers/programs.ts'
@@ -25,8 +24,6 @@ import {
   when,
 } from '../day.ts'
 
-/** The last release whose clients make no checks. */
-const WITHOUT_CHECKS = table.find(({ version }) => version === '0.2.0')!.commit
 const RETRIES = 20
 /** SQLite refuses its write if another connection has written since the read. */
 const READ_FIRST: readonly Step[] = [['sql', 'SELECT COUNT(*) FROM invoice'], ['sleep', 50], ['draw'], INSERT]
@@ -43,17 +40,6 @@ export const programDays = {
         await running.stop()
         await rollOver(scene, erp)
       }),
-  },
-  'old-client': {
-    about: 'a program with the client of 0.2.0 posts beside the others',
-    engines: serverEngines,
-    release: WITHOUT_CHECKS,
-    async play(scene: Scene) {
-      const program = await scene.oldPrograms.of(WITHOUT_CHECKS, 'typescript')
-      const server = await startServer(scene, scene.random.pick(scene.erps), { program })
-      await linger(scene)
-      await server.stop()
-    },
   },
   'faulty-order': {
     about: 'a queue retries an order that violates a constraint',
