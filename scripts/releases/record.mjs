@@ -1,5 +1,5 @@
-// Records what a release writes, and its public surface, as test data. Run it once for each release; never change the result.
-// The release must be in packages/shared/tool/src/releases.ts. It needs swtpm, PostgreSQL, Python, a JDK, Mono and the .NET SDK.
+// Records what a release writes as test data. Run it once for each release; never change the result.
+// The release must be in packages/shared/tool/src/releases.ts. It needs swtpm and PostgreSQL.
 //
 //   node scripts/releases/record.mjs COMMIT [PART...]
 
@@ -10,13 +10,10 @@ import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { releases, releasesWith } from '../../packages/shared/tool/dist/src/releases.js'
 import { buildRelease } from '../../packages/testing/drills/dist/src/earlier-build.js'
-import { provide } from '../conda-packages.mjs'
 import { inPackage } from '../package-folders.mjs'
 import { home } from '../prepare.mjs'
 import { recordCluster, recordEveryRow, recordLogs, recordRandomLogs } from './record-cluster.mjs'
 import { recordCloneFile, recordJournal, recordPortal, recordStorage, recordVendor } from './record-files.mjs'
-import { grouped, surfaceOf } from './surface.mjs'
-import { clientSurfaceOf, platforms } from './surface-clients.mjs'
 
 /**
  * @typedef {object} Release
@@ -29,16 +26,6 @@ import { clientSurfaceOf, platforms } from './surface-clients.mjs'
  */
 
 const parts = {
-  async surface({ root, save }) {
-    save('tool', 'surface.txt', grouped(await surfaceOf(root)))
-    // `npm run release` has recorded it under the version, because the commit was not known yet.
-    if (release.version) rmSync(testData('tool', release.version), { recursive: true, force: true })
-  },
-  async clients({ root, save }) {
-    provide('dotnet')
-    for (const platform of Object.keys(platforms))
-      save('tool', `${platform}.txt`, grouped(await clientSurfaceOf(root, platform)))
-  },
   logs: recordLogs,
   'random-logs': recordRandomLogs,
   storage: recordStorage,

@@ -57,7 +57,6 @@ export const releases: readonly Release[] = [
 
 /** The parts of a release's record, each with the level of the first release that has it. */
 const firstLevels = {
-  surface: 1,
   storage: 1,
   vendor: 1,
   cluster: 1,
@@ -65,7 +64,6 @@ const firstLevels = {
   clone: 3,
   journal: 3,
   portal: 3,
-  clients: 6,
   logs: 6,
   'random-logs': 3,
 }

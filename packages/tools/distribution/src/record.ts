@@ -1,21 +1,13 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { output } from './command.ts'
 
 const CONTRACT_PAGE = 'docs/internals/contract.md'
 const NEXT_LEVEL = /Levels 1 to \d+ are released and frozen; new behavior takes level \d+\./
 
-/**
- * Freezes what a built checkout promises: its operations with their feature level, and its public surface. The tests
- * `protocol/released` and `tool/released-surface` compare every later version with these records.
- */
-export function recordRelease(home: string, version: string): void {
-  const node = (...args: string[]): string => output(process.execPath, args, home)
-  const surface = node('scripts/releases/surface.mjs', home, '--record')
-  node('packages/shared/protocol/dist/test/kit/files.js', 'released')
-  const folder = join(home, 'packages/shared/tool/testdata/releases', version)
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(join(folder, 'surface.txt'), surface)
+/** Freezes the operations of a built checkout with their feature level. The test `protocol/released` reads this record. */
+export function recordRelease(home: string): void {
+  output(process.execPath, ['packages/shared/protocol/dist/test/kit/files.js', 'released'], home)
   writeFileSync(join(home, CONTRACT_PAGE), contractPageOf(home))
 }
 

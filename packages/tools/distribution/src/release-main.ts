@@ -11,7 +11,7 @@ const home = join(import.meta.dirname, '../../../../..')
 const all = Object.keys(parts) as PartName[]
 const usage = `npm run release -- [--new-version X.Y.Z] [--out FOLDER] [PART...]
   Makes the files of a release. It does not publish, commit or tag.
-  --new-version X.Y.Z   first write this version into the sources and docs, and record its level and surface
+  --new-version X.Y.Z   first write this version into the sources and docs, and record its feature level
   --out FOLDER          default: .tranca/release
   PART                  default: ${all.join(' ')}
 
@@ -52,8 +52,8 @@ await runTool({
       setVersion(home, version)
       npm(['install'], home)
       npm(['run', 'build'], home)
-      console.error('Recording the feature level and the public surface')
-      recordRelease(home, version)
+      console.error('Recording the feature level')
+      recordRelease(home)
     }
     const strays = strayVersions(home)
     for (const line of strays) console.error(`release: ${line}`)
