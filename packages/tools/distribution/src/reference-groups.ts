@@ -1,7 +1,4 @@
-/**
- * Sorts the names in the clients' API references into groups, such as those that a new reader needs first and those
- * that only existing programs need.
- */
+/** Sorts the names in the clients' API references into those that a new reader needs first, and the others. */
 
 export type Language = 'typescript' | 'java'
 
@@ -25,34 +22,19 @@ const startHere: Record<Language, string> = {
     TrancaException RefusedException UnreachableException SessionLostException EmptyNamespace`,
 }
 
-/** The exports that the API reference lists under "Compatibility". They stay for existing programs, and new code does not need them. */
-const compatibility: Record<Language, string> = {
-  typescript: `
-    connect openSession withSession
-    Fallback EmergencyAwareSession EmergencyAwareOwner EmergencyAwareGrant EmergencyAwareLock
-    EmergencyAwareDraw EmergencyAwareNumber
-    SteadySession SteadyOwner SteadyGrant SteadyLock SteadyDraw SteadyNumber SteadyEvents LicensePool PoolUse
-    needing markSettled unsettledJournals settleUse findEmergency Journal Memory EmergencyMode EmergencyNumber
-    isHost isLoopback readAddress parseAddress`,
-  java: '',
-}
-
 /**
- * Sorts the public names of a client into the groups of its API reference. A name that is in neither `startHere` nor
- * `compatibility` is "Advanced". A group without names is left out.
+ * Sorts the public names of a client into the groups of its API reference. A name that is not in `startHere` is "Advanced".
  *
- * @throws Error if one of those lists has a name that the client does not have
+ * @throws Error if `startHere` has a name that the client does not have
  */
 export function groupsOf(language: Language, publicNames: readonly string[]): Group[] {
-  const first = namesIn(startHere[language])
-  const last = namesIn(compatibility[language])
-  const listed = [...first, ...last]
-  const unknown = listed.filter((name) => !publicNames.includes(name))
+  const first = startHere[language].trim().split(/\s+/)
+  const unknown = first.filter((name) => !publicNames.includes(name))
   if (unknown.length > 0)
     throw new Error(`reference-groups.ts: the ${language} client has no ${unknown.join(', ')}`)
 
-  const others = [...new Set(publicNames)].filter((name) => !listed.includes(name))
-  const groups = [
+  const others = [...new Set(publicNames)].filter((name) => !first.includes(name))
+  return [
     {
       title: 'Start here',
       description:
@@ -65,16 +47,5 @@ export function groupsOf(language: Language, publicNames: readonly string[]): Gr
         'These are for special cases. The page "Other calls" of the manual says when each call is right.',
       names: others.sort((one, other) => one.localeCompare(other, 'en')),
     },
-    {
-      title: 'Compatibility',
-      description:
-        "Existing programs and Tranca's own tools use these. They keep working, but a new program rarely needs them.",
-      names: last,
-    },
   ]
-  return groups.filter(({ names }) => names.length > 0)
-}
-
-function namesIn(list: string): string[] {
-  return list.match(/\w+/g) ?? []
 }

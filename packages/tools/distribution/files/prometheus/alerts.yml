@@ -7,8 +7,8 @@
 #       tls_config: { ca_file: ca.crt, cert_file: monitor.crt, key_file: monitor.key }
 #       static_configs: [{ targets: ['10.0.0.1:5755', '10.0.0.2:5755', '10.0.0.3:5755'] }]
 #
-# Each job and label `cluster` is one cluster. Members set this label to their cluster's name. Clusters with the same name,
-# or of version 0.1.0, need a job each, or `labels: { cluster: NAME }` beside their targets. Begin each job's name with
+# Each job and label `cluster` is one cluster. Members set this label to their cluster's name. Clusters with the same name
+# need a job each, or `labels: { cluster: NAME }` beside their targets. Begin each job's name with
 # "tranca": then a member is also missed if it has never answered.
 groups:
   - name: tranca
@@ -23,8 +23,8 @@ groups:
         expr: >
           up * on (job, instance) group_left (cluster) group by (job, instance, cluster) (tranca:member_seen_seconds)
           or on (job, instance) up{job=~"tranca.*"}
-      # Jobs with a leader that knows all their members, of which only some have the label: during an upgrade from
-      # 0.1.0, or until each member has answered once. Their two parts are not two clusters.
+      # Jobs with a leader that knows all their members, of which only some have the label, until each
+      # member has answered once. Their two parts are not two clusters.
       - record: tranca:partly_named
         expr: >
           count by (job) (tranca:member_up) == count by (job) (tranca_member_lag_entries)
@@ -69,7 +69,7 @@ groups:
           summary: "Prometheus has lost all targets of this cluster: nothing watches it."
           resumo: "O Prometheus perdeu todos os alvos deste cluster: nada o observa."
       - alert: TrancaNoLeader
-        expr: sum by (job, cluster) (tranca_is_leader) == 0 unless on (job) tranca:partly_named
+        expr: sum by (job, cluster) (tranca_is_leader) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -79,7 +79,6 @@ groups:
         expr: >
           sum by (job, cluster) (tranca_address_held) != 1
           and sum by (job, cluster) (max_over_time(tranca_address_held[1d])) > 0
-          unless on (job) (tranca:partly_named and sum by (job) (tranca_address_held) == 1)
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -194,7 +193,6 @@ groups:
         # Where the license key asks for no hardlock, it is 0.
         expr: >
           sum by (job, cluster) (tranca_hardlock_ready) == 1 and count by (job, cluster) (tranca_hardlock_ready) > 1
-          unless on (job) (tranca:partly_named and sum by (job) (tranca_hardlock_ready) > 1)
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -116,41 +116,6 @@ tests:
             exp_annotations:
               summary: "Prometheus has lost all targets of this cluster: nothing watches it."
               resumo: "O Prometheus perdeu todos os alvos deste cluster: nada o observa."
-  - name: a cluster in the middle of its upgrade from 0.1.0 is one cluster
-    interval: 1m
-    input_series:
-      - { series: 'up{job="tranca",instance="p1"}', values: '1x10' }
-      - { series: 'tranca_build_info{job="tranca",instance="p1",cluster="prod",version="2"}', values: '1x10' }
-      - { series: 'tranca_is_leader{job="tranca",instance="p1",cluster="prod"}', values: '0x10' }
-      - { series: 'tranca_address_held{job="tranca",instance="p1",cluster="prod"}', values: '1 0x9' }
-      - { series: 'up{job="tranca",instance="p2"}', values: '1x10' }
-      - { series: 'tranca_build_info{job="tranca",instance="p2",version="1"}', values: '1x10' }
-      - { series: 'tranca_is_leader{job="tranca",instance="p2"}', values: '1x10' }
-      - { series: 'tranca_address_held{job="tranca",instance="p2"}', values: '0 1x9' }
-      - { series: 'tranca_member_lag_entries{job="tranca",instance="p2",member="p1"}', values: '0x10' }
-      - { series: 'tranca_member_lag_entries{job="tranca",instance="p2",member="p2"}', values: '0x10' }
-    alert_rule_test:
-      - { eval_time: 5m, alertname: TrancaNoLeader }
-      - { eval_time: 5m, alertname: TrancaAddressLost }
-  - name: an upgraded test cluster does not hide production of 0.1.0
-    interval: 1m
-    input_series:
-      - { series: 'up{job="tranca",instance="t1"}', values: '1x10' }
-      - { series: 'tranca_build_info{job="tranca",instance="t1",cluster="test",version="2"}', values: '1x10' }
-      - { series: 'tranca_is_leader{job="tranca",instance="t1",cluster="test"}', values: '1x10' }
-      - { series: 'tranca_address_held{job="tranca",instance="t1",cluster="test"}', values: '1x10' }
-      - { series: 'tranca_member_lag_entries{job="tranca",instance="t1",cluster="test",member="t1"}', values: '0x10' }
-      - { series: 'up{job="tranca",instance="p1"}', values: '1x10' }
-      - { series: 'tranca_build_info{job="tranca",instance="p1",version="1"}', values: '1x10' }
-      - { series: 'tranca_is_leader{job="tranca",instance="p1"}', values: '0x10' }
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: TrancaNoLeader
-        exp_alerts:
-          - exp_labels: { severity: critical, job: tranca }
-            exp_annotations:
-              summary: "No member leads: nobody gets locks, licenses or numbers."
-              resumo: "Nenhum membro lidera: ninguém recebe bloqueios, licenças ou números."
   - name: only the leader of production reaches the address, and one follower of the tests does not
     interval: 1m
     input_series:

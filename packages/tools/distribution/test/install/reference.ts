@@ -5,10 +5,7 @@ import { type Project, shell } from './project.ts'
 export async function tryReference(project: Project): Promise<void> {
   await shell(project, 'jar xf tranca-reference-*.zip')
   const page = (path: string) => shell(project, `cat tranca-reference-*/${path}`)
-  match(
-    await page('typescript/index.html'),
-    /Start here.*?Connector\.html.*?Advanced.*?Owner\.html.*?Compatibility.*?needing\.html/s,
-  )
+  match(await page('typescript/index.html'), /Start here.*?Connector\.html.*?Advanced.*?Owner\.html/s)
   match(await page('java/index.html'), /Start here.*?Connector\.html.*?Advanced.*?Owner\.html/s)
   match(await page('typescript/functions/connect.html'), /Opens a session/)
   match(await page('typescript/classes/Owner.html'), /withLock/)
