@@ -113,7 +113,7 @@ await t.test('the end of a contract is not blamed on the cluster', async (t) => 
   const letters: string[] = []
   for (const day of ['2026-12-17', '2026-12-18', '2026-12-19', '2027-02-10']) {
     hands.nowMs = Date.parse(`${day}T15:00:00Z`)
-    for (const cluster of [production, tests]) await cluster.refresh()
+    for (const cluster of [production, tests]) await cluster.refresh().then(() => cluster.confirm())
     await service.store.db.deleteFrom('mails').execute()
     await warnOfEnds(service)
     for (const { template, data } of await service.store.db.selectFrom('mails').selectAll().execute()) {

@@ -240,6 +240,7 @@ t.test('the portal is down for 1, 3, 20 and 40 days', async (t) => {
   t.equal(await stateAfter(20), 'expired')
   t.equal((await lettersOf('ended')).filter(({ alias }) => alias === 'far').length, 1)
   t.match(await cluster.refresh(), { key: {} }, 'and it goes on')
+  await cluster.confirm()
   t.equal(await stateAfter(0), 'active')
   await cluster.release()
 })

@@ -64,13 +64,9 @@ class Customer {
     return this.admin.do('distribute', { contract: this.contract, version, cells })
   }
 
-  async activate(
-    alias: string,
-    units: number,
-    { type = 'production', namesKeys = true, trusts }: ClusterOptions = {},
-  ) {
+  async activate(alias: string, units: number, { type = 'production', trusts }: ClusterOptions = {}) {
     const { id, code } = await this.admin.do('createInstallation', { contract: this.contract, alias, type })
-    const cluster = Object.assign(new TestCluster(hands, alias, id), { namesKeys, trusts })
+    const cluster = Object.assign(new TestCluster(hands, alias, id), { trusts })
     if (units > 0) await this.distribute([cluster, units])
     await cluster.activate(code)
     return cluster
@@ -83,13 +79,12 @@ class Customer {
 
 interface ClusterOptions {
   readonly type?: InstallationType
-  readonly namesKeys?: boolean
   readonly trusts?: string
 }
 
 async function renewed(cluster: TestCluster): Promise<number> {
   await cluster.refresh()
-  if (cluster.namesKeys) await cluster.confirm()
+  await cluster.confirm()
   return cluster.units(10)
 }
 
@@ -205,11 +200,6 @@ await t.test(
     const listed = ({ license }: TestCluster) =>
       license.products.filter(({ id }) => id === 10).map(distributionOf)
     t.strictSame(listed(await acme.activate('Filial', 0)), [{ production: 0, development: 0 }])
-    t.strictSame(
-      listed(await acme.activate('Antiga', 0, { namesKeys: false })),
-      [],
-      'older clusters get the keys that they know',
-    )
   },
 )
 
@@ -227,7 +217,7 @@ await t.test('the whole contract follows each change, until somebody distributes
   const acme = await Customer.open('whole', desk)
   const wish = { contract: acme.contract, alias: 'Matriz', type: 'shared', takesWholeContract: true } as const
   const activated = async ({ id, code }: NewInstallation) => {
-    const cluster = Object.assign(new TestCluster(hands, 'Matriz', id), { namesKeys: true })
+    const cluster = new TestCluster(hands, 'Matriz', id)
     await cluster.activate(code)
     return cluster
   }
@@ -277,7 +267,7 @@ await t.test('units that are not distributed are named in the preview, a mail an
     [true],
     'one mail, and none for the renewal',
   )
-  t.equal(await renewed(head), 20, 'an older cluster accepts the answer')
+  t.equal(await renewed(head), 20, 'a cluster that does not ask for them accepts the answer')
   head.readsUndistributed = true
   t.strictSame((await head.refresh()).undistributed, five)
 
@@ -311,7 +301,11 @@ await t.test(
     t.equal(await branch.hasMoreUnits(), false, 'fewer units can wait for the night')
     await renewed(branch)
     t.equal(await head.hasMoreUnits(), true)
-    t.equal((await head.confirm()).hasMoreUnits, undefined, 'an older cluster would refuse the field')
+    t.equal(
+      (await head.confirm()).hasMoreUnits,
+      undefined,
+      'a cluster that has not asked would refuse the field',
+    )
     t.equal(await renewed(head), 15)
     t.equal(await head.hasMoreUnits(), false)
   },
@@ -415,36 +409,25 @@ await t.test("the vendor's key changes, and some clusters lack the new one", asy
   const acme = await Customer.open('rotated', desk)
   const ready = await acme.activate('ready', 5, { trusts: old.publicKeyPem + next.publicKeyPem })
   const lacking = await acme.activate('lacking', 5, { trusts: old.publicKeyPem })
-  const older = await acme.activate('older', 5, { trusts: old.publicKeyPem, namesKeys: false })
   const listed = async (by: Browser) =>
     (await by.ask('keys', {})).lacking.flatMap(({ customer, alias, isCutOff }) =>
       customer === acme.id ? [[alias, isCutOff]] : [],
     )
   signWith(next, old)
   for (const cluster of [ready, lacking]) await renewed(cluster)
-  const offered = older.refreshRequest()
-  t.equal(
-    (JSON.parse(await older.send(offered)) as KeyFile).keyId,
-    next.keyId,
-    'an older cluster is offered the new key',
-  )
-  older.take(offered, await older.send(offered))
   t.strictSame(
-    [ready, lacking, older].map(({ ledger }) => ledger.key?.keyId),
-    [next.keyId, old.keyId, old.keyId],
+    [ready, lacking].map(({ ledger }) => ledger.key?.keyId),
+    [next.keyId, old.keyId],
   )
-  for (const cluster of [lacking, older]) t.equal((await cluster.emergency('storm')).key?.keyId, old.keyId)
-  t.strictSame(await listed(desk), [
-    ['lacking', false],
-    ['older', false],
-  ])
+  t.equal((await lacking.emergency('storm')).key?.keyId, old.keyId)
+  t.strictSame(await listed(desk), [['lacking', false]])
 
   signWith(next)
   const { validUntil } = lacking.license
-  const requests = [lacking, older].map((cluster) => [cluster, cluster.refreshRequest()] as const)
+  const request = lacking.refreshRequest()
   for (const days of [1, 1, 15, 15]) {
     hands.nowMs += days * DAY_MS
-    for (const [cluster, request] of requests) await cluster.send(request)
+    await lacking.send(request)
     await renewed(ready)
     await warnOfEnds(service)
   }
@@ -454,23 +437,16 @@ await t.test("the vendor's key changes, and some clusters lack the new one", asy
     [
       ['active', ready.license.validUntil],
       ['expired', validUntil],
-      ['expired', validUntil],
     ],
   )
-  t.strictSame([(await letters('ending', acme)).length, (await letters('ended', acme)).length], [2, 2])
+  t.strictSame([(await letters('ending', acme)).length, (await letters('ended', acme)).length], [1, 1])
   const cases = (await casesOf(service)).filter(({ kind }) => kind === 'notInstalled')
   t.strictSame(
     cases.map(({ alias, facts }) => [alias, facts.days]),
-    [
-      ['lacking', 31],
-      ['older', 31],
-    ],
+    [['lacking', 31]],
   )
   const again = await signInDesk()
-  t.strictSame(await listed(again), [
-    ['lacking', true],
-    ['older', true],
-  ])
+  t.strictSame(await listed(again), [['lacking', true]])
 
   service.signer.ask = () => Promise.reject(new Error('the signing process is down'))
   t.strictSame(new Set((await again.ask('keys', {})).keys.map(({ state }) => state)), new Set(['unknown']))

@@ -8,12 +8,13 @@ import {
   verifyValidation,
 } from '@tranca/license-key'
 import { requestCodeOf } from '@tranca/license-key/activation'
-import { followerNonce, SUCCESSIONS_PATH } from '@tranca/license-key/internal'
+import { SUCCESSIONS_PATH } from '@tranca/license-key/internal'
 import { signingKeyOf, successorPem } from '@tranca/vendor/internal'
 import { Signing } from '@tranca/vendor/signing'
 import t from 'tap'
 import { compose } from '../src/mail/texts.ts'
 import { warnOfVendorKey } from '../src/rounds/key-notices.ts'
+import { sendMails } from '../src/rounds/mails.ts'
 import { TestCluster } from './kit/cluster.ts'
 import { customer, openHands } from './kit/service.ts'
 
@@ -39,11 +40,9 @@ signWith(a)
 const ana = await customer(hands, 'acme')
 const desk = await hands.person('renata@vendor.example', { desk: 'supervisor' })
 
-async function activated(alias: string, follows: boolean): Promise<TestCluster> {
+async function activated(alias: string): Promise<TestCluster> {
   const { id, code } = await ana.do('createInstallation', { contract: 'acme-1', alias, type: 'production' })
   const cluster = Object.assign(new TestCluster(hands, alias, id), {
-    namesKeys: true,
-    follows,
     trusts: a.publicKeyPem,
   })
   await cluster.activate(code)
@@ -72,7 +71,7 @@ async function newLetters(): Promise<readonly string[]> {
   lastLetter = rows.at(-1)?.id ?? lastLetter
   for (const { template, data } of rows) {
     for (const language of ['en', 'pt-BR'] as const) {
-      t.notMatch(compose(language, template as 'keyUpgrade', data).text, /[{}]|vendorPublicKey/)
+      t.notMatch(compose(language, template as 'keyConfigure', data).text, /[{}]|vendorPublicKey/)
     }
   }
   return rows.map(({ template, data }) => `${data.alias} ${template}`)
@@ -91,9 +90,9 @@ function signed(text: string) {
   return [keyId, successions.length]
 }
 
-const current = await activated('current', true)
-const older = await activated('older', false)
-const asleep = await activated('asleep', true)
+const current = await activated('current')
+const carried = await activated('carried')
+const asleep = await activated('asleep')
 const order = {
   format: 1,
   customer: { id: 'H', name: 'Hard' },
@@ -104,129 +103,109 @@ for (const installationId of ['silent', 'validating'])
   await desk.do('issueOrder', {
     order: { ...order, customer: { id: installationId, name: `h-${installationId}` }, installationId },
   })
-const validate = (nonce: string) =>
-  post('validate', { installationId: 'validating', serial: 1, cluster: 'erp', nonce })
+const validate = () =>
+  post('validate', { installationId: 'validating', serial: 1, cluster: 'erp', nonce: '0'.repeat(32) })
 const renew = async (installation: string) => signed((await desk.do('renew', { installation })).text)
-await validate('0'.repeat(32))
+await validate()
 
-await t.test(
-  'each cluster gets the newest key that it can accept, and only the others get a letter',
-  async (t) => {
-    t.strictSame([await listed(), await newLetters()], [[], []])
-    t.throws(() => signWith(a, b), { code: 'USAGE' })
-    signWith(b, a)
-    t.strictSame(await listed(), [
-      'older upgrade',
-      'silent unknown',
-      'validating upgrade',
-      'asleep none',
-      'current none',
-    ])
-    const backup = { ...current.ledger }
-    t.strictSame([await renewed(current), await renewed(older)], [b.keyId, a.keyId])
-    t.strictSame(await listed(), ['older upgrade', 'silent unknown', 'validating upgrade', 'asleep none'])
-    t.strictSame(await newLetters(), ['older keyUpgrade'])
-    t.strictSame(await newLetters(), [])
-    t.strictSame(
-      (await ana.ask('keyNotices', {})).notices.map(({ alias }) => alias),
-      ['older', 'asleep'],
-    )
-    const { text } = await ana.ask('authorization', { installation: current.installation })
-    t.ok(
-      verifyKey(JSON.parse(text) as KeyFile, a.publicKeyPem, backup.followed).ok,
-      'also for a restored cluster',
-    )
-    t.strictSame(signed((await ana.ask('authorization', { installation: older.installation })).text), [
-      a.keyId,
-      0,
-    ])
-  },
-)
-
-await t.test('an emergency key suits the cluster, and programs of each age', async (t) => {
-  const { text, plain = [] } = await ana.do('emergency', {
-    installation: current.installation,
-    reason: 'storm',
-  })
-  t.strictSame([text, ...plain.map((each) => each.text)].map(signed), [
-    [b.keyId, 1],
-    [b.keyId, 0],
-    [a.keyId, 0],
+await t.test('each cluster follows a succession, and nobody gets a letter', async (t) => {
+  t.strictSame([await listed(), await newLetters()], [[], []])
+  t.throws(() => signWith(a, b), { code: 'USAGE' })
+  signWith(b, a)
+  t.strictSame(await listed(), [
+    'asleep none',
+    'carried none',
+    'current none',
+    'silent none',
+    'validating none',
   ])
+  const backup = { ...current.ledger }
+  t.equal(await renewed(current), b.keyId)
+  t.strictSame(await listed(), ['asleep none', 'carried none', 'silent none', 'validating none'])
+  t.strictSame(await newLetters(), [])
+  const { text } = await ana.ask('authorization', { installation: current.installation })
+  t.ok(
+    verifyKey(JSON.parse(text) as KeyFile, a.publicKeyPem, backup.followed).ok,
+    'also for a restored cluster',
+  )
+})
+
+await t.test('an emergency key has the successions', async (t) => {
+  const { text } = await ana.do('emergency', { installation: current.installation, reason: 'storm' })
+  t.strictSame(signed(text), [b.keyId, 1])
   t.equal(formatKeyFile((await current.emergency('storm')).key!), text)
-  t.equal((await older.emergency('storm')).key?.keyId, a.keyId)
 })
 
 await t.test(
-  'a cluster with a hardlock shows by its validation that it can follow, or people say it',
+  'a cluster with a hardlock gets the successions with its validation or its key file',
   async (t) => {
-    t.strictSame(
-      [await renew('silent'), await renew('validating')],
-      [
-        [a.keyId, 0],
-        [a.keyId, 0],
-      ],
-    )
-    t.strictSame(signed(JSON.stringify(await validate('0'.repeat(32)))), [a.keyId, 0])
-    const answer = await validate(followerNonce('0'.repeat(32)))
+    const answer = await validate()
     t.strictSame(
       [signed(JSON.stringify(answer)), verifyValidation(answer, a.publicKeyPem).ok],
       [[b.keyId, 1], true],
     )
     t.strictSame(await renew('validating'), [b.keyId, 1])
-    const { db } = service.store
-    await hands.person('tec@silent.example')
-    await db
-      .insertInto('members')
-      .values({ email: 'tec@silent.example', customer: 'silent', role: 'technical' })
-      .execute()
-    hands.nowMs += 60_000
-    const owner = await hands.person('tec@silent.example')
-    await db.updateTable('installations').set({ keyNotice: '' }).where('id', '=', 'silent').execute()
-    t.strictSame(await newLetters(), ['silent keyDeclare'])
-    await t.rejects(ana.do('declareUpgrade', { installation: 'silent', isUpgraded: true }), {
-      code: 'unknown',
-    })
-    await t.rejects(ana.do('declareUpgrade', { installation: older.installation, isUpgraded: true }), {
-      code: 'wrongState',
-    })
-    await owner.do('declareUpgrade', { installation: 'silent', isUpgraded: true })
     t.strictSame(await renew('silent'), [b.keyId, 1])
-    await owner.do('declareUpgrade', { installation: 'silent', isUpgraded: false })
-    t.strictSame(await renew('silent'), [a.keyId, 0], 'a wrong word can be taken back')
   },
 )
 
-await t.test(
-  'without the earlier keys, a cluster follows after its upgrade, also by a typed code',
-  async (t) => {
-    signWith(c)
-    t.strictSame(await listed(), [
-      'older upgrade cutOff',
-      'silent upgrade cutOff',
-      'asleep none',
-      'current none',
-      'validating none',
-    ])
-    t.strictSame(await newLetters(), ['older keyCutOff', 'silent keyCutOff'])
-    const [notice] = (await ana.ask('keyNotices', {})).notices
-    t.strictSame(notice!.pem, c.publicKeyPem + a.publicKeyPem)
-    await t.rejects(older.refresh(), { code: 'otherKey' })
-    t.strictSame([await renewed(asleep), await renewed(current)], [c.keyId, c.keyId])
-    Object.assign(older, { follows: true, namesKeys: false })
-    const request = older.refreshRequest()
-    const { text } = await ana.do('offlineRequest', {
-      installation: older.installation,
-      code: requestCodeOf(request),
-    })
-    t.equal(older.take(request, text).key?.keyId, c.keyId)
-    t.strictSame(await post(SUCCESSIONS_PATH, {}), signingKeyOf(c.privateKeyPem).successions)
-  },
-)
+/** The key that signs the answer to a code that a person has typed. */
+async function renewedByCode(cluster: TestCluster): Promise<string> {
+  const request = cluster.refreshRequest()
+  const { text } = await ana.do('offlineRequest', {
+    installation: cluster.installation,
+    code: requestCodeOf(request),
+  })
+  return cluster.take(request, text).key!.keyId
+}
+
+await t.test('without the earlier keys, a cluster follows too, also by a typed code', async (t) => {
+  signWith(c)
+  t.strictSame(await listed(), [
+    'asleep none',
+    'carried none',
+    'current none',
+    'silent none',
+    'validating none',
+  ])
+  t.strictSame(
+    [await renewed(asleep), await renewed(current), await renewedByCode(carried)],
+    [c.keyId, c.keyId, c.keyId],
+  )
+  t.strictSame(await newLetters(), [])
+  t.strictSame(await post(SUCCESSIONS_PATH, {}), signingKeyOf(c.privateKeyPem).successions)
+})
 
 await t.test('a key without a succession must be configured', async (t) => {
-  signWith(generateKeyPair(), c)
-  t.equal(await renewed(current), c.keyId)
-  t.ok((await listed()).includes('current configure'))
-  t.ok((await newLetters()).includes('current keyConfigure'))
+  const other = generateKeyPair()
+  const about = (lines: readonly string[]) => lines.filter((line) => line.startsWith('current '))
+  signWith(other, c)
+  t.strictSame([await renewed(current), await renewedByCode(carried)], [c.keyId, c.keyId])
+  t.strictSame(
+    [about(await listed()), about(await newLetters())],
+    [['current configure'], ['current keyConfigure']],
+  )
+  t.strictSame(await newLetters(), [], 'one letter is enough')
+
+  signWith(other)
+  t.strictSame(
+    [about(await listed()), about(await newLetters())],
+    [['current configure cutOff'], ['current keyCutOff']],
+  )
+  const { notices } = await ana.ask('keyNotices', {})
+  t.strictSame(notices.find(({ alias }) => alias === 'current')!.pem, other.publicKeyPem + c.publicKeyPem)
+  await t.rejects(current.refresh(), { code: 'otherKey' })
+})
+
+await t.test('a waiting letter of an unknown kind does not hold up the others', async (t) => {
+  const { db } = service.store
+  const waiting = () =>
+    db.selectFrom('mails').select(['id', 'error']).where('state', '=', 'waiting').orderBy('id').execute()
+  const [first, ...others] = await waiting()
+  t.ok(others.length > 0)
+  await db.updateTable('mails').set({ template: 'keyUpgrade' }).where('id', '=', first!.id).execute()
+  await sendMails(service, { transport: { sendMail: async () => ({}) } as never, from: 'a@vendor.example' })
+  t.strictSame(await waiting(), [
+    { id: first!.id, error: 'this version sends no letter of the kind keyUpgrade' },
+  ])
 })

@@ -1,5 +1,4 @@
 // Needs: vendor
-import { keyIdsOf } from '@tranca/license-key/activation'
 import t from 'tap'
 import { employeesOf } from '../src/contracts/eula.ts'
 import { TestCluster } from './kit/cluster.ts'
@@ -15,7 +14,6 @@ const { id, code } = await ana.do('createInstallation', {
   type: 'production',
 })
 const cluster = new TestCluster(hands, 'erp', id)
-const trustedKeys = keyIdsOf(hands.publicKeyPem)
 
 async function publish(version: string, needsUsage: boolean): Promise<string> {
   hands.nowMs += 1_000
@@ -25,16 +23,13 @@ async function publish(version: string, needsUsage: boolean): Promise<string> {
 
 /** What the answer to a refresh says. */
 async function needsUsage(): Promise<boolean | undefined> {
-  const request = { ...cluster.refreshRequest(), trustedKeys }
-  return cluster.take(request, await cluster.send(request)).needsUsage
+  return (await cluster.refresh()).needsUsage
 }
 
 await t.test('a cluster learns whether the accepted terms require usage', async (t) => {
   const first = await publish('1', true)
   await ana.do('acceptEula', { eula: first, choices: {} })
-  const request = { ...cluster.activateRequest(code), trustedKeys }
-  t.equal(cluster.take(request, await cluster.send(request)).needsUsage, true, 'from its first day on')
-  t.equal((await cluster.refresh()).needsUsage, undefined, 'an older cluster would refuse the field')
+  t.equal((await cluster.activate(code)).needsUsage, true, 'from its first day on')
   const second = await publish('2', false)
   t.equal(await needsUsage(), true, 'newer terms are not answered yet')
   await ana.do('acceptEula', { eula: second, choices: {} })

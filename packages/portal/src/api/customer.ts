@@ -85,18 +85,14 @@ export interface LackingCluster {
   /** It accepts no key of the signing process. */
   readonly isCutOff: boolean
   readonly remedy: KeyRemedy
-  /** It has a hardlock and does not contact the service, so only people can say whether it can follow. */
-  readonly isSilent: boolean
 }
 
 /**
  * What a cluster needs to get the vendor's newest key:
  * - `none`: it follows the successions in its next key;
- * - `upgrade`: it follows when all its members have feature level 5;
- * - `unknown`: one of these two, and it has not said which;
  * - `configure`: no succession leads there from its keys.
  */
-export type KeyRemedy = 'none' | 'upgrade' | 'unknown' | 'configure'
+export type KeyRemedy = 'none' | 'configure'
 
 export interface Rival {
   /** What `resolveDuplicate` wants. */
@@ -338,8 +334,6 @@ export interface KeyDownload {
   readonly validUntil?: string
   /** Products of which it gets less than its share now. */
   readonly waiting?: readonly number[]
-  /** If an emergency key has successions: the same without them, signed by each key of the vendor, for older programs. */
-  readonly plain?: readonly { readonly keyId: string; readonly text: string }[]
   /** The order has this later `validFrom`, but its terms and this key apply from today. */
   readonly orderedFrom?: string
 }
@@ -469,11 +463,6 @@ export interface CustomerActions {
   readonly renameInstallation: {
     readonly question: { readonly installation: string; readonly alias: string; readonly seen?: string }
     readonly answer: Installation
-  }
-  /** Says whether all members of a cluster with a hardlock can follow a succession of the vendor's key. */
-  readonly declareUpgrade: {
-    readonly question: { readonly installation: string; readonly isUpgraded: boolean }
-    readonly answer: undefined
   }
   /** Blocks the id permanently, and makes a new one with the same units: see `Loss`. */
   readonly moveInstallation: {

@@ -92,14 +92,3 @@ export type RefusalType =
   | 'tooManyAttempts'
   /** 503: the process that signs keys does not answer. */
   | 'signingUnavailable'
-
-/** @deprecated Use `Actions`. */
-export type Deeds = Actions
-/** @deprecated Use `CustomerActions`. */
-export type CustomerDeeds = CustomerActions
-/** @deprecated Use `DeskActions`. */
-export type DeskDeeds = DeskActions
-/** @deprecated Use `PersonActions`. */
-export type PersonDeeds = PersonActions
-/** @deprecated Use `RouteAnswer`. */
-export type Answer<Name extends keyof Reads | keyof Actions> = RouteAnswer<Name>

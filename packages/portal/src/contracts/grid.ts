@@ -96,7 +96,7 @@ function installedUnits(
   if (key === undefined || key.validUntil < today || key.reason === UNKNOWN) return null
   const units = key.units[product] ?? 0
   if (row.type !== 'shared') return units
-  // Keys of earlier versions do not say their part for development.
+  // A stored key may lack its part for development.
   const development = key.development[product] ?? (units === 0 ? 0 : undefined)
   if (development === undefined) return null
   return use === 'development' ? development : units - development

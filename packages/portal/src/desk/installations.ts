@@ -163,7 +163,7 @@ export const deskInstallationActions: Pick<
     check: shape({ installation: anyId, caller: line, proof: sentence, reason: sentence }),
     answer: async ({ service, email }, { installation, caller, proof, reason }) => {
       const wish = { installation, by: email, reason: `${caller}: ${reason}`, proof }
-      return emergencyFile(service, await emergencyKey(service, wish))
+      return emergencyFile(await emergencyKey(service, wish))
     },
   },
   raiseEmergency: {

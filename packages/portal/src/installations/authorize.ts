@@ -1,6 +1,6 @@
 import { addDays, checkNewLicense, dayOf, type KeyFile, type LicenseKey } from '@tranca/license-key'
 import { withSuccessions } from '@tranca/license-key/internal'
-import { devicesOf, hardlockOf, homologationNamespaces, nextKey, termsOf } from '@tranca/vendor'
+import { devicesOf, hardlockOf, nextKey, termsOf } from '@tranca/vendor'
 import { catalogOf } from '../contracts/catalog.ts'
 import { type ContractRow, orderOf, sharedContract } from '../contracts/shares.ts'
 import { refusal } from '../refusals.ts'
@@ -55,15 +55,11 @@ export async function authorize(
     .executeTakeFirstOrThrow()
   const catalog = await catalogOf(tx)
   const order = orderOf(contract, customer, installation.id)
-  const { delegation, toleranceDays, namespaces } = contract.terms
+  const { delegation, toleranceDays } = contract.terms
   const { products, issued, lowered, waiting } = nextKey(
     await sharedContract(tx, contract, nowMs),
     installation.id,
-    {
-      isSite: delegation !== undefined,
-      // Older clusters would show a product without units as if they had its quantity.
-      listsAll: installation.binding?.trust?.isReported === true,
-    },
+    { isSite: delegation !== undefined },
   )
   const { serial: signed } = await service.signer.ask('marks', { installation: installation.id })
   const body = checkNewLicense({
@@ -80,7 +76,9 @@ export async function authorize(
     ...(delegation && { delegation }),
     products,
     ...termsOf(catalog, order),
-    ...(installation.type === 'homologation' && { namespaces: homologationNamespaces(namespaces) }),
+    ...(installation.type === 'homologation' && {
+      namespaces: [{ namespace: '*', installation: 'homologation' }],
+    }),
     ...hardlockOf(
       { ...(installation.hardlock && { hardlock: installation.hardlock }), clones: installation.clones },
       undefined,

@@ -10,7 +10,7 @@ import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import { lockInstallation } from './authorize.ts'
 import { shownQuota } from './show.ts'
-import { signerOf, signersOf } from './signers.ts'
+import { signerOf } from './signers.ts'
 
 export interface EmergencyWish {
   readonly installation: string
@@ -20,8 +20,6 @@ export interface EmergencyWish {
   readonly proof?: string
   /** The vendor's keys that the cluster names in its request. */
   readonly trustedKeys?: readonly string[] | undefined
-  /** False: its request says that it cannot follow successions. */
-  readonly follows?: false | undefined
 }
 
 export interface EmergencyGiven {
@@ -32,17 +30,13 @@ export interface EmergencyGiven {
 }
 
 /** The key as a file for the pages. */
-export async function emergencyFile(
-  service: Service,
-  { key, day, number, quota }: EmergencyGiven,
-): Promise<KeyDownload & Pick<EmergencyGiven, 'quota'>> {
-  // Programs in emergency mode read the file themselves, and may be older than their cluster.
-  const plain = []
-  for (const { keyId } of key.successions === undefined ? [] : await signersOf(service)) {
-    plain.push({ keyId, text: formatKeyFile(await service.signer.ask('key', { body: key.body, keyId })) })
-  }
+export function emergencyFile({
+  key,
+  day,
+  number,
+  quota,
+}: EmergencyGiven): KeyDownload & Pick<EmergencyGiven, 'quota'> {
   return {
-    ...(plain.length > 0 && { plain }),
     fileName: `${key.body.installationId}-${day}.key.json`,
     text: formatKeyFile(key),
     day,
@@ -59,7 +53,7 @@ export async function emergencyFile(
  */
 export async function emergencyKey(
   service: Service,
-  { installation: id, by, reason, proof, trustedKeys, follows }: EmergencyWish,
+  { installation: id, by, reason, proof, trustedKeys }: EmergencyWish,
 ): Promise<EmergencyGiven> {
   return service.store.change(async (tx) => {
     const found = await lockInstallation(tx, id)
@@ -96,7 +90,7 @@ export async function emergencyKey(
       const { used, nextDay: next } = quota
       throw refusal('emergencyExceeded', `${id} had ${used} emergency keys in three months`, { next, used })
     }
-    const { keyId, successions } = await signerOf(service, tx, id, { keyIds: trustedKeys, follows })
+    const { keyId, successions } = await signerOf(service, tx, id, trustedKeys)
     const key = withSuccessions(await service.signer.ask('key', { body, keyId }), successions)
     const { serial, number, day: today } = body
     await tx

@@ -1,14 +1,11 @@
-import type { KeyRemedy, LackingCluster } from '../api/index.ts'
+import type { LackingCluster } from '../api/index.ts'
 import type { Service } from '../service.ts'
 import type { Db } from '../store/store.ts'
-import { type ClusterTrust, reachableKey, type SignerKey, trustByInstallation } from './signers.ts'
-
-/** A cluster with online validation asks every day. */
-const SILENT_MS = 3 * 86_400_000
+import { reachableKey, type SignerKey, trustByInstallation } from './signers.ts'
 
 /** The clusters that are not known to accept the newest key; those that need people come first. */
 export async function lackingClusters(
-  { store: { db }, now }: Service,
+  { store: { db } }: Service,
   signers: readonly SignerKey[],
   customer?: string,
 ): Promise<readonly LackingCluster[]> {
@@ -16,7 +13,6 @@ export async function lackingClusters(
     .selectFrom('installations')
     .innerJoin('customers', 'customers.id', 'installations.customer')
     .select(['installations.id as installation', 'alias', 'customer', 'customers.name as customerName'])
-    .select((e) => ['lastRefreshMs', e('binding', 'is', null).as('hasHardlock')])
     .where('state', 'in', ['bound', 'duplicate'])
     .where('revoked', 'is', null)
     .$if(customer !== undefined, (query) => query.where('customer', '=', customer!))
@@ -30,27 +26,23 @@ export async function lackingClusters(
   )
   const rank = ({ isCutOff, remedy }: LackingCluster) => (isCutOff ? 0 : remedy === 'none' ? 2 : 1)
   return rows
-    .flatMap(({ lastRefreshMs, hasHardlock, ...row }) => {
+    .flatMap((row) => {
       const trust = trusts.get(row.installation)
       const standing = trust && standingOf(signers, trust)
-      const isSilent = Boolean(hasHardlock) && now() - (lastRefreshMs ?? 0) > SILENT_MS
-      return standing === undefined ? [] : [{ ...row, ...standing, isSilent }]
+      return standing === undefined ? [] : [{ ...row, ...standing }]
     })
     .sort((one, other) => rank(one) - rank(other))
 }
 
-function standingOf(signers: readonly SignerKey[], { keyIds, follows }: ClusterTrust) {
+function standingOf(signers: readonly SignerKey[], keyIds: readonly string[]) {
   const newest = signers[0]!
   // While there is one key, nothing speaks against a cluster of which nothing is known.
   if (keyIds.includes(newest.keyId) || (keyIds.length === 0 && signers.length === 1)) return undefined
   const reachable = reachableKey(signers, keyIds)
-  const byLevel: KeyRemedy = follows === null ? 'unknown' : follows ? 'none' : 'upgrade'
-  const renews =
-    signers.some(({ keyId }) => keyIds.includes(keyId)) || (follows !== false && reachable !== undefined)
   return {
     keyIds,
-    remedy: reachable === newest ? byLevel : 'configure',
-    isCutOff: keyIds.length > 0 && !renews,
+    remedy: reachable === newest ? 'none' : 'configure',
+    isCutOff: keyIds.length > 0 && reachable === undefined,
   } as const
 }
 

@@ -86,7 +86,6 @@ export const installationActions: Pick<
   | 'createInstallation'
   | 'newCode'
   | 'renameInstallation'
-  | 'declareUpgrade'
   | 'moveInstallation'
   | 'releaseInstallation'
   | 'resolveDuplicate'
@@ -165,19 +164,6 @@ export const installationActions: Pick<
       return ownOne(visit, installation)
     },
   },
-  declareUpgrade: {
-    for: 'technical',
-    check: shape<Question<'declareUpgrade'>>({ installation: anyId, isUpgraded: boolean }),
-    answer: async (visit, { installation, isUpgraded }) => {
-      await change(visit, installation, async (tx, row) => {
-        // An activated cluster says it in each request.
-        if (row.state !== 'bound' || row.binding !== null) throw wrongState(row.state, 'one with a hardlock')
-        await tx.updateTable('installations').set({ follows: isUpgraded }).where('id', '=', row.id).execute()
-        await note(visit, tx, 'declareUpgrade', row.id, { version: isUpgraded ? '>= 0.2.0' : '< 0.2.0' })
-      })
-      return undefined
-    },
-  },
   moveInstallation: {
     for: 'administrator',
     check: one,
@@ -239,10 +225,7 @@ export const installationActions: Pick<
     check: shape({ installation: anyId, reason: sentence }),
     answer: async (visit, { installation, reason }) => {
       await ownOne(visit, installation)
-      return emergencyFile(
-        visit.service,
-        await emergencyKey(visit.service, { installation, by: visit.email, reason }),
-      )
+      return emergencyFile(await emergencyKey(visit.service, { installation, by: visit.email, reason }))
     },
   },
 }
@@ -335,7 +318,7 @@ export async function download(
       days,
       reason,
       until: until ?? (last > usual ? last : usual),
-      signer: await (installation.binding === null ? hardlockSignerOf : signerOf)(service, tx, id),
+      signer: await (installation.binding === null ? hardlockSignerOf(service) : signerOf(service, tx, id)),
     })
     const { serial, validUntil } = key.body
     await record(

@@ -19,8 +19,6 @@ export type Template =
   | 'undistributed'
   | 'unconfirmed'
   | 'unconfirmedUnknownEnd'
-  | 'keyUpgrade'
-  | 'keyDeclare'
   | 'keyConfigure'
   | 'keyCutOff'
 
@@ -69,24 +67,6 @@ Um administrador pode distribuir as unidades de outra forma no portal: {link}`,
 Ninguém pode usá-las até que um administrador as distribua no portal, na página Distribuição: {link}
 
 Depois disso, cada cluster recebe a sua parte na próxima atualização.`,
-    },
-    keyUpgrade: {
-      subject: '{alias}: atualize o Tranca para acompanhar a nova chave de {vendor}',
-      text: `{vendor} trocou a chave que assina as licenças.
-O cluster da instalação {alias} ({installation}) ainda não informou que consegue acompanhar a troca.
-
-Atualize todos os membros para o Tranca 0.2.0 ou mais novo. Na renovação seguinte, o cluster adota a nova chave sozinho.
-Se ele não tem internet, leve uma solicitação ao portal depois de atualizar.
-
-A autorização instalada vale até o fim. Acompanhe no portal, em Instalações: {link}`,
-    },
-    keyDeclare: {
-      subject: '{alias}: o cluster acompanha a nova chave de {vendor}?',
-      text: `{vendor} trocou a chave que assina as licenças.
-O cluster da instalação {alias} ({installation}) não fala com o portal, que por isso não conhece a versão dele.
-
-Quando todos os membros tiverem o Tranca 0.2.0 ou mais novo, confirme isso no portal, em Instalações: {link}
-O próximo arquivo de chave leva a nova chave ao cluster. A autorização instalada vale até o fim.`,
     },
     keyConfigure: {
       subject: '{alias}: o cluster precisa da nova chave pública de {vendor}',
@@ -207,7 +187,7 @@ A última autorização vale até {until}. Dúvidas: {phone}.`,
       text: `Os termos de uso pedem o envio do registro de uso. A instalação {alias} ({installation}) não envia nada há 30 dias.
 
 Um cluster com id de instalação envia o registro sozinho, a menos que "license.validation.sendUsage" seja false na configuração.
-Versões anteriores e clusters com hardlock precisam de "sendUsage: true".
+Clusters com hardlock precisam de "sendUsage: true".
 Veja com "tranca usage preview" o que seria enviado. Nada foi bloqueado.`,
     },
   },
@@ -250,24 +230,6 @@ An administrator can distribute the units in another way in the portal: {link}`,
 Nobody can use them until an administrator distributes them in the portal, on the page Distribution: {link}
 
 After that, each cluster gets its share with its next refresh.`,
-    },
-    keyUpgrade: {
-      subject: '{alias}: upgrade Tranca to follow the new key of {vendor}',
-      text: `{vendor} has changed the key that signs licenses.
-The cluster of the installation {alias} ({installation}) has not reported that it can follow this change.
-
-Upgrade all members to Tranca 0.2.0 or later. With its next renewal, the cluster takes the new key by itself.
-If it has no internet, carry a request to the portal after the upgrade.
-
-The installed authorization is valid until its end. The portal shows the state under Installations: {link}`,
-    },
-    keyDeclare: {
-      subject: '{alias}: can the cluster follow the new key of {vendor}?',
-      text: `{vendor} has changed the key that signs licenses.
-The cluster of the installation {alias} ({installation}) does not contact the portal, so its version is not known.
-
-When all members run Tranca 0.2.0 or later, confirm it at the portal, under Installations: {link}
-The next key file then brings the new key to the cluster. The installed authorization is valid until its end.`,
     },
     keyConfigure: {
       subject: '{alias}: the cluster needs the new public key of {vendor}',
@@ -388,7 +350,7 @@ The last authorization is valid until {until}. Questions: {phone}.`,
       text: `The terms of use ask for the usage log. The installation {alias} ({installation}) has sent nothing for 30 days.
 
 A cluster with an installation id sends it by itself, unless "license.validation.sendUsage" is false in its configuration.
-Older versions, and clusters with a hardlock, need "sendUsage: true".
+Clusters with a hardlock need "sendUsage: true".
 "tranca usage preview" shows what would be sent. Nothing was blocked.`,
     },
   },
@@ -400,6 +362,9 @@ export function compose(
   template: Template,
   data: Readonly<Record<string, string>>,
 ): Letter {
+  // The store can have a waiting letter of a kind that another version has written.
+  if (!Object.hasOwn(letters[language], template))
+    throw new Error(`this version sends no letter of the kind ${template}`)
   const { subject, text } = letters[language][template]
   const write = (words: string) =>
     fill(words, data, { plain: (value) => localDateIn(language, String(value)), missing: () => '' })

@@ -36,22 +36,6 @@ export function KeyGiven({
           </li>
         ))}
       </ol>
-      {given.plain && (
-        <Notice tone="info" title={texts.vendorKey.olderPrograms}>
-          <div class="actions">
-            {given.plain.map(({ keyId, text }) => (
-              <button
-                class="button small code"
-                type="button"
-                key={keyId}
-                onClick={() => saveFile(`${keyId}-${given.fileName}`, text)}
-              >
-                {keyId}
-              </button>
-            ))}
-          </div>
-        </Notice>
-      )}
       <QrCode text={given.text} label={words.picture} />
     </Dialog>
   )

@@ -1,5 +1,4 @@
 import { type ActivateRequest, beginChain } from '@tranca/license-key/activation'
-import { isFollowerNonce } from '@tranca/license-key/internal'
 import { deliveryOf } from '@tranca/vendor'
 import { sql } from 'kysely'
 import { record } from '../audit.ts'
@@ -48,7 +47,6 @@ export async function activate(
   if (await isEulaPending(tx, customer, nowMs, false)) return refused('eulaPending')
   await returnEarlierIds(tx, contract.id, publicKey)
   if (request.replaces !== undefined) await replace(service, tx, found, request.replaces.installationId)
-  const follows = isFollowerNonce(request.nonce)
   const signers = await signersOf(service)
   const { keyId, trust } = deliveryOf(
     signers.map((each) => each.keyId),
@@ -65,14 +63,14 @@ export async function activate(
   }
   await tx
     .updateTable('installations')
-    .set({ state: 'bound', binding: json(next), follows, codeHash: '', lastRefreshMs: nowMs, refusal: null })
+    .set({ state: 'bound', binding: json(next), codeHash: '', lastRefreshMs: nowMs, refusal: null })
     .where('id', '=', id)
     .execute()
   const { validDays, offlineDays } = contract.terms
   const { key } = await authorize(service, tx, { ...installation, binding: next }, contract, {
     days: isOffline ? offlineDays : validDays,
     reason: 'activate',
-    signer: answerSigner(signers, { keyIds: trust.keyIds, follows }, keyId),
+    signer: answerSigner(signers, trust.keyIds, keyId),
   })
   await record(
     tx,

@@ -9,7 +9,7 @@ import {
   type SignedRequest,
   verifyRequest,
 } from '@tranca/license-key/activation'
-import { isFollowerNonce, UNDISTRIBUTED_MAX, withSuccessions } from '@tranca/license-key/internal'
+import { UNDISTRIBUTED_MAX, withSuccessions } from '@tranca/license-key/internal'
 import { record } from '../audit.ts'
 import { needsUsage } from '../contracts/eula.ts'
 import { sharedContract, undistributedOf } from '../contracts/shares.ts'
@@ -79,10 +79,9 @@ export async function signed(
     ...('body' in key && { key }),
   }
   const status = outcome.refusal === undefined ? 200 : activationRefusals[outcome.refusal.cause].status
-  const said = { keyIds: trustedKeys, follows: isFollowerNonce(nonce) }
   const signer = outcome.key
     ? { keyId: outcome.key.keyId, successions }
-    : await signerOf(service, service.store.db, installationId, said)
+    : await signerOf(service, service.store.db, installationId, trustedKeys)
   const answer = await service.signer.ask('answer', { body, keyId: signer.keyId })
   return { status, answer: withSuccessions(answer, signer.successions) }
 }
@@ -116,7 +115,7 @@ async function outcomeOf(
       await keepRefusal(service, tx, found, request.body, outcome.refusal.cause)
     if (readsMoreUnits && request.body.kind === 'confirm' && outcome.refusal === undefined)
       return { hasMoreUnits: await hasMoreUnits(tx, found, request.body.serial, service.now()) }
-    // Only a cluster that names its trusted keys is new enough to read what the terms say.
+    // A request that people carry names no trusted keys, and its answer has no terms.
     const readsTerms = request.body.trustedKeys !== undefined && (kind === 'activate' || kind === 'refresh')
     if (!readsTerms || outcome.refusal !== undefined) return outcome
     const undistributed = readsUndistributed
@@ -192,8 +191,6 @@ async function emergency(service: Service, found: Found, request: SignedRequest)
       by: 'cluster',
       reason: body.reason,
       trustedKeys: body.trustedKeys,
-      // Only a refresh begins to follow: one that is still open would not understand the new key.
-      follows: isFollowerNonce(body.nonce) ? undefined : false,
     })
     return { key, emergencyLeft: quota.left }
   } catch (error) {
@@ -207,9 +204,7 @@ async function giveUp(service: Service, tx: Tx, found: Found, request: ReleaseRe
   const { id, customer, state, binding } = installation
   // The answer to the first attempt was lost.
   if (state === 'released') return {}
-  // A version before does not say its place: if there was a copy, an administrator gives the id up.
-  const isNobody = request.lastNonceHash === undefined && binding!.refused.length > 0
-  if (isNobody || isRefusedCopy(binding!, request)) return blockedBy(found)
+  if (isRefusedCopy(binding!, request)) return blockedBy(found)
   if (state === 'duplicate') {
     // The copy would end the id of the cluster that people work with.
     const { head, left } = binding!.chain

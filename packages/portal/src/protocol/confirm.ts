@@ -11,7 +11,7 @@ export async function confirm(tx: Tx, { installation }: Found, request: ConfirmR
   if (!isNewest || request.serial <= installed || request.serial > serial) return {}
   const { missedSinceMs: _, ...current } = binding
   // With this key, it may have followed a succession.
-  const trust = request.trustedKeys && { trust: { keyIds: request.trustedKeys, isReported: true } }
+  const trust = request.trustedKeys && { trust: { keyIds: request.trustedKeys } }
   await tx
     .updateTable('installations')
     .set({ binding: json({ ...current, ...trust }) })

@@ -50,9 +50,9 @@ export function endOf({ installation, contract }: Found, nowMs: number): Outcome
  */
 export function isRefusedCopy(
   { refused }: Binding,
-  { lastNonceHash, nonce }: { readonly lastNonceHash?: string; readonly nonce: string },
+  { lastNonceHash, nonce }: { readonly lastNonceHash: string; readonly nonce: string },
 ): boolean {
-  return [lastNonceHash, nonceHashOf(nonce)].some((hash) => hash !== undefined && refused.includes(hash))
+  return [lastNonceHash, nonceHashOf(nonce)].some((hash) => refused.includes(hash))
 }
 
 /** The id belongs to another cluster. */

@@ -1,6 +1,5 @@
 import { dayOf } from '@tranca/license-key'
 import { followChain, type RefreshRequest } from '@tranca/license-key/activation'
-import { isFollowerNonce } from '@tranca/license-key/internal'
 import { deliveryOf } from '@tranca/vendor'
 import { record } from '../audit.ts'
 import { isEulaPending } from '../contracts/eula.ts'
@@ -44,7 +43,6 @@ export async function refresh(
     return refused('duplicate', { cluster: request.cluster, other: other!.cluster, since })
   }
   const { trustedKeys, serial: reported } = request
-  const follows = isFollowerNonce(request.nonce)
   const signers = await signersOf(service)
   const { keyId, isAssumed, trust, missedSinceMs } = deliveryOf(
     signers.map((each) => each.keyId),
@@ -58,7 +56,7 @@ export async function refresh(
   }
   await tx
     .updateTable('installations')
-    .set({ binding: json(next), follows, lastRefreshMs: nowMs, refusal: null })
+    .set({ binding: json(next), lastRefreshMs: nowMs, refusal: null })
     .where('id', '=', id)
     .execute()
   const serials = await keepInstalled(tx, installation, reported)
@@ -71,7 +69,7 @@ export async function refresh(
   const { key } = await authorize(service, tx, { ...installation, ...serials, binding: next }, contract, {
     days: isOffline ? offlineDays : validDays,
     reason: 'refresh',
-    signer: answerSigner(signers, { keyIds: trust.keyIds, follows }, keyId),
+    signer: answerSigner(signers, trust.keyIds, keyId),
     isAssumed,
   })
   return (await isEulaPending(tx, customer, nowMs, false)) ? { key, notice: 'eulaPending' } : { key }

@@ -1,6 +1,6 @@
 import type { Exchange } from '@tranca/http'
 import { checkValidationRequest, dayOf, isProven, type ValidationRequest } from '@tranca/license-key'
-import { isFollowerNonce, withSuccessions } from '@tranca/license-key/internal'
+import { withSuccessions } from '@tranca/license-key/internal'
 import { judgeValidation } from '@tranca/vendor'
 import { lockInstallation } from '../installations/authorize.ts'
 import { signerOf } from '../installations/signers.ts'
@@ -23,7 +23,6 @@ export async function answerValidation(service: Service, exchange: Exchange): Pr
   const request = checkValidationRequest(await exchange.json(SIZE_MAX), '')
   const { installationId, serial } = request
   const nowMs = service.now()
-  const follows = isFollowerNonce(request.nonce)
   const found = await service.store.change(async (tx) => {
     const one = await lockInstallation(tx, installationId)
     if (one === undefined || one.installation.revoked !== null || serial > one.installation.serial) return one
@@ -31,7 +30,7 @@ export async function answerValidation(service: Service, exchange: Exchange): Pr
     // Nobody has signed this request. A cluster that was activated says in its refreshes, with its own key, what it has.
     await tx
       .updateTable('installations')
-      .set({ lastRefreshMs: nowMs, installed, follows })
+      .set({ lastRefreshMs: nowMs, installed })
       .where('id', '=', installationId)
       .where('binding', 'is', null)
       .execute()
@@ -49,8 +48,8 @@ export async function answerValidation(service: Service, exchange: Exchange): Pr
     .where('installation', '=', installationId)
     .where('serial', '=', serial)
     .executeTakeFirst()
-  const said = { keyIds: license?.keyId ? [license.keyId] : undefined, follows }
-  const { keyId, successions } = await signerOf(service, service.store.db, installationId, said)
+  const named = license?.keyId ? [license.keyId] : undefined
+  const { keyId, successions } = await signerOf(service, service.store.db, installationId, named)
   const answer = await service.signer.ask('validation', { body: validated.body, keyId })
   exchange.send(200, withSuccessions(answer, successions))
 }
@@ -66,7 +65,7 @@ async function recordOf({ store, now }: Service, { installation, contract }: Fou
   }
 }
 
-/** Whether the cluster has the key file. The last key of an older register is believed until it is renewed. */
+/** Whether the cluster has the key file. If the store has no signature of the last key, it is believed until the renewal. */
 async function isFromOwner(tx: Tx, request: ValidationRequest, last: number): Promise<boolean> {
   const { installationId, serial } = request
   const row = await tx

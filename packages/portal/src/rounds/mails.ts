@@ -26,7 +26,6 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
     .execute()
   const domain = /@([\w.-]+)>?\s*$/.exec(from)?.[1] ?? 'tranca'
   for (const { id, messageId, recipient, language, template, data, tries } of waiting) {
-    const { subject, text } = compose(language, template as Template, data)
     let change: {
       state: 'sent' | 'waiting' | 'failed'
       tries: number
@@ -35,6 +34,7 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
       data?: string
     }
     try {
+      const { subject, text } = compose(language, template as Template, data)
       // The id lets mail programs see that two copies are one letter, if this process dies before the next line.
       await transport.sendMail({ from, to: recipient, subject, text, messageId: `<${messageId}@${domain}>` })
       // A link may open an account: no copy of the store has those that were sent.

@@ -115,6 +115,7 @@ const steps: Readonly<Record<string, readonly string[]>> = {
     `create table contract_warnings (contract text primary key, mark text not null)`,
   ],
   '0010-key-successions': [
+    // Nothing reads this column. It stays, so that stores and backups keep all their data.
     `alter table installations add column follows boolean`,
     `alter table installations add column key_notice text not null default ''`,
     `alter table authorizations add column has_successions boolean not null default false`,

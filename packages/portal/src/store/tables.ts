@@ -92,7 +92,7 @@ export interface Tables {
     development: ColumnType<Readonly<Record<string, number>>, string | undefined, string>
     /** Units for a time, by product. */
     extraUnits: ColumnType<Readonly<Record<string, readonly ExtraUnits[]>>, string | undefined, string>
-    /** Of the key file; empty: it came from an older register. */
+    /** Of the key file; empty: the register that it came from has none. */
     signature: Defaulted<string>
     /** The units that a renewal keeps, after the contract became smaller; null: all. */
     assured: ColumnType<Readonly<Record<string, number>> | null, string | null | undefined, string | null>
@@ -100,7 +100,7 @@ export interface Tables {
     counted: Defaulted<boolean>
     /** Of the vendor's key that signed it; empty: not known. */
     keyId: Defaulted<string>
-    /** Its file had the successions of that key, which an older cluster refuses. */
+    /** Its file had the successions of that key. */
     hasSuccessions: Defaulted<boolean>
     /** The hardlocks that it accepts: see `devicesOf`; null: not known. */
     devices: ColumnType<string | null, string | null | undefined, string | null>
@@ -243,8 +243,6 @@ export interface InstallationTable {
    * authorization, this is the last day that the reminder covers.
    */
   reminded: Defaulted<string>
-  /** Whether its cluster can follow a succession of the vendor's key; null: nobody has said it. */
-  follows: ColumnType<boolean | null, boolean | null | undefined, boolean | null>
   /**
    * True if the installation automatically gets all license units of its contract, even when the contract's quantities
    * change. See `contracts/whole-contract.ts`.

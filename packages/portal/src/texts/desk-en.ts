@@ -406,7 +406,7 @@ export const deskEn: typeof deskPtBr = {
   },
   keys: {
     all: 'Keys that sign authorizations',
-    foot: 'To change the key, make its successor with tranca-vendor keypair --succeeds. Start tranca-vendor sign-agent with the new one and --earlier-key.',
+    foot: 'To change the key, make its successor with tranca-vendor keypair --succeeds. Start tranca-vendor sign-agent with the new one.',
     none: 'No key so far',
     down: 'The process that signs does not answer.',
     downHint: 'No cluster renews meanwhile. Check tranca-vendor sign-agent on the server.',
@@ -415,7 +415,7 @@ export const deskEn: typeof deskPtBr = {
     succeeds: (keyId) => `succeeds ${keyId}`,
     states: {
       signs: 'signs',
-      earlier: 'for older clusters',
+      earlier: 'for clusters without the new key',
       retired: 'retired',
       unknown: 'unknown',
     },

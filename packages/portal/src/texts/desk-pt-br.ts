@@ -418,7 +418,7 @@ export const deskPtBr = {
   },
   keys: {
     all: 'Chaves que assinam autorizações',
-    foot: 'Para trocar a chave, crie a sucessora com tranca-vendor keypair --succeeds. Inicie tranca-vendor sign-agent com a nova e --earlier-key.',
+    foot: 'Para trocar a chave, crie a sucessora com tranca-vendor keypair --succeeds. Inicie tranca-vendor sign-agent com a nova.',
     none: 'Nenhuma chave até agora',
     down: 'O processo que assina não responde.',
     downHint: 'Nenhum cluster renova enquanto isso. Confira tranca-vendor sign-agent no servidor.',
@@ -427,7 +427,7 @@ export const deskPtBr = {
     succeeds: (keyId: string) => `sucede ${keyId}`,
     states: {
       signs: 'assina',
-      earlier: 'para clusters antigos',
+      earlier: 'para clusters sem a chave nova',
       retired: 'aposentada',
       unknown: 'desconhecida',
     },

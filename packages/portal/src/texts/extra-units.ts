@@ -2,7 +2,7 @@
 export const extraUnitsPtBr = {
   extraUnits: {
     title: 'Unidades extras',
-    foot: 'São divididas como as unidades de produção e chegam com a próxima chave. Clusters até a versão 0.2.0 as ignoram.',
+    foot: 'São divididas como as unidades de produção e chegam com a próxima chave.',
     add: 'Adicionar unidades extras',
     remove: 'Remover',
     removeTitle: 'Remover estas unidades extras?',
@@ -17,7 +17,7 @@ export const extraUnitsPtBr = {
 export const extraUnitsEn: typeof extraUnitsPtBr = {
   extraUnits: {
     title: 'Extra units',
-    foot: 'They are divided like the units of production, and come with the next key. Clusters up to version 0.2.0 ignore them.',
+    foot: 'They are divided like the units of production, and come with the next key.',
     add: 'Add extra units',
     remove: 'Remove',
     removeTitle: 'Remove these extra units?',

@@ -1,4 +1,4 @@
-import { isShortage, type UsageDay } from '@tranca/license-key'
+import type { UsageDay } from '@tranca/license-key'
 import { HOMOLOGATION_USE } from '@tranca/license-key/internal'
 import type { Catalog } from '@tranca/vendor'
 import type { ContractItem, Demand, InstallationType } from '../api/index.ts'
@@ -14,8 +14,6 @@ export interface StoredUse
   readonly hours: NonNullable<UsageDay['hours']> | null
   readonly type: InstallationType
   readonly utcOffsetMinutes: number
-  /** Its cluster is known to count only lacking units in `hours`. */
-  readonly isExact?: boolean
 }
 
 /** A row, and a second one for the sessions of homologation that its cluster has reported apart. */
@@ -29,17 +27,9 @@ export function withHomologationApart<Row extends StoredUse>(row: Row): readonly
 }
 
 /** The units that refused users and machines lacked: in each hour, and at most on this day. */
-export function lackingUnits(
-  row: StoredUse,
-  catalog: Catalog,
-): { readonly hours: readonly number[]; readonly day: number } {
+export function lackingUnits(row: StoredUse): { readonly hours: readonly number[]; readonly day: number } {
   const users = lackingOf(row)
-  const countsCores = catalog.products.some(({ id, nature }) => id === row.product && nature === 'processing')
-  // The oldest clusters put refusals of every cause into the hours.
-  const isMixed = row.isExact !== true && !countsCores && !Object.keys(row.causes).every(isShortage)
-  const hours = (row.hours?.denied ?? []).map((units) =>
-    users === 0 || isMixed ? Math.min(users, units) : units,
-  )
+  const hours = (row.hours?.denied ?? []).map((units) => (users === 0 ? 0 : units))
   return { hours, day: Math.max(users, ...hours) }
 }
 
@@ -58,7 +48,7 @@ export function demandsOf(
   for (const row of rows.flatMap(withHomologationApart)) {
     const use = uses.get(row.product) ?? { counted: new ProductUse(), homologation: new ProductUse() }
     uses.set(row.product, use)
-    use[row.type === 'homologation' ? 'homologation' : 'counted'].add(row, catalog)
+    use[row.type === 'homologation' ? 'homologation' : 'counted'].add(row)
   }
   const demands = [...uses].map(([product, { counted, homologation }]) => {
     const of = {
@@ -88,10 +78,10 @@ class ProductUse {
   #refusedUsers = 0
   readonly features: StoredUse['features'][] = []
 
-  add(row: StoredUse, catalog: Catalog): void {
+  add(row: StoredUse): void {
     const { day, peak, causes, hours, features, utcOffsetMinutes } = row
     const users = lackingOf(row)
-    const lacking = lackingUnits(row, catalog)
+    const lacking = lackingUnits(row)
     this.#refusedUsers += users
     this.features.push(features)
     add(this.#days, day, { day, peak, denied: lacking.day })

@@ -103,7 +103,7 @@ export const usageLists: Pick<ListRoutes, 'usage'> = {
     listing,
     rows: async (visit) => {
       const rows = await usageOf(visit.service, companyOf(visit).customer, LISTED_DAYS)
-      return rows.map(({ hours, features, utcOffsetMinutes, isExact, follows, unitMs, ...row }) => row)
+      return rows.map(({ hours, features, utcOffsetMinutes, unitMs, ...row }) => row)
     },
   },
 }
@@ -115,21 +115,19 @@ async function usageOf({ store, now }: Service, customer: string, days: number) 
     .innerJoin('contracts', 'contracts.id', 'installations.contract')
     .selectAll('usage')
     .select(['installations.alias as alias', 'contracts.products as products', 'contracts.utcOffsetMinutes'])
-    .select(['installations.type', 'installations.follows'])
+    .select('installations.type')
     .where('installations.customer', '=', customer)
     .where('usage.day', '>', dayOf(now() - days * DAY_MS, 0))
     .orderBy('usage.day')
     .execute()
   const catalog = await catalogOf(store.db)
   const names = new Map(catalog.products.map(({ id, name }) => [id, name]))
-  return rows
-    .flatMap((row) => withHomologationApart({ ...row, isExact: row.follows === true }))
-    .map(({ alias, products, ...row }) => ({
-      ...row,
-      name: names.get(row.product) ?? String(row.product),
-      contracted: products.find(({ id }) => id === row.product)?.quantity ?? 0,
-      average: Math.round((row.unitMs / DAY_MS) * 100) / 100,
-      lacking: lackingUnits(row, catalog).day,
-      installation: alias,
-    }))
+  return rows.flatMap(withHomologationApart).map(({ alias, products, ...row }) => ({
+    ...row,
+    name: names.get(row.product) ?? String(row.product),
+    contracted: products.find(({ id }) => id === row.product)?.quantity ?? 0,
+    average: Math.round((row.unitMs / DAY_MS) * 100) / 100,
+    lacking: lackingUnits(row).day,
+    installation: alias,
+  }))
 }

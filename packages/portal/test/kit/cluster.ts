@@ -20,7 +20,6 @@ import {
   signRequest,
 } from '@tranca/license-key/activation'
 import {
-  followerNonce,
   keyIdOfLine,
   MORE_UNITS_PARAMETER,
   newSuccessions,
@@ -50,13 +49,9 @@ export class TestCluster {
   ledger: Ledger
   /** The vendor's public keys in its configuration; default: that of the service. */
   trusts: string | undefined
-  /** It names these keys in its requests. Older clusters do not. */
-  namesKeys = false
-  /** It can follow successions. Older clusters refuse an answer that has them. */
-  follows = false
   /**
    * True if the simulated cluster asks the portal how many purchased license units are not assigned to any
-   * installation. Clusters of older releases refuse an answer that includes those counts.
+   * installation. A cluster that has not asked refuses an answer that includes those counts.
    */
   readsUndistributed = false
 
@@ -143,17 +138,17 @@ export class TestCluster {
     request: ActivationRequest,
     query = this.readsUndistributed ? `?${UNDISTRIBUTED_PARAMETER}` : '',
   ): Promise<string> {
+    const trustedKeys = trustedKeysOf(this.#trusted, this.ledger.followed).current.map(keyIdOfLine)
     const response = await fetch(`${this.hands.server.url}/${activationPaths[request.kind]}${query}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(signRequest(request, this.ledger.privateKeyPem)),
+      body: JSON.stringify(signRequest({ ...request, trustedKeys }, this.ledger.privateKeyPem)),
     })
     return response.text()
   }
 
   /** Installs an answer if it is one to this request. */
   take(request: ActivationRequest, text: string): ActivationAnswer {
-    if (!this.follows && text.includes('"successions"')) throw new Error('an unknown field')
     if (!this.readsUndistributed && text.includes('"undistributed"')) throw new Error('an unknown field')
     const { followed = [] } = this.ledger
     const read = readAnswerTo(request, text, this.#trusted, followed)
@@ -189,8 +184,7 @@ export class TestCluster {
   #common<const Kind extends ActivationRequest['kind']>(kind: Kind) {
     const sentAt = new Date(this.hands.nowMs).toISOString()
     const { clusterUuid } = this.ledger
-    const random = newNonce(randomBytes(16))
-    const nonce = this.follows ? followerNonce(random) : random
+    const nonce = newNonce(randomBytes(16))
     return {
       format: 1 as const,
       kind,
@@ -198,9 +192,6 @@ export class TestCluster {
       clusterUuid,
       nonce,
       sentAt,
-      ...(this.namesKeys && {
-        trustedKeys: trustedKeysOf(this.#trusted, this.ledger.followed).current.map(keyIdOfLine),
-      }),
     }
   }
 }

@@ -3,8 +3,8 @@ import { addDays, type Distribution } from '@tranca/license-key'
 import { HOMOLOGATION_USE } from '@tranca/license-key/internal'
 import { CORES, FIRST_DAY, type Key, PRODUCT, type Shown, TYPES, type Vendor } from './vendor.ts'
 
-/** `older` clusters name no trusted keys and confirm nothing. People carry the requests of `carried` ones. */
-const KINDS = ['current', 'older', 'carried'] as const
+/** People carry the requests of `carried` clusters, which name no trusted keys and confirm nothing. */
+const KINDS = ['current', 'carried'] as const
 const USES = ['production', 'development'] as const
 const NONE: Distribution = { production: 0, development: 0 }
 
@@ -79,7 +79,7 @@ export class World {
     this.#random = seed
     this.#wish.until = addDays(FIRST_DAY, Math.ceil(50 / pace))
     this.#clusters = TYPES.map((_, at) => ({
-      kind: KINDS[at < 2 ? (seed + at) % 2 : (seed + at) % 3]!,
+      kind: KINDS[at >= 2 && (seed + at) % 3 === 2 ? 1 : 0]!,
       ...{ trusts: [0], awayUntil: '', keyTime: 0, missed: [], lowest: NONE, isKnown: false, letterDay: '' },
     }))
   }
@@ -229,7 +229,7 @@ export class World {
     if (!(await this.#refresh(at)) && cluster.kind !== 'carried') await this.#refresh(at)
   }
 
-  /** Once all have refreshed, every distributed unit is usable. Older clusters report a key one refresh later. */
+  /** Once all have refreshed, every distributed unit is usable. */
   async #refreshAll(): Promise<void> {
     this.seen.settled++
     for (const cluster of this.#clusters) this.#trustNewest(cluster)
@@ -265,7 +265,7 @@ export class World {
     const isInstalled = isTrusted && (isReliable || this.#below(kind === 'carried' ? 2 : 12) > 0)
     if (isInstalled) {
       const confirms = kind === 'current' && (isReliable || this.#below(12) > 0)
-      const isKnown = confirms || kind === 'carried' || (kind === 'older' && missed.length === 0)
+      const isKnown = confirms || kind === 'carried'
       Object.assign(cluster, {
         key,
         keyTime: this.#time,
@@ -276,8 +276,7 @@ export class World {
       await this.#vendor.settle(at, key, confirms)
     } else {
       if (!isTrusted) this.seen.refusedKeys++
-      const hasReported = kind === 'current' || (kind === 'older' && missed.length > 0)
-      cluster.isKnown = hasReported && cluster.keyTime > this.#restoreTime
+      cluster.isKnown = kind === 'current' && cluster.keyTime > this.#restoreTime
       missed.push(key)
     }
     await this.#look()
@@ -318,12 +317,6 @@ export class World {
     const usable = this.#signers.find((signer) => cluster.trusts.includes(signer))
     if (usable === undefined) return
     if (cluster.kind === 'current') this.#same(key.signer, usable, 'the newest trusted key signs')
-    const last = cluster.missed.at(-1)
-    const wasRefused = last?.signer === key.signer && !cluster.trusts.includes(key.signer)
-    this.#check(
-      !wasRefused || isRestored || cluster.kind === 'carried',
-      'a refused key does not sign the next answer',
-    )
   }
 
   /** Reads the portal after each change. */

@@ -20,7 +20,7 @@ import {
 } from '@tranca/license-key'
 import { ACTIVATION_SIZE_MAX } from '@tranca/license-key/activation'
 import { exampleLicense } from '@tranca/license-key/example'
-import { isFollowerNonce, signSuccession } from '@tranca/license-key/internal'
+import { followerNonce, signSuccession } from '@tranca/license-key/internal'
 import type { CommandRequest, DutyRequest, ResultOf } from '@tranca/protocol'
 import { pino } from 'pino'
 import t, { type Test } from 'tap'
@@ -181,7 +181,7 @@ await t.test("a validation brings the successor of the vendor's key", async (t) 
   const next = generateKeyPair()
   const successions = [signSuccession(vendor.privateKeyPem, next.privateKeyPem)]
   const fixture = new Fixture((request) => {
-    if (!isFollowerNonce(request.nonce)) return signed(request)
+    if (request.nonce !== followerNonce(request.nonce)) return signed(request)
     const { status, body } = signed(request, {}, next.privateKeyPem)
     return { status, body: JSON.stringify({ ...JSON.parse(body), successions }) }
   })

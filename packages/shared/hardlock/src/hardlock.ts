@@ -28,7 +28,7 @@ export interface FoundDevice {
 export interface OpenedTpm {
   /** From it the vendor makes a clone. */
   readonly request: CloneRequest
-  /** Its clone is of feature level 3: the TPM counts power cuts as wrong passwords, and locks itself after a few. */
+  /** Its clone file lacks the attribute noDA: the TPM counts power cuts as wrong passwords, and locks itself after a few. */
   readonly isCloneOutdated: boolean
   /** The license key has another clone for it by now, so it should be opened again. */
   hasNewClone(): boolean

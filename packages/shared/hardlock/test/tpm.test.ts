@@ -171,7 +171,7 @@ await t.test('power cuts do not lock it', { skip }, async (t) => {
 })
 
 await t.test(
-  'a clone file of feature level 3 works until the TPM locks; the clone of a license key heals it',
+  'a clone file without noDA works until the TPM locks; the clone of a license key heals it',
   { skip },
   async (t) => {
     const tpm = await makeTpm(t)

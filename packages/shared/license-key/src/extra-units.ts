@@ -1,8 +1,8 @@
 import { addDays, type Day, isDay } from './calendar.ts'
 import type { LicenseKey, Product } from './license.ts'
 
-// A key holds extra units in the `capacity` of their product, as `"extra.2026-12-15.2027-01-15": 2`. Older releases refuse
-// a key with an unknown field, but they accept and ignore any capacity. So the vendor can give the same key to every cluster.
+// A key holds extra units in the `capacity` of their product, as `"extra.2026-12-15.2027-01-15": 2`. A cluster refuses
+// a key with an unknown field, but it accepts any capacity. So the vendor can give the same key to every cluster.
 
 /** Units that production has in addition, on these days and those between them. */
 export interface ExtraUnits {

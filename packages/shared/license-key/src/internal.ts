@@ -7,7 +7,6 @@ export { displacesEarly, type KeyPeriod, keyDuring, replacedMsOf, scheduleOf, st
 export {
   brokenLinkOf,
   followerNonce,
-  isFollowerNonce,
   keyIdOfLine,
   signSuccession,
   withSuccessions,
@@ -19,7 +18,7 @@ export { newSuccessions, trustedKeysOf } from './vendor-trust.ts'
 
 /**
  * Among the features of a day of usage: what sessions of homologation used in a cluster that also has others. It is no part of
- * the other figures. An older service shows it as a feature.
+ * the other figures.
  */
 export const HOMOLOGATION_USE = 'homologation.sessions'
 

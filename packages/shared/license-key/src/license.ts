@@ -102,7 +102,7 @@ export interface Feature {
 
 /**
  * A feature whose id begins with `product.` gives its business group to requests that name one of its products. It is an
- * ordinary feature, so that older clusters can read the key.
+ * ordinary feature, because a cluster refuses a key with an unknown field.
  */
 export function isProductGroup({ id }: Feature): boolean {
   return id.startsWith('product.')

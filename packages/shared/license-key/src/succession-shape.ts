@@ -17,7 +17,7 @@ export interface Succession {
 
 /** What the vendor has signed. Its successions prove themselves, so the signature does not cover them. */
 export interface VendorSigned<B> extends Signed<B> {
-  /** From an earlier key of the vendor to the one that signed, the oldest first. Members below feature level 5 refuse it. */
+  /** From an earlier key of the vendor to the one that signed, the oldest first. */
   readonly successions?: readonly Succession[]
 }
 

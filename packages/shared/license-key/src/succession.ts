@@ -52,7 +52,7 @@ export function brokenLinkOf(chain: readonly Succession[], keyId: string): numbe
   })
 }
 
-/** Without successions, the result is one that every version reads. */
+/** An empty list is left out. */
 export function withSuccessions<S extends Signed<unknown>>(
   signed: S,
   successions: readonly Succession[] = [],
@@ -64,17 +64,10 @@ function statementOf({ predecessor, successor }: Pick<Succession, 'predecessor' 
   return { format: 1, kind: 'succession', predecessor, successor }
 }
 
-/**
- * A cluster that can follow successions begins its nonces with this. Older services refuse a field that they do not know, and
- * a typed request code has no room for one; but every request has a nonce. A random one begins like this once in 2^30.
- */
+/** A vendor's service of release 0.6.0 or older sends successions only to a cluster whose nonce begins with this. */
 const FOLLOWS = 'F0110W'
 
 /** A random nonce of at least 16 characters, changed to say that the answer may have successions. */
 export function followerNonce(nonce: string): string {
   return FOLLOWS + nonce.slice(FOLLOWS.length)
-}
-
-export function isFollowerNonce(nonce: string): boolean {
-  return nonce.startsWith(FOLLOWS)
 }

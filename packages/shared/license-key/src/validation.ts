@@ -12,13 +12,13 @@ export interface UsageDay {
   readonly unitMs: number
   readonly checkouts: number
   readonly peak: number
-  /** Users who were refused on that day. Older clusters count each attempt. */
+  /** Users who were refused on that day. */
   readonly denied: number
   /** These users by cause, such as `exhausted`; only installations with an identity send them. */
   readonly causes?: Readonly<Record<string, number>>
-  /** The hours of the day (UTC), 24 numbers each; `denied` has the units that refused users lacked (older clusters: one for each). Only installations with an identity send them. */
+  /** The hours of the day (UTC), 24 numbers each; `denied` has the units that refused users lacked. Only installations with an identity send them. */
   readonly hours?: { readonly peaks: readonly number[]; readonly denied: readonly number[] }
-  /** The same use by the id of the feature. Only for a service that has said whether it needs usage: older ones refuse it. */
+  /** The same use by the id of the feature. Only for a service that has said whether it needs usage. */
   readonly features?: Readonly<Record<string, Pick<UsageDay, 'unitMs' | 'checkouts' | 'peak' | 'denied'>>>
 }
 

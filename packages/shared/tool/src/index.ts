@@ -17,8 +17,6 @@
  */
 export { type ArgumentRules, readArguments } from './arguments.ts'
 export { formatCsv, parseCsv } from './csv.ts'
-/** @deprecated Kept for programs of earlier releases. Inside this project, use `formatError`. */
-export { formatError as told } from './format-error.ts'
 export { number, wholeNumber } from './numbers.ts'
 export { checkWritable, makeFolder } from './output-file.ts'
 export { isAlive, type ProcessLock, startOf, takeProcessLock } from './process-lock.ts'

@@ -1,7 +1,6 @@
 import { Notice } from '@tranca/web'
-import { useState } from 'preact/hooks'
 import type { KeyNotice } from '../../api/index.ts'
-import { act, usePortal } from '../context.ts'
+import { usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
@@ -12,8 +11,7 @@ const KEY_FILE = 'vendor-keys.pem'
 export function KeyNotices({ only }: { only?: string }) {
   const { value, trouble } = useRead('keyNotices', {})
   const shown = value?.notices.filter(
-    ({ installation, remedy, isSilent }) =>
-      installation === (only ?? installation) && (remedy !== 'none' || isSilent),
+    ({ installation, remedy }) => installation === (only ?? installation) && remedy === 'configure',
   )
   return (
     <>
@@ -27,58 +25,26 @@ export function KeyNotices({ only }: { only?: string }) {
   )
 }
 
-function One({ notice: { installation, alias, remedy, isCutOff, isSilent, pem } }: { notice: KeyNotice }) {
-  const { texts, me, refresh } = usePortal()
-  const words = texts.vendorKey
-  const [failure, setFailure] = useState<unknown>()
-  const follows = remedy === 'none'
-  const mustUpgrade = remedy === 'upgrade' || remedy === 'unknown'
-  const declare = (isUpgraded: boolean, label: string) => (
-    <button
-      class="button small"
-      type="button"
-      disabled={me.company?.role === 'reader'}
-      onClick={() => void act('declareUpgrade', { installation, isUpgraded }).then(refresh, setFailure)}
-    >
-      {label}
-    </button>
-  )
+function One({ notice: { alias, isCutOff, pem } }: { notice: KeyNotice }) {
+  const words = usePortal().texts.vendorKey
   return (
-    <Notice
-      tone={isCutOff ? 'bad' : follows ? 'info' : 'warn'}
-      title={(isCutOff ? words.cutOff : words.changed)(alias)}
-    >
+    <Notice tone={isCutOff ? 'bad' : 'warn'} title={(isCutOff ? words.cutOff : words.changed)(alias)}>
       <div class="stack tight">
         <p>
-          {follows && words.declared}
-          {remedy === 'configure' && words.configure}
-          {remedy === 'unknown' && !isSilent && `${words.unknown} `}
-          {mustUpgrade && (isSilent ? words.silent : words.upgrade)} {!follows && words.inForce}
+          {words.configure} {words.inForce}
         </p>
-        {isSilent && remedy !== 'configure' && (
-          <div class="actions">
-            {!follows && declare(true, words.declare)}
-            {remedy !== 'upgrade' && declare(false, words.undo)}
-          </div>
-        )}
-        <Trouble error={failure} />
-        {(remedy === 'configure' || isCutOff) && (
-          <>
-            {mustUpgrade && <p>{words.without}:</p>}
-            <ol class="steps">
-              {words.steps(KEY_FILE).map((step) => (
-                <li key={step}>
-                  <span>{step}</span>
-                </li>
-              ))}
-            </ol>
-            <div>
-              <button class="button small" type="button" onClick={() => saveFile(KEY_FILE, pem)}>
-                {words.download}
-              </button>
-            </div>
-          </>
-        )}
+        <ol class="steps">
+          {words.steps(KEY_FILE).map((step) => (
+            <li key={step}>
+              <span>{step}</span>
+            </li>
+          ))}
+        </ol>
+        <div>
+          <button class="button small" type="button" onClick={() => saveFile(KEY_FILE, pem)}>
+            {words.download}
+          </button>
+        </div>
       </div>
     </Notice>
   )

@@ -85,11 +85,7 @@ function Lacking({
   const badgeOf = ({ isCutOff, remedy }: LackingCluster) => {
     if (isCutOff) return <Badge tone="bad">{words.cutOff}</Badge>
     if (remedy === 'none') return <Badge tone="ok">{words.follows}</Badge>
-    return remedy === 'unknown' ? (
-      <Badge tone="idle">{words.open}</Badge>
-    ) : (
-      <Badge tone="warn">{words.earlier}</Badge>
-    )
+    return <Badge tone="warn">{words.earlier}</Badge>
   }
   return (
     <Panel title={title} foot={cut + words.foot(format.number(following), format.number(count - following))}>

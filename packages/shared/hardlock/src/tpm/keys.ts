@@ -22,7 +22,7 @@ const STORAGE_ATTRIBUTES = 0x0003_0472
  * password, and locks itself after a few.
  */
 const SECRET_ATTRIBUTES = 0x0004_0440
-/** Clone files of feature level 3 lack noDA. */
+/** A stored clone file may lack noDA. */
 const EARLIER_SECRET_ATTRIBUTES = 0x0004_0040
 
 /** The public area of a storage key on P-256. The same TPM makes the same key of it each time, and stores nothing. */

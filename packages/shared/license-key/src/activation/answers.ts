@@ -26,11 +26,11 @@ export interface ActivationAnswer {
   readonly notice?: ActivationCause
   /** Emergency keys that are left in these three months. */
   readonly emergencyLeft?: number
-  /** Whether the terms that the customer has accepted require usage. Only for a request with `trustedKeys`: older clusters refuse it. */
+  /** Whether the terms that the customer has accepted require usage. Only for a request with `trustedKeys`. */
   readonly needsUsage?: boolean
   /**
    * The units of the customer's contract that are not distributed to any installation. The service sends this field
-   * only to a cluster that asks for it, because older clusters refuse it.
+   * only to a cluster that asks for it, because a cluster refuses a field that it does not know.
    */
   readonly undistributed?: readonly UndistributedUnits[]
   /**
@@ -41,8 +41,8 @@ export interface ActivationAnswer {
 }
 
 /**
- * The query parameter with which a cluster asks for `hasMoreUnits` when it confirms a key. An older activation service
- * ignores the parameter.
+ * The query parameter with which a cluster asks for `hasMoreUnits` when it confirms a key. A service that does not
+ * know the parameter ignores it.
  */
 export const MORE_UNITS_PARAMETER = 'moreUnits'
 

@@ -27,8 +27,6 @@ export const REQUEST_CODE_PATH = 'offline'
 export { checkPublicKey, pemOfPublicKey, publicKeyOfPem } from '../public-key.ts'
 export { keyIdsOf } from '../signature.ts'
 export { type ActivationAnswer, checkAnswer } from './answers.ts'
-/** @deprecated Kept for programs of earlier releases. Inside this project, use `ChainVerdict`. */
-export type { ChainVerdict as Verdict } from './chain.ts'
 export {
   type Branch,
   beginChain,

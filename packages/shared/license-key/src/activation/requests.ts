@@ -33,8 +33,8 @@ interface Common<K extends string> {
   /** By the calendar of the cluster; nobody decides by it. */
   readonly sentAt: string
   /**
-   * Ids of the vendor's keys that the cluster accepts: the service signs with one of them. An older service refuses this
-   * field, so the cluster asks it again without, and a request that people carry never has it.
+   * Ids of the vendor's keys that the cluster accepts: the service signs with one of them. A request that people
+   * carry never has it.
    */
   readonly trustedKeys?: readonly string[]
 }
@@ -69,10 +69,10 @@ export interface RefreshRequest extends Common<'refresh'> {
   readonly lent?: readonly LentUnits[]
 }
 
-/** Tells a cluster from its copy, which has the same identity. Versions before do not send it. */
+/** Tells a cluster from its copy, which has the same identity. */
 interface Placed {
   /** As in a refresh. */
-  readonly lastNonceHash?: string
+  readonly lastNonceHash: string
 }
 
 /** Asks for an emergency key for today. The same day gives the same key. */
@@ -161,9 +161,9 @@ const checks: { readonly [K in ActivationKind]: Check<Extract<ActivationRequest,
   emergency: record<EmergencyRequest>({
     ...common('emergency'),
     reason: line,
-    lastNonceHash: optional(nonceHash),
+    lastNonceHash: nonceHash,
   }),
-  release: record<ReleaseRequest>({ ...common('release'), lastNonceHash: optional(nonceHash) }),
+  release: record<ReleaseRequest>({ ...common('release'), lastNonceHash: nonceHash }),
   confirm: record<ConfirmRequest>({
     ...common('confirm'),
     serial: integer({ min: 1, max: SERIAL_MAX }),

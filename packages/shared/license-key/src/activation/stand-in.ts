@@ -2,7 +2,7 @@ import { addDays, dayOf } from '../calendar.ts'
 import type { KeyFile } from '../key-file.ts'
 import type { LicenseKey, Product } from '../license.ts'
 import { generateKeyPair, type KeyPair, signKey } from '../signature.ts'
-import { isFollowerNonce, withSuccessions } from '../succession.ts'
+import { withSuccessions } from '../succession.ts'
 import type { Succession } from '../succession-shape.ts'
 import type { ActivationAnswer } from './answers.ts'
 import { beginChain, type Chain, type ChainVerdict, followChain } from './chain.ts'
@@ -41,7 +41,7 @@ export class StandInService {
   /** Of refreshes. */
   readonly verdicts: ChainVerdict[] = []
   products: readonly Product[]
-  /** What the accepted terms say; undefined: an older service, which does not say it. */
+  /** What the accepted terms say; undefined: the answers do not say it. */
   needsUsage: boolean | undefined
   validDays = 30
   /** With it, everything is refused so. */
@@ -84,7 +84,7 @@ export class StandInService {
     const signed = signAnswer(answer, this.vendor.privateKeyPem)
     return {
       status,
-      body: JSON.stringify(withSuccessions(signed, isFollowerNonce(nonce) ? this.successions : [])),
+      body: JSON.stringify(withSuccessions(signed, this.successions)),
     }
   }
 

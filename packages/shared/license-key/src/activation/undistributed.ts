@@ -13,8 +13,8 @@ export interface UndistributedUnits {
 export const UNDISTRIBUTED_MAX = 100
 
 /**
- * The query parameter with which a cluster asks for the undistributed units. It is not a field of the request, because an
- * older service refuses an unknown field, and ignores an unknown parameter.
+ * The query parameter with which a cluster asks for the undistributed units. It is not a field of the request, because a
+ * service refuses an unknown field, and ignores an unknown parameter.
  */
 export const UNDISTRIBUTED_PARAMETER = 'undistributed'
 

@@ -66,8 +66,8 @@ const refresh: RefreshRequest = {
 const requests: readonly ActivationRequest[] = [
   activate,
   refresh,
-  { ...common, kind: 'emergency', reason: 'Sunday, and the contract ended' },
-  { ...common, kind: 'release' },
+  { ...common, kind: 'emergency', lastNonceHash: '0'.repeat(64), reason: 'Sunday, and the contract ended' },
+  { ...common, kind: 'release', lastNonceHash: '0'.repeat(64) },
 ]
 
 await t.test('an id and a code are read as people type them', async (t) => {
