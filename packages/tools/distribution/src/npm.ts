@@ -9,22 +9,25 @@ import { put } from './image.ts'
 import type { Job } from './job.ts'
 import { type Manifest, readWorkspaces, type Workspace, withDependencies } from './workspaces.ts'
 
-/** Each of these installs alone. */
-const STANDALONE = ['tranca', '@tranca/client', '@tranca/raft-ts']
-/** These, and what the tarballs above have inside, also go into `libraries`, for programs that import them. */
-const LIBRARIES = ['@tranca/portal']
+/** The npm packages of a release. Each of them installs alone. */
+export const PUBLISHED = ['tranca', '@tranca/client', '@tranca/raft-ts', '@tranca/license-key']
 /** Its installation fails on a machine without libusb and a compiler. Only USB hardlocks load it. */
 const OPTIONAL = ['node-hid']
 /** Fields that only the repository needs. */
-const INTERNAL = ['private', 'scripts', 'devDependencies']
+const INTERNAL = ['private', 'scripts', 'devDependencies', 'publishConfig']
 
 export function makeNpmPackages({ home, target, work }: Job): string[] {
   const workspaces = readWorkspaces(home)
   const license = join(home, 'LICENSE')
-  const standalone = STANDALONE.map((name) => {
+  const folders = PUBLISHED.map((name) => {
     const [main, ...inside] = withDependencies(workspaces, [name])
     const folder = join(work, name)
-    stage(main!, folder, license, standaloneManifest(main!.manifest, inside))
+    stage(
+      main!,
+      folder,
+      license,
+      standaloneManifest({ ...main!.manifest, ...main!.manifest.publishConfig }, inside),
+    )
     for (const each of inside) {
       // npm expects the dependencies of a bundled package in the bundle, and would not install them.
       const manifest = { ...publicManifest(each.manifest), dependencies: undefined }
@@ -33,20 +36,7 @@ export function makeNpmPackages({ home, target, work }: Job): string[] {
     if (name === '@tranca/client') output(process.execPath, [join(home, 'scripts/bundle-client.mjs'), folder])
     return folder
   })
-  const libraries = withDependencies(workspaces, [...STANDALONE, ...LIBRARIES])
-    .slice(STANDALONE.length)
-    .map((each) => {
-      const folder = join(work, each.manifest.name)
-      stage(each, folder, license, {
-        ...publicManifest(each.manifest),
-        ...declare(each.manifest.dependencies),
-      })
-      return folder
-    })
-  return [
-    ...pack(standalone, target, work),
-    ...pack(libraries, join(target, 'libraries'), work).map((name) => `libraries/${name}`),
-  ]
+  return pack(folders, target, work)
 }
 
 /** @throws Error if two workspaces need different versions of one module */
@@ -66,7 +56,7 @@ export function standaloneManifest(main: Manifest, inside: readonly Pick<Workspa
   return { ...publicManifest(main), ...declare(dependencies), bundleDependencies }
 }
 
-function declare(dependencies: Manifest['dependencies'] = {}): object {
+function declare(dependencies: Record<string, string>): object {
   const sorted = Object.entries(dependencies).sort(([a], [b]) => (a < b ? -1 : 1))
   return {
     dependencies: Object.fromEntries(sorted.filter(([name]) => !OPTIONAL.includes(name))),

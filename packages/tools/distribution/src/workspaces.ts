@@ -8,6 +8,8 @@ export interface Manifest {
   readonly version: string
   readonly files?: readonly string[]
   readonly exports?: Readonly<Record<string, string>>
+  /** The package of a release has these entries in place of `exports`. */
+  readonly publishConfig?: Pick<Manifest, 'exports'>
   readonly dependencies?: Readonly<Record<string, string>>
 }
 

@@ -12,7 +12,8 @@ import { runTool, UsageError } from '@tranca/tool'
 import { versionOf } from '../../src/version.ts'
 import { type DevCluster, startDev, tryTranca } from './dev-cluster.ts'
 import { tryNewVersion } from './new-version.ts'
-import { compareExports, compileAgainstClient, lintTarball } from './npm-packages.ts'
+import { compileAgainstClient, lintTarball, tryLicenseKey, tryTogether } from './npm-packages.ts'
+import { openOldBackup, tryServerModules } from './old-backup.ts'
 import { type Recipe, readPages, recipesOf } from './pages.ts'
 import { newProject, type Project, shell } from './project.ts'
 import { tryReference } from './reference.ts'
@@ -79,9 +80,12 @@ async function follow({ commands }: Recipe, trial: Trial): Promise<void> {
     const missing = missingLine({ output }, printed)
     if (missing !== undefined) throw new Error(`${line}\nexpected: ${missing}\nprinted:\n${printed}`)
   }
-  if (has(/^npx tranca /)) await tryTranca(project)
-  if (has(/libraries\//)) await compareExports(project, home)
-  else if (has(/^npm install .*tranca-client-/)) await compileAgainstClient(project, home)
+  if (has(/^npx tranca /)) {
+    await tryTranca(project)
+    await openOldBackup(project, home, 'npx tranca')
+  }
+  if (has(/^npm install .*tranca-license-key-/)) await tryLicenseKey(project, home)
+  if (has(/^npm install .*tranca-client-/)) await compileAgainstClient(project, home)
 }
 
 /** Runs an example with an empty database. Only its ports are changed. */
@@ -129,6 +133,11 @@ function checksOf(trial: Trial): Check[] {
       name: `publint and attw: ${tarball}`,
       run: () => lintTarball(trial.newProject(), home, tarball),
     })),
+    { name: 'the four npm packages in one project', run: () => tryTogether(trial.newProject()) },
+    {
+      name: 'the modules for servers open an old backup',
+      run: () => tryServerModules(trial.newProject(), home),
+    },
     { name: 'the API reference', run: () => tryReference(trial.newProject()) },
     { name: 'a new version through lerna', run: () => tryNewVersion(home, join(trial.work, 'clone')) },
   ]

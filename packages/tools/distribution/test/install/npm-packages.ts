@@ -1,8 +1,7 @@
-import { deepStrictEqual } from 'node:assert/strict'
-import { readdirSync, writeFileSync } from 'node:fs'
+import { deepStrictEqual, strictEqual } from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { readWorkspaces } from '../../src/workspaces.ts'
+import { generateKeyPair, signBorrowToken } from '@tranca/license-key'
 import { type Project, shell } from './project.ts'
 
 /** publint and attw judge a tarball. The packages are ES modules only. */
@@ -14,35 +13,45 @@ export async function lintTarball(project: Project, repository: string, tarball:
 
 /** The declarations of the client and of the workspaces inside it compile in a strict project. */
 export async function compileAgainstClient(project: Project, repository: string): Promise<void> {
-  const program = `import { connect } from '@tranca/client'
-    import { roles } from '@tranca/client/contract'
+  const program = `import { connect, type RequestOf } from '@tranca/client'
     const session = await connect({ addresses: ['127.0.0.1:5555'], namespace: 'erp' })
-    // @ts-expect-error The roles have their own type, which is not any.
-    const role: number = roles[0]
+    // @ts-expect-error The fields of a request have their own types, which are not any.
+    const names: RequestOf<'lock.acquire'>['names'] = 1
     await session.close()`
+  await compile(project, repository, program)
+}
+
+/** The installed package checks a token that the workspace has signed, and exports no other value. */
+export async function tryLicenseKey(project: Project, repository: string): Promise<void> {
+  const { privateKeyPem, publicKeyPem } = generateKeyPair()
+  const [issuedAt, until] = ['2026-12-01T00:00:00.000Z', '2026-12-24T00:00:00.000Z']
+  const loan = { installationId: 'acme', product: 4000, user: 'ana', units: 1, borrow: 'b1', issuedAt, until }
+  const token = signBorrowToken({ format: 1, kind: 'borrow', ...loan }, privateKeyPem)
+  const program = `import * as all from '@tranca/license-key'
+    const results = ${JSON.stringify([issuedAt, until])}.map((time) =>
+      all.verifyBorrowToken(${JSON.stringify(token)}, ${JSON.stringify(publicKeyPem)}, Date.parse(time)))
+    console.log(...Object.keys(all), ...results.map((read) => (read.ok ? read.token.body.user : read.cause)))`
+  await compile(project, repository, program)
+  strictEqual(await shell(project, 'node typed.mts'), 'verifyBorrowToken ana expired\n')
+}
+
+/** `tranca` and the client keep their own copies of `@tranca/license-key`, which export more than the package of a release. */
+export async function tryTogether(project: Project): Promise<void> {
+  await shell(project, 'npm install ./*.tgz')
+  const { dependencies } = JSON.parse(readFileSync(join(project.folder, 'package.json'), 'utf8'))
+  deepStrictEqual(Object.keys(dependencies), [
+    '@tranca/client',
+    '@tranca/license-key',
+    '@tranca/raft-ts',
+    'tranca',
+  ])
+  const load = Object.keys(dependencies).map((name) => `await import('${name}')`)
+  await shell(project, `node --input-type=module --eval "${load.join(';')}"`)
+}
+
+async function compile(project: Project, repository: string, program: string): Promise<void> {
   writeFileSync(join(project.folder, 'typed.mts'), program)
   const modules = join(repository, 'node_modules')
   const options = `--noEmit --strict --module nodenext --target es2022 --types node --typeRoots '${modules}/@types'`
   await shell(project, `'${modules}/.bin/tsc' ${options} typed.mts`)
-}
-
-/** Each installed package exports all that its workspace exports, which other tests compare with earlier releases. */
-export async function compareExports(project: Project, repository: string): Promise<void> {
-  const workspaces = readWorkspaces(repository)
-  const installed = readdirSync(join(project.folder, 'node_modules/@tranca')).map((name) => `@tranca/${name}`)
-  const expected: Record<string, string[]> = {}
-  for (const { folder, manifest } of ['tranca', ...installed].map((name) => workspaces.get(name)!)) {
-    for (const [path, file] of Object.entries(manifest.exports ?? {})) {
-      // The others are programs, or were never packed.
-      if (!file.startsWith('./dist/src/')) continue
-      expected[manifest.name + path.slice(1)] = Object.keys(
-        await import(pathToFileURL(join(folder, file)).href),
-      )
-    }
-  }
-  const program = `const found = {}
-    for (const name of ${JSON.stringify(Object.keys(expected))}) found[name] = Object.keys(await import(name))
-    console.log(JSON.stringify(found))`
-  writeFileSync(join(project.folder, 'exports.mjs'), program)
-  deepStrictEqual(JSON.parse(await shell(project, 'node exports.mjs')), expected)
 }
