@@ -35,6 +35,15 @@ export async function checkRelease(names) {
 }
 
 /**
+ * @public packages/tools/distribution loads it by its path.
+ * @returns {boolean} whether the files on the disk are a commit that has passed the full form of every check
+ */
+export function hasPassedAll() {
+  const candidate = new Candidate(home)
+  return candidate.difference() === undefined && checks.every((check) => candidate.dueForm(check) !== 'full')
+}
+
+/**
  * @param {readonly string[]} args
  * @returns {Promise<number>} the exit code
  */

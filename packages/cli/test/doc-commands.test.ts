@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { expectExceptions, lastManual } from '@tranca/tool/last-manual'
 import type { Command } from 'commander'
 import t from 'tap'
 import { createProgram } from '../src/program.ts'
@@ -40,18 +41,35 @@ function complaint(words: readonly string[]): string | undefined {
     : undefined
 }
 
+function commandsIn(page: string): string[] {
+  const blocks = [...page.replace(/\\\n\s*/g, '').matchAll(/```(?:console|sh)\n(.*?)```/gs)]
+  const lines = blocks.flatMap(([, block]) => [
+    ...block!.matchAll(/^ *(?:\S+[:~]*)?[$#] (?:npx )?tranca (.*)$/gm),
+  ])
+  return lines.map(([, line]) => line!)
+}
+
+t.test("each command of the last release's manual is one that the program knows", async (t) => {
+  const lines = Object.entries(lastManual.pages).flatMap(([page, text]) =>
+    commandsIn(text).map((line) => ({ page, words: wordsOf(line) })),
+  )
+  t.ok(lines.length > 100, `${lines.length} commands`)
+  const broken = lines.flatMap(({ page, words }) => {
+    const wrong = complaint(words)
+    return wrong === undefined ? [] : [[`line tranca ${words.join(' ')}`, `${page}: ${wrong}`] as const]
+  })
+  expectExceptions(t, 'line', new Map(broken))
+})
+
 t.test('each command on the pages is one that the program knows', (t) => {
   const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
   const pages = ['README.md', 'README.pt-BR.md', ...docs.map((page) => join('docs', page))]
   let count = 0
   for (const page of pages.filter((each) => each.endsWith('.md'))) {
-    const text = readFileSync(join(root, page), 'utf8').replace(/\\\n\s*/g, '')
-    for (const [, block] of text.matchAll(/```(?:console|sh)\n(.*?)```/gs)) {
-      for (const [, line] of block!.matchAll(/^ *(?:\S+[:~]*)?[$#] (?:npx )?tranca (.*)$/gm)) {
-        count += 1
-        const wrong = complaint(wordsOf(line!))
-        if (wrong !== undefined) t.fail(`${page}: tranca ${line}: ${wrong}`)
-      }
+    for (const line of commandsIn(readFileSync(join(root, page), 'utf8'))) {
+      count += 1
+      const wrong = complaint(wordsOf(line))
+      if (wrong !== undefined) t.fail(`${page}: tranca ${line}: ${wrong}`)
     }
   }
   t.ok(count > 200, `${count} commands`)

@@ -1,9 +1,9 @@
 // Needs: kit, databases
 // Numbers inside the database transaction, against a cluster, PostgreSQL, and MariaDB at the level of DBAccess.
-import { readFileSync } from 'node:fs'
 import { connect } from '@tranca/client'
 import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
+import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
 import t, { type Test } from 'tap'
 import { Connection, type Engine } from './advpl/database.ts'
 import { ApplicationServer } from './advpl/server.ts'
@@ -209,21 +209,21 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
     },
   )
 
-  for (const [at, page] of ['README.md', 'README.pt-BR.md'].entries()) {
-    await t.test(`the example of ${page}`, async (t) => {
-      const [, example] =
-        /```advpl\n([\s\S]*?)```/.exec(readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8')) ?? []
-      const thread = await start(
-        'Ana',
-        new ApplicationServer(readProgram(`${source}\n${example}`), gateway.url, { namespace }),
-      )
-      const number = String(9 + at).padStart(6, '0')
-      t.equal(await thread.run('U_Faturar', '000017'), number)
-      t.equal(await stateOf(number), 'confirmed')
-      t.equal(await thread.run('U_TrHasLock', 'pedido/000017'), false)
-      t.equal(await thread.run('U_TrLogoff'), true)
-    })
+  const exampleOf = (manual: Manual, page = 'README.md') =>
+    /```advpl\n(.*?)```/s.exec(manual(`packages/client-advpl/${page}`))?.[1]
+  async function tryExample(t: Test, example: string | undefined, expected: RegExp): Promise<void> {
+    const program = readProgram(`${source}\n${example}`)
+    const thread = await start('Ana', new ApplicationServer(program, gateway.url, { namespace }))
+    const number = await thread.run('U_Faturar', '000017')
+    t.match(number, expected)
+    t.equal(await stateOf(String(number)), 'confirmed')
+    t.equal(await thread.run('U_TrHasLock', 'pedido/000017'), false)
+    t.equal(await thread.run('U_TrLogoff'), true)
   }
+  await t.test('the examples of the READMEs', async (t) => {
+    await tryExample(t, exampleOf(todaysManual), /^000009$/)
+    await tryExample(t, exampleOf(todaysManual, 'README.pt-BR.md'), /^000010$/)
+  })
 
   await t.test(
     'a transaction that has ended in the middle is noticed, and its number is not given away',
@@ -302,4 +302,6 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
     t.equal(await knowing.run('U_TrSettle'), true, 'the next call tries again')
     t.strictSame([await stateOf('000013'), await stateOf('000014')], ['inDoubt', 'free'])
   })
+
+  await tryOldSample(t, 'advpl-readme', exampleOf, (t, example) => tryExample(t, example, /^\d{6}$/))
 }

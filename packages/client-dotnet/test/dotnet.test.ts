@@ -15,6 +15,7 @@ import { outageLines, runThroughOutage } from '@tranca/drills/outage'
 import { Postgres } from '@tranca/drills/postgres'
 import { openGateway } from '@tranca/gateway'
 import { generateKeyPair } from '@tranca/license-key'
+import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
 import t, { type Test } from 'tap'
 import { compilers } from './compilers.ts'
 import { dialectPath, dialectText } from './contract.ts'
@@ -94,7 +95,7 @@ for (const { name, missing, compile } of compilers) {
     ].map((source) => join(packageRoot, 'test', source))
     for (const [page, main] of Object.entries(examples)) {
       sources.push(join(folder, `${main}.cs`))
-      writeFileSync(sources.at(-1)!, exampleOf(join(packageRoot, page), gateway.url, database))
+      writeFileSync(sources.at(-1)!, exampleOf(todaysManual, page, database))
     }
     const [command, ...program] = await compile(folder, sources)
     const say = async (...args: string[]) =>
@@ -103,6 +104,12 @@ for (const { name, missing, compile } of compilers) {
     for (const [page, main] of Object.entries(examples)) {
       t.match(await say(main), /^\S+ \d{9}\n$/, page)
     }
+    const example = (manual: Manual) => exampleOf(manual, 'README.md', database)
+    await tryOldSample(t, 'dotnet-readme', example, async (t, code) => {
+      const old = t.testdir({ 'Example.cs': code })
+      const [command, ...program] = await compile(old, [sources[0]!, join(old, 'Example.cs')])
+      t.match((await run(command!, [...program, 'Example'])).stdout, /^\S+ \d{9}\n$/)
+    })
 
     t.test('a web application gets the right result with the default settings', async (t) => {
       const printed = await say('Web', gateway.url, `web-${randomUUID()}`, await createDatabase())
@@ -419,10 +426,10 @@ async function createDatabase(server: Postgres | MariaDb = postgres): Promise<st
 }
 
 /** The first example of a page, against another gateway and database. */
-function exampleOf(page: string, url: string, database: string): string {
-  const [, code] = /```csharp\n(.*?)```/s.exec(readFileSync(page, 'utf8')) ?? []
+function exampleOf(manual: Manual, page: string, database: string): string {
+  const [, code] = /```csharp\n(.*?)```/s.exec(manual(`packages/client-dotnet/${page}`)) ?? []
   if (code === undefined) throw new Error(`${page} has no example`)
-  return code.replace('http://127.0.0.1:8080', url).replace(/Driver=[^"]*/, database)
+  return code.replace('http://127.0.0.1:8080', gateway.url).replace(/Driver=[^"]*/, database)
 }
 
 /** An administrator says that the documents of this sequence have the hash of the one before. */

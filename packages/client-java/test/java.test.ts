@@ -11,6 +11,7 @@ import { MariaDb } from '@tranca/drills/mariadb'
 import { outageLines, runThroughOutage } from '@tranca/drills/outage'
 import { Postgres } from '@tranca/drills/postgres'
 import { generateKeyPair } from '@tranca/license-key'
+import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
 import t from 'tap'
 import { staleResources } from './contract.ts'
 
@@ -136,15 +137,18 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
   const installer = openAdmin(plain.addresses, { deadlineMs: 60_000 })
   await installer.request({ op: 'key.install', file: exampleKey(vendor.privateKeyPem) })
   await installer.close()
-  for (const page of ['README.md', 'README.pt-BR.md']) {
+  const example = (manual: Manual, page = 'README.md') =>
+    exampleOf(manual(`packages/client-java/${page}`), 'java', plain.addresses)
+  const tryExample = async (test: typeof t, code: string) => {
     const source = join(directory, 'Example.java')
-    const example = exampleOf(join(packageRoot, page), 'java', plain.addresses)
-    writeFileSync(source, example.replace(/jdbc:postgresql:[^"]*/, jdbc))
+    writeFileSync(source, code.replace(/jdbc:postgresql:[^"]*/, jdbc))
     const { stdout } = await run('java', [...quick, '-cp', `${classes}:${driver}`, source], {
       timeout: 600_000,
     })
-    t.match(stdout, /^\S+ \d{9}\n$/, page)
+    test.match(stdout, /^\S+ \d{9}\n$/)
   }
+  for (const page of ['README.md', 'README.pt-BR.md']) await tryExample(t, example(todaysManual, page))
+  await tryOldSample(t, 'java-readme', example, tryExample)
 })
 
 t.test(

@@ -6,6 +6,7 @@ import { connect, openAdmin } from '@tranca/client'
 import { exampleKey, exampleOf, exampleProduct, runClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { generateKeyPair } from '@tranca/license-key'
+import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
 import t from 'tap'
 import { contractFile, contractText, dialectsFile, dialectsText } from './contract.ts'
 
@@ -63,16 +64,16 @@ t.test('the client reads the golden vectors, and does what its README says', { s
   }
   t.equal(await new Promise((resolve) => child.once('close', resolve)), 0, said)
   t.notMatch(said, /skipped/)
+  const example = (manual: Manual, page = 'README.md') =>
+    exampleOf(manual(`packages/client-python/${page}`), 'python', cluster.addresses)
+  const options = { cwd: directory, env: { ...env, PYTHONPATH: `${folder}..` }, timeout: 600_000 }
+  const run = async (code: string) => (await promisify(execFile)('python3', ['-c', code], options)).stdout
   for (const page of ['README.md', 'README.pt-BR.md']) {
-    const code = exampleOf(
-      fileURLToPath(new URL(`../../${page}`, import.meta.url)),
-      'python',
-      cluster.addresses,
-    )
-    const options = { cwd: directory, env: { ...env, PYTHONPATH: `${folder}..` }, timeout: 600_000 }
-    const run = promisify(execFile)('python3', ['-c', code], options)
-    t.match((await run).stdout, /^\S+ 000000001\n\D+ 000000001\n$/, page)
+    t.match(await run(example(todaysManual, page)), /^\S+ 000000001\n\D+ 000000001\n$/, page)
   }
+  await tryOldSample(t, 'python-readme', example, async (t, code) => {
+    t.match(await run(code), /^\S+ (\d{9})\n\D+ \1\n$/)
+  })
 })
 
 t.test('TLS files are read for each connection, and an error says why', { skip }, async (t) => {

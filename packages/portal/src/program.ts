@@ -40,7 +40,8 @@ export function run(
   })
 }
 
-function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Command {
+/** @public The check of the last release's manual loads it by its path. */
+export function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Command {
   const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
     version: string
   }

@@ -1,11 +1,13 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { type Manual, trySample } from '@tranca/tool/last-manual'
 import t from 'tap'
 
-await t.test('the example in the README prints what the README says', async (t) => {
-  const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
-  const [, program = '', output] = /```js\n(.*?)```.*?\$ node example\.mjs\n(.*?)```/s.exec(readme) ?? []
+const exampleOf = (manual: Manual) =>
+  /```js\n(.*?)```.*?\$ node example\.mjs\n(.*?)```/s.exec(manual('packages/raft-ts/README.md'))?.slice(1)
+
+await trySample(t, 'raft-ts-readme', exampleOf, async (t, [program = '', output]) => {
   // Inside of the package, so that its own name can be imported.
   const file = fileURLToPath(new URL('readme-example.mjs', import.meta.url))
   writeFileSync(file, program)

@@ -6,6 +6,7 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
 import { until } from '@tranca/tool/until'
 import t from 'tap'
 
@@ -19,8 +20,8 @@ const env = { ...process.env, PATH, TMPDIR: temporary, PYTHONPATH: join(home, 'p
 const run = (command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd: folder, env })
 const clusters = () => readdirSync(temporary).filter((name) => name.startsWith('tranca-dev-'))
 
-function exampleOf(language: string, page = 'docs/frameworks.md'): string {
-  const blocks = readFileSync(join(home, page), 'utf8').split('\n## ').at(-1)!.split('```')
+function exampleOf(language: string, page = 'docs/frameworks.md', manual = todaysManual): string {
+  const blocks = manual(page).split('\n## ').at(-1)!.split('```')
   return blocks.find((block) => block.startsWith(`${language}\n`))!.slice(language.length)
 }
 
@@ -79,6 +80,15 @@ for (const [language, programOf] of Object.entries(programs)) {
     },
   )
 }
+
+const examplesOf = (manual: Manual) =>
+  Object.keys(programs).map((language) => [language, exampleOf(language, undefined, manual)] as const)
+await tryOldSample(t, 'your-own-tests', examplesOf, async (t, examples) => {
+  for (const [language, example] of examples.filter(([language, old]) => old !== exampleOf(language))) {
+    const [command, ...args] = await programs[language]!(example)
+    t.strictSame(await run(command!, ...args), { stdout: 'done\n', stderr: '' })
+  }
+})
 
 const start = ['--input-type=module', '-e']
 const ask = "import { emptyNamespace } from '@tranca/client'; console.log(await emptyNamespace())"

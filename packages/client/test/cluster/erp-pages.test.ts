@@ -2,61 +2,72 @@
 // The pages "Connect an ERP" and "The table tranca_numbers", as a reader tries them.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { openPlan } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
-import t from 'tap'
+import { type Manual, todaysManual, trySample } from '@tranca/tool/last-manual'
+import t, { type Test } from 'tap'
 
 t.setTimeout(600_000)
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url))
 
-function blocksOf(page: string, language: string): string[] {
-  const text = readFileSync(`${root}docs/${page}`, 'utf8')
+function blocksOf(page: string, language: string, manual = todaysManual): string[] {
+  const text = manual(`docs/${page}`)
   return [...text.matchAll(new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, 'gs'))].map(([, block]) => block!)
 }
 
-const postgres = await Postgres.open()
-t.teardown(() => postgres.close())
-const directory = t.testdir()
-await openPlan({ directory, members: 1, fresh: false, ports: 'free', hosts: undefined })
-const args = [
-  `${root}packages/cli/bin/tranca.js`,
-  'dev',
-  '--dir',
-  directory,
-  '--hardlock',
-  'soft',
-  '-o',
-  'json',
-]
-const dev = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-const ended = once(dev, 'close')
-t.teardown(async () => {
-  dev.kill('SIGINT')
-  await ended
-})
-let said = ''
-for await (const text of dev.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
-  said += text
-  if (said.endsWith('}\n')) break
-}
-const { http, addresses } = JSON.parse(said) as { http: string; addresses: string[] }
+/** An empty database, and an empty `tranca dev`. */
+async function openPlace(t: Test) {
+  const postgres = await Postgres.open()
+  t.teardown(() => postgres.close())
+  const directory = t.testdir()
+  await openPlan({ directory, members: 1, fresh: false, ports: 'free', hosts: undefined })
+  const args = [
+    `${root}packages/cli/bin/tranca.js`,
+    'dev',
+    '--dir',
+    directory,
+    '--hardlock',
+    'soft',
+    '-o',
+    'json',
+  ]
+  const dev = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
+  const ended = once(dev, 'close')
+  t.teardown(async () => {
+    dev.kill('SIGINT')
+    await ended
+  })
+  let said = ''
+  for await (const text of dev.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
+    said += text
+    if (said.endsWith('}\n')) break
+  }
+  const { http, addresses } = JSON.parse(said) as { http: string; addresses: string[] }
 
-async function run(command: string, ...words: string[]): Promise<string> {
-  const env = { ...process.env, ...postgres.env }
-  return (await promisify(execFile)(command, words, { cwd: `${root}packages/client`, env })).stdout
+  async function run(command: string, ...words: string[]): Promise<string> {
+    const env = { ...process.env, ...postgres.env }
+    return (await promisify(execFile)(command, words, { cwd: `${root}packages/client`, env })).stdout
+  }
+  return { postgres, http, addresses, run }
 }
 
-await t.test('the program prints what the pages say', async (t) => {
-  // Build one program from the code samples of the manual. The samples of two other pages are inserted before the last
-  // block of the guide, which closes the connections.
-  const guide = blocksOf('connect-an-erp.md', 'js')
-  const [ownTransaction] = blocksOf('other-calls.md', 'js')
-  const further = [...blocksOf('concepts.md', 'js'), ownTransaction]
-  const program = [...guide.slice(0, -1), ...further, guide.at(-1)].join('')
+// Today's samples share one place. A sample of the last release gets its own.
+const shared = await openPlace(t)
+const placeOf = (t: Test, isOld: boolean) => (isOld ? openPlace(t) : shared)
+
+/** The samples of two other pages are inserted before the last block of the guide, which closes the connections. */
+function guideOf(manual: Manual): string {
+  const guide = blocksOf('connect-an-erp.md', 'js', manual)
+  const [ownTransaction] = blocksOf('other-calls.md', 'js', manual)
+  const further = [...blocksOf('concepts.md', 'js', manual), ownTransaction]
+  return [...guide.slice(0, -1), ...further, guide.at(-1)].join('')
+}
+
+await trySample(t, 'connect-an-erp', guideOf, async (t, program, isOld) => {
+  const { postgres, addresses, run } = await placeOf(t, isOld)
   const here = program.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
   const printed = await run(process.execPath, '--input-type=module', '--eval', here)
   const shown = [...program.matchAll(/^\/\/ (.*)$/gm)].map(([, line]) => line)
@@ -65,22 +76,30 @@ await t.test('the program prints what the pages say', async (t) => {
   t.strictSame(await postgres.query('SELECT number FROM invoice'), [{ number: '000000001' }])
 })
 
-await t.test('the program for an owner prints what "Other calls" says', async (t) => {
-  const [ownTransaction, program] = blocksOf('other-calls.md', 'js')
-  t.strictSame(blocksOf('pt-BR/outras-chamadas.md', 'js'), [ownTransaction, program])
-  const here = program!.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
+const ownerOf = (manual: Manual) => blocksOf('other-calls.md', 'js', manual)[1]
+
+await trySample(t, 'owner', ownerOf, async (t, program, isOld) => {
+  const { addresses, run } = await placeOf(t, isOld)
+  const here = program.replace(/addresses = \[.*\]/, `addresses = ${JSON.stringify(addresses)}`)
   const printed = await run(process.execPath, '--input-type=module', '--eval', here)
   t.equal(printed, 'held true true\n')
-  t.ok(program!.endsWith(`// ${printed}`))
+  t.ok(program.endsWith(`// ${printed}`))
 })
 
-await t.test('the recipe for HTTP settles the numbers of a program that dies', async (t) => {
-  const [table] = blocksOf('numbers-table.md', 'sql')
-  await postgres.query(`DROP TABLE tranca_numbers; DELETE FROM invoice; ${table}`)
+const recipeOf = (manual: Manual) => ({
+  table: blocksOf('numbers-table.md', 'sql', manual)[0],
+  recipe: blocksOf('numbers-table.md', 'sh', manual).join(''),
+})
+
+// The recipe for HTTP settles the numbers of a program that dies.
+await trySample(t, 'numbers-over-http', recipeOf, async (t, { table, recipe }, isOld) => {
+  const { postgres, http, run } = await placeOf(t, isOld)
+  await postgres.query(`DROP TABLE IF EXISTS tranca_numbers, invoice;
+    CREATE TABLE invoice (number text PRIMARY KEY); ${table}`)
   const script = `
     set -e
     type uuidgen >/dev/null 2>&1 || uuidgen() { cat /proc/sys/kernel/random/uuid; }
-    ${blocksOf('numbers-table.md', 'sh').join('').replace('http://127.0.0.1:8080', http)}
+    ${recipe.replace('http://127.0.0.1:8080', http)}
     # One number is committed, and one is not. Then their program is lost, and its successor sweeps.
     store "$(reserve)"
     LATE=$(reserve)
@@ -100,11 +119,14 @@ await t.test('the recipe for HTTP settles the numbers of a program that dies', a
   t.strictSame({ next, free, inDoubt, reserved }, { next: '000000004', free: 0, inDoubt: 0, reserved: [] })
 })
 
-await t.test('the example with savepoints gives the number of a failed order to the next one', async (t) => {
-  await postgres.query(`DROP TABLE tranca_numbers, invoice;
+const savepointsOf = (manual: Manual) =>
+  blocksOf('numbers-table.md', 'js', manual).find((block) => block.includes('SAVEPOINT'))
+
+// The number of a failed order goes to the next one.
+await trySample(t, 'savepoints', savepointsOf, async (t, example, isOld) => {
+  const { postgres, addresses, run } = await placeOf(t, isOld)
+  await postgres.query(`DROP TABLE IF EXISTS tranca_numbers, invoice;
     CREATE TABLE invoice (number text PRIMARY KEY, order_id int CHECK (order_id <> 2))`)
-  const example = blocksOf('numbers-table.md', 'js').find((block) => block.includes('SAVEPOINT'))!
-  t.ok(blocksOf('pt-BR/tabela-de-numeros.md', 'js').includes(example))
   const program = `
     import { Connector } from '@tranca/client'
     import pg from 'pg'
@@ -127,6 +149,8 @@ await t.test('the example with savepoints gives the number of a failed order to 
 })
 
 await t.test('both languages have the same examples', async (t) => {
+  t.strictSame(blocksOf('pt-BR/outras-chamadas.md', 'js'), blocksOf('other-calls.md', 'js'))
+  t.ok(blocksOf('pt-BR/tabela-de-numeros.md', 'js').includes(savepointsOf(todaysManual)!))
   t.strictSame(blocksOf('pt-BR/conectar-um-erp.md', 'js'), blocksOf('connect-an-erp.md', 'js'))
   t.strictSame(blocksOf('pt-BR/conceitos.md', 'js'), blocksOf('concepts.md', 'js'))
   t.strictSame(

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { openPlan } from '@tranca/dev-cluster'
+import { type Manual, trySample } from '@tranca/tool/last-manual'
 import t from 'tap'
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url))
@@ -24,7 +25,10 @@ await t.test('both languages show the program and its commands', async (t) => {
   }
 })
 
-await t.test('each run stores the next invoice', async (t) => {
+const exampleOf = (manual: Manual) => /```js\n(.*?)```/s.exec(manual('README.md'))?.[1]
+
+// Each run stores the next invoice.
+await trySample(t, 'readme', exampleOf, async (t, program) => {
   const cwd = t.testdir()
   const directory = join(cwd, '.tranca', 'dev')
   await openPlan({ directory, members: 3, fresh: false, ports: 'free', hosts: undefined })

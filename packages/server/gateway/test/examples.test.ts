@@ -1,12 +1,11 @@
 // Needs: cluster, curl
 import { execFile, spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { openAdmin } from '@tranca/client'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { exampleLicense } from '@tranca/license-key/example'
-import t from 'tap'
+import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
+import t, { type Test } from 'tap'
 import { startPlace } from './kit.ts'
 
 // The examples of docs/http.md, pasted one after the other as the page says.
@@ -27,12 +26,12 @@ const license = exampleLicense({
 })
 
 /** Commands and answers, in the order of the page. */
-function blocksOf(page: string) {
-  const text = readFileSync(fileURLToPath(new URL(`../../../../../docs/${page}`, import.meta.url)), 'utf8')
+function blocksOf(manual: Manual, page = 'http.md') {
+  const text = manual(`docs/${page}`)
   return [...text.matchAll(/```(sh|json)\n(.*?)```/gs)].map(([, kind, code]) => ({ kind, code: code! }))
 }
 
-await t.test('each example answers what the page shows', { skip }, async (t) => {
+async function tryExamples(t: Test, blocks: ReturnType<typeof blocksOf>): Promise<void> {
   const vendor = generateKeyPair()
   t.testdir({ 'vendor.pem': vendor.publicKeyPem })
   const { gateway, address } = await startPlace(t, { config: { license: { vendorPublicKey: 'vendor.pem' } } })
@@ -40,7 +39,6 @@ await t.test('each example answers what the page shows', { skip }, async (t) => 
   await admin.request({ op: 'key.install', file: formatKeyFile(signKey(license, vendor.privateKeyPem)) })
   await admin.close()
 
-  const blocks = blocksOf('http.md')
   const examples = blocks.filter(({ kind }) => kind === 'sh').map(({ code }) => code)
   const script = uuidgen + examples.map((code) => `${code}printf '\\036'\n`).join('')
   const own = script.replaceAll('http://127.0.0.1:8080', gateway.url)
@@ -52,10 +50,15 @@ await t.test('each example answers what the page shows', { skip }, async (t) => 
     else t.match(JSON.parse(answers[last]!), patternOf(JSON.parse(code)), examples[last]!)
   }
   t.equal(last + 1, examples.length)
+}
+
+await t.test('each example answers what the page shows', { skip }, async (t) => {
+  await tryExamples(t, blocksOf(todaysManual))
+  await tryOldSample(t, 'http', blocksOf, tryExamples)
 })
 
 await t.test('both languages have the same examples', async (t) => {
-  const commands = (page: string) => blocksOf(page).filter(({ kind }) => kind === 'sh')
+  const commands = (page: string) => blocksOf(todaysManual, page).filter(({ kind }) => kind === 'sh')
   t.same(commands('pt-BR/http.md'), commands('http.md'))
 })
 

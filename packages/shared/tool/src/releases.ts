@@ -72,3 +72,15 @@ const firstLevels = {
 export function releasesWith(part: keyof typeof firstLevels): Release[] {
   return releases.filter(({ level }) => level >= firstLevels[part])
 }
+
+/** The folder, from the root, with the copy of the last release's manual and the list of its exceptions. */
+export const LAST_MANUAL = 'packages/shared/tool/testdata/last-manual'
+
+/** The content of `copy.json.gz` in that folder. */
+export interface ManualCopy {
+  readonly version: string
+  /** The headings and code blocks of each page that has a block, by the page's path. */
+  readonly pages: Record<string, string>
+  /** For each kind, such as `python`: the names that the manual teaches, each with one of its pages. */
+  readonly names: Record<string, Record<string, string>>
+}

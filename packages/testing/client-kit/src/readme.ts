@@ -1,11 +1,10 @@
-import { readFileSync } from 'node:fs'
 import { formatKeyFile, signKey } from '@tranca/license-key'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 
-/** The first example of a page in this language, for another cluster than the one that it names. */
+/** The first example of a page's text in this language, for another cluster than the one that it names. */
 export function exampleOf(page: string, language: string, addresses: readonly string[]): string {
-  const [, code] = new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, 's').exec(readFileSync(page, 'utf8')) ?? []
-  if (code === undefined) throw new Error(`${page} has no example in ${language}`)
+  const [, code] = new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, 's').exec(page) ?? []
+  if (code === undefined) throw new Error(`the page has no example in ${language}`)
   return code.replace(/127\.0\.0\.1:5555[\d.:,]*/, addresses.join())
 }
 

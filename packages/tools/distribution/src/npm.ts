@@ -10,7 +10,7 @@ import type { Job } from './job.ts'
 import { type Manifest, readWorkspaces, type Workspace, withDependencies } from './workspaces.ts'
 
 /** The npm packages of a release. Each of them installs alone. */
-export const PUBLISHED = ['tranca', '@tranca/client', '@tranca/raft-ts', '@tranca/license-key']
+const PUBLISHED = ['tranca', '@tranca/client', '@tranca/raft-ts', '@tranca/license-key']
 /** Its installation fails on a machine without libusb and a compiler. Only USB hardlocks load it. */
 const OPTIONAL = ['node-hid']
 /** Fields that only the repository needs. */

@@ -23,18 +23,19 @@ const startHere: Record<Language, string> = {
 }
 
 /**
- * Sorts the public names of a client into the groups of its API reference. A name that is not in `startHere` is "Advanced".
+ * Sorts the public names of a client into the groups of its API reference. A name that is not in `startHere` is
+ * "Advanced". A group without names is left out.
  *
- * @throws Error if `startHere` has a name that the client does not have
+ * @throws Error if that list has a name that the client does not have
  */
 export function groupsOf(language: Language, publicNames: readonly string[]): Group[] {
-  const first = startHere[language].trim().split(/\s+/)
+  const first = namesIn(startHere[language])
   const unknown = first.filter((name) => !publicNames.includes(name))
   if (unknown.length > 0)
     throw new Error(`reference-groups.ts: the ${language} client has no ${unknown.join(', ')}`)
 
   const others = [...new Set(publicNames)].filter((name) => !first.includes(name))
-  return [
+  const groups = [
     {
       title: 'Start here',
       description:
@@ -48,4 +49,9 @@ export function groupsOf(language: Language, publicNames: readonly string[]): Gr
       names: others.sort((one, other) => one.localeCompare(other, 'en')),
     },
   ]
+  return groups.filter(({ names }) => names.length > 0)
+}
+
+function namesIn(list: string): string[] {
+  return list.match(/\w+/g) ?? []
 }

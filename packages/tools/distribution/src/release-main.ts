@@ -25,6 +25,8 @@ function partNamed(name: string): PartName {
   throw new UsageError(`part ${JSON.stringify(name)}: expected one of ${all.join(', ')}`)
 }
 
+const loadChecks = () => import(pathToFileURL(join(home, 'scripts/checks/main.mjs')).href)
+
 await runTool({
   name: 'release',
   usage,
@@ -34,8 +36,7 @@ await runTool({
     if (check) {
       if (out !== undefined || version !== undefined)
         throw new UsageError('--check: not with --out or --new-version')
-      const { checkRelease } = await import(pathToFileURL(join(home, 'scripts/checks/main.mjs')).href)
-      return checkRelease(names)
+      return (await loadChecks()).checkRelease(names)
     }
     const wanted = names.length === 0 ? all : [...new Set(names.map(partNamed))]
     if (version !== undefined) checkNewVersion(home, version)
@@ -59,6 +60,11 @@ await runTool({
     for (const line of strays) console.error(`release: ${line}`)
     if (strays.length > 0) return 1
     await makeParts(home, target, wanted)
+    if (names.length === 0) {
+      const { renewManualCopy } = await import('./last-manual/copy.ts')
+      const said = await renewManualCopy(home, (await loadChecks()).hasPassedAll)
+      if (said !== undefined) console.error(said)
+    }
     return 0
   },
 })

@@ -17,8 +17,8 @@ t.test('the packed client loads with require, also where that cannot load an ES 
   const print = (code: string, ...flags: string[]) => output(process.execPath, [...flags, '-e', code], folder)
   const alone = `const { RefusedError, isTrancaError } = require('@tranca/client')
     const error = new RefusedError('lock.acquire', 'held', {})
-    console.log(error.name, isTrancaError(error, 'held'))`
-  t.equal(print(alone, '--no-experimental-require-module'), 'RefusedError true\n')
+    console.log(error.name, isTrancaError(error, 'held'), typeof require('@tranca/client/internal'))`
+  t.equal(print(alone, '--no-experimental-require-module'), 'RefusedError true object\n')
   const both = `import('@tranca/client').then(({ TrancaError }) =>
     console.log(TrancaError === require('@tranca/client').TrancaError))`
   t.equal(print(both), 'true\n')

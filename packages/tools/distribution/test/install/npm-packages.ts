@@ -13,10 +13,11 @@ export async function lintTarball(project: Project, repository: string, tarball:
 
 /** The declarations of the client and of the workspaces inside it compile in a strict project. */
 export async function compileAgainstClient(project: Project, repository: string): Promise<void> {
-  const program = `import { connect, type RequestOf } from '@tranca/client'
+  const program = `import { connect } from '@tranca/client'
     const session = await connect({ addresses: ['127.0.0.1:5555'], namespace: 'erp' })
-    // @ts-expect-error The fields of a request have their own types, which are not any.
-    const names: RequestOf<'lock.acquire'>['names'] = 1
+    const { mode } = (await session.request({ op: 'lock.get', namespace: 'erp', name: 'a' })).holders[0]!
+    // @ts-expect-error The protocol's results have their own types, which are not any.
+    const wrong: number = mode
     await session.close()`
   await compile(project, repository, program)
 }
