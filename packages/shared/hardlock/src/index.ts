@@ -11,7 +11,7 @@
  * await hardlock.close()
  */
 export { expectedAnswer } from './challenge.ts'
-export { HardlockError, type HardlockErrorCode, hardlockAdvice } from './errors.ts'
+export { HardlockError, type HardlockErrorCode } from './errors.ts'
 export type { AnswerHash, CloneRequest, Driver, FoundDevice, Hardlock, Secret } from './hardlock.ts'
 export { limits } from './limits.ts'
 export { type Candidature, type HardlockBook, judge } from './proof/judge.ts'

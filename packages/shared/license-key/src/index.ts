@@ -20,7 +20,7 @@
  * if (verified.ok) validityAt(verified.key.body, Date.UTC(2026, 3, 20)).state // 'contingency'
  */
 
-export { checkBody, type KeyBody, type ReadBody, readAcceptedBody } from './body.ts'
+export { type KeyBody, type ReadBody, readAcceptedBody } from './body.ts'
 export {
   type BorrowBody,
   type BorrowToken,
@@ -44,7 +44,6 @@ export {
 export {
   type ConsentedDevice,
   type HardlockConsent,
-  isSoftSerial,
   isTpmSerial,
   type Verifier,
 } from './hardlock-consent.ts'

@@ -16,17 +16,14 @@
  * })
  */
 export { type ArgumentRules, readArguments } from './arguments.ts'
-export { formatCsv, parseCsv } from './csv.ts'
+export { formatCsv } from './csv.ts'
 export { number, wholeNumber } from './numbers.ts'
 export { checkWritable, makeFolder } from './output-file.ts'
 export { isAlive, type ProcessLock, startOf, takeProcessLock } from './process-lock.ts'
 export { cpuSecondsOf, isRunnable, machineCpuSeconds, rssBytesOf } from './process-usage.ts'
 export { Random } from './random.ts'
 export {
-  decodeText,
-  readTable,
   readTitledTable,
-  TableError,
   type TableRow,
   type TitledTable,
 } from './read-table.ts'

@@ -26,7 +26,7 @@ export const REQUEST_CODE_PATH = 'offline'
 
 export { checkPublicKey, pemOfPublicKey, publicKeyOfPem } from '../public-key.ts'
 export { keyIdsOf } from '../signature.ts'
-export { type ActivationAnswer, checkAnswer } from './answers.ts'
+export type { ActivationAnswer } from './answers.ts'
 export {
   type Branch,
   beginChain,
@@ -47,7 +47,7 @@ export {
   newInstallationId,
   newOneTimeCode,
 } from './installation-id.ts'
-export { ACTIVATION_SIZE_MAX, BRANCHES_MAX, LENT_ROWS_MAX, TRUSTED_KEYS_MAX } from './limits.ts'
+export { ACTIVATION_SIZE_MAX, LENT_ROWS_MAX, TRUSTED_KEYS_MAX } from './limits.ts'
 export {
   type ActivationCause,
   type ActivationRefusal,
