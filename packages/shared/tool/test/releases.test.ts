@@ -17,15 +17,15 @@ await t.test('a release is in the table before the changelog gets a newer sectio
   )
 })
 
-await t.test('the pages about upgrades have each release with its level and format', async (t) => {
+await t.test('the pages about upgrades have each release that needs a pause, with its level', async (t) => {
   for (const page of ['docs/upgrading.md', 'docs/pt-BR/atualizacao.md']) {
     const rows = read(page)
       .split('\n')
       .map((line) => line.split(' | '))
-    for (const { commit, version = `commit ${commit}`, level, format } of releases) {
-      const [, shownLevel, shownFormat] = rows.find(([name]) => name!.startsWith(`| ${version}`)) ?? []
+    for (const { commit, version = `commit ${commit}`, level } of releases.filter((one) => one.level < 9)) {
+      const [, shownLevel] = rows.find(([name]) => name!.startsWith(`| ${version}`)) ?? []
       // The first release shows no level.
-      t.strictSame([Number(shownLevel) || 1, Number(shownFormat)], [level, format], `${page}: ${version}`)
+      t.equal(shownLevel === undefined ? undefined : Number(shownLevel) || 1, level, `${page}: ${version}`)
     }
   }
 })
