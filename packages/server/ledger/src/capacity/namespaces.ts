@@ -1,7 +1,8 @@
 import type { RequestOf } from '@tranca/protocol'
-import { budgetBytesOf, isWithinShare } from '../frozen/memory-rule.ts'
+import { isWithinShare } from '../frozen/memory-rule.ts'
 import { HEAP_LEVEL } from '../levels.ts'
 import { type Refusal, refuse } from '../result.ts'
+import { budgetBytesOf } from './budget.ts'
 import { type Growth, Namespace, type Totals } from './namespace.ts'
 
 /**

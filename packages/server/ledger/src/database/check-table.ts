@@ -1,4 +1,3 @@
-import { isDatabaseAtLevel7 } from '../frozen/table-rule.ts'
 import type { Session } from '../graph.ts'
 import { CAPACITY_LEVEL, LONE_TABLE_LEVEL, PROOF_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -8,6 +7,7 @@ import { applyReport } from './apply-report.ts'
 import { noteCommitted } from './committed.ts'
 import { noteTableAheadOfCluster, noteTimeline } from './counts.ts'
 import type { Database } from './database.ts'
+import { isDatabaseInFormerPlace } from './former-place.ts'
 import { noteUncommitted } from './held-doubts.ts'
 import { checkAtLevel6 } from './level6-check.ts'
 import { changeOfPlace, isInFormerPlace } from './moves.ts'
@@ -149,7 +149,7 @@ function answer(
   // remained after the database moved away, so the stricter rule of level 7 applies there.
   const isOwn =
     core.level < LONE_TABLE_LEVEL || isInFormerPlace(database, observer)
-      ? isDatabaseAtLevel7(state, database, report, start !== undefined)
+      ? isDatabaseInFormerPlace(state, database, report, start !== undefined)
       : isDatabase(state, database, report, start && task)
   if (!isEmptied(report) && !isOwn) return noteOtherTable(state, database, report)
   noteTimeline(state, database, timeline)

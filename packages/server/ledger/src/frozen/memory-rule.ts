@@ -2,18 +2,6 @@
 // replayed, so this behavior must never change.
 import type { Kind, Namespace, Totals } from '../capacity/namespace.ts'
 
-/** The memory that a member needs with an empty ledger, for its code, buffers and caches. */
-const BASE_BYTES = 32 * 2 ** 20
-/**
- * The share of the heap that the ledger may use. It is less than half, because a member that receives a snapshot holds
- * its old ledger, the snapshot's rows and the new ledger at the same time.
- */
-const HEAP_SHARE = 0.4
-/**
- * A new memory budget is at least this factor times the ledger's current size, so that small namespaces can keep
- * working.
- */
-const HEADROOM = 1.1
 /**
  * A namespace with one kind of data may use at most this factor times the memory that is still free. So the first
  * namespace that grows without limit is stopped at about 80% of the memory budget.
@@ -46,12 +34,6 @@ const WORK_FREE_SHARE = 0.01
  * factor times its budget.
  */
 const WORK_BUDGET = 1.25
-
-export function budgetBytesOf(heapBytes: number, usedBytes: number): number {
-  return Math.floor(
-    Math.max(Math.max(heapBytes - BASE_BYTES, heapBytes / 4) * HEAP_SHARE, usedBytes * HEADROOM),
-  )
-}
 
 /**
  * Returns true if the namespace `name` may use `moreBytes` more memory for one kind of data. The larger the namespace

@@ -1,11 +1,11 @@
 import { isHeld } from '../database/held-doubts.ts'
-import { updateFailureRecords } from '../frozen/failure-rule.ts'
 import type { Session } from '../graph.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
 import { setFailing } from './failing.ts'
+import { updateFailureRecords } from './pass-over.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 

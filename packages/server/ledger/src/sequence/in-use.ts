@@ -1,7 +1,7 @@
-import { guessFromJump } from '../frozen/failure-rule.ts'
 import type { Session } from '../graph.ts'
 import { STORED_NUMBER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
 import { passOverBelow } from './failing.ts'
+import { guessFromJump } from './pass-over.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 

@@ -23,7 +23,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'passed-over-number-never-offered',
     bug: 'a good number that a faulty document has drawn a few times stays a hole',
-    file: `${src}/frozen/passed-over.ts`,
+    file: `${src}/sequence/passed-over.ts`,
     find: 'Math.max(0, run.wait - 1)',
     replace: 'run.wait + 1',
     catchers: ['table:ledger/passed-over'],

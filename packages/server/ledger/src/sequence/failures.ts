@@ -1,8 +1,8 @@
+import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from '../frozen/rollbacks.ts'
 import { count, flag, list, optional, record, type TypeOf, text } from '../row-shape.ts'
-import { countBetween } from '../sequence/digits.ts'
-import { FAILURES_MAX } from '../sequence/suspects.ts'
+import { countBetween } from './digits.ts'
 import { type OpenNumbers, PassedOver, runField } from './passed-over.ts'
-import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from './rollbacks.ts'
+import { FAILURES_MAX } from './suspects.ts'
 
 /** A free number is skipped after it has failed this many times, if a larger number has been used in the meantime. */
 const FAILURES = 5

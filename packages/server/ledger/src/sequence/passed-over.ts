@@ -1,6 +1,6 @@
 import { count, flag, record, type TypeOf, text } from '../row-shape.ts'
-import { successor } from '../sequence/digits.ts'
-import type { FreeNumbers } from '../sequence/free-numbers.ts'
+import { successor } from './digits.ts'
+import type { FreeNumbers } from './free-numbers.ts'
 
 /**
  * The maximum number of runs of skipped numbers for one counter. Beyond it, two runs are merged instead of dropping

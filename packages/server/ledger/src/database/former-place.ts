@@ -1,16 +1,17 @@
 // The rule by which feature level 7 decides whether a client's table of numbers is the application's real database or
 // another table, such as a copy. Log entries of that level are still replayed, so this behavior must never change. From
 // level 9 on, the rule also applies to a table at a location from which the database has moved away.
-import { type Database, differ } from '../database/database.ts'
-import { isBehind, type Report } from '../database/report.ts'
-import { otherTable } from '../database/two-tables.ts'
+
 import type { State } from '../state.ts'
+import { type Database, differ } from './database.ts'
+import { isBehind, type Report } from './report.ts'
+import { otherTable } from './two-tables.ts'
 
 /**
  * Returns true if the table of numbers that a client has checked for this report is the application's real database,
  * and not a copy or a lagging replica.
  */
-export function isDatabaseAtLevel7(
+export function isDatabaseInFormerPlace(
   state: State,
   database: Database,
   report: Report,

@@ -2,13 +2,13 @@
 // Log entries of these levels are still replayed, so this behavior must never change.
 
 import type { Core } from '../core.ts'
+import { Rollbacks } from '../frozen/rollbacks.ts'
 import { PASS_OVER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
 import type { Row } from '../rows.ts'
-import { successor } from '../sequence/digits.ts'
-import { FAILURES_MAX } from '../sequence/suspects.ts'
+import { successor } from './digits.ts'
 import { type Failure, Failures } from './failures.ts'
 import type { OpenNumbers } from './passed-over.ts'
-import { Rollbacks } from './rollbacks.ts'
+import { FAILURES_MAX } from './suspects.ts'
 
 interface Counter extends OpenNumbers, Row {
   failures: Failures | undefined
